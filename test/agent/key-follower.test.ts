@@ -84,6 +84,8 @@ test('a member that was off keeps its own key until the cluster state confirms t
 test('a machine with a ticket stores the key once it is a member', async () => {
   const { keys, follower, change } = setUp({ isMember: false, isTicket: true });
   await follower.offered(next);
+  // A second peer sends the same key.
+  await follower.offered(next);
   assert.equal(keys.isTicket, false);
   await change({ leader: 'a' });
   assert.equal(keys.isOnTrial, true);

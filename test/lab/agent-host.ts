@@ -145,14 +145,13 @@ export async function startAgent(
   const argv = [nodeAgent, 'start', '--foreground', '--config', paths.config];
   const child = await machine.spawn(argv, { logFile: paths.log, env });
   const agent = new RunningAgent(machine, child);
-  const started = () => agent.events.some(({ event }) => event === 'agent.started') || !child.isRunning;
-  await waitFor(started, {
+  const hasStarted = () => agent.events.some(({ event }) => event === 'agent.started');
+  await waitFor(() => hasStarted() || !child.isRunning, {
     timeoutMs: agentReadyTimeoutMs,
     what: `the agent on ${machine.name} to listen`,
     explain: () => agent.lastWords(),
   });
-  if (!child.isRunning)
-    throw new Error(`the agent on ${machine.name} exited immediately\n${agent.lastWords()}`);
+  if (!hasStarted()) throw new Error(`the agent on ${machine.name} exited immediately\n${agent.lastWords()}`);
   return agent;
 }
 

@@ -100,9 +100,13 @@ test('a new machine with the old cluster key is rejected, and its agent reports 
 
 test('a ticket admits one machine, which gets the cluster key', async () => {
   const ticket = await clusterctlText(node('a'), ['ticket', 'create', '--ttl', '5m']);
-  await startAgent(node('f'), { peers: peers(), clusterKey: ticket });
+  const first = await startAgent(node('f'), { peers: peers(), clusterKey: ticket });
   await untilCluster(node('a'), 60, 'members=6');
-  assert.equal(keyOn(node('f')), keyOn(node('a')));
+  // The machine stores the key only after it has read its own admission from the log.
+  await waitFor(() => keyOn(node('f')) === keyOn(node('a')), {
+    what: 'node-f to store the cluster key',
+    explain: () => first.lastWords(),
+  });
   const second = await startAgent(node('g'), { peers: peers(), clusterKey: ticket });
   assert.equal((await second.child.exited).exitCode, 4);
   assert.match(second.lastWords(), /another machine has used the ticket: create a new ticket/);

@@ -36,6 +36,8 @@ export class KeyFollower {
       return;
     }
     if (keys.isOnTrial) {
+      // This node asks all its peers at once, so several of them may send the key.
+      if (keys.id === keyIdOf(key)) return;
       // This peer does not use the key that this node is trying, so return to this node's own key for the next attempt.
       this.#revert();
       throw new Error('two peers offered different cluster keys');
