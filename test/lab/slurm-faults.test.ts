@@ -351,7 +351,8 @@ test('if a node is cloned to another machine, only one of the two agents continu
   const name = await aWorker();
   const original = hostOf(name);
   const { bystander } = cluster;
-  // A clone without the newest log entries stops as well. The original must not receive any while its files are copied.
+  // If the original acknowledged a log entry that the clone lacks, the clone would stop as well. So the original stays frozen until the
+  // clone has replaced it.
   cluster.agentOn(name).kill('SIGSTOP');
   for (const file of ['node.key', 'epoch', 'log', 'log.begun', 'members'])
     cpSync(
@@ -359,7 +360,17 @@ test('if a node is cloned to another machine, only one of the two agents continu
       bystander.outside(`${bystander.paths.dataDir}/${file}`),
       { recursive: true },
     );
-  await startAgent(bystander, { peers: cluster.hosts.map(peerAddress), settings: { name } });
+  // The leader sends this entry to the frozen original.
+  await clusterctlText(observer(), ['approval', 'on']);
+  const clone = await startAgent(bystander, { peers: cluster.hosts.map(peerAddress), settings: { name } });
+  await clone.untilEvent('agent.ready');
+  for (const host of cluster.hosts.filter(each => each !== original))
+    await waitFor(
+      async () => (await membersOn(host)).some(({ address }) => address === peerAddress(bystander)),
+      {
+        what: `${host.name} to see the clone`,
+      },
+    );
   cluster.agentOn(name).kill('SIGCONT');
   const { exitCode } = await cluster.agentOn(name).child.exited;
   assert.equal(exitCode, 4, cluster.agentOn(name).lastWords());
