@@ -128,6 +128,8 @@ export const controllersMax = 3;
 export const olderSlurmdMonthsMax = 21;
 /** Time after the start of slurmctld until the nodes with running jobs register again. SLURM reports a job as ended only if the job is older than BatchStartTimeout and MessageTimeout together (10 s each). If slurmctld restarts, the age of each job counts from the restart. */
 export const registrationDelayMs = 30_000;
+/** Time after a crash or a failover in which slurmctld starts no jobs. slurmctld asks the nodes to register within three seconds of its start, and a job must not start in the second in which its node registers. */
+export const schedulingPauseMs = 8000;
 /** How long the controller waits for the workers to use a new munge key before it starts slurmctld again. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and a restart of munged takes less than a second. */
 export const workerKeyTimeoutMs = 10_000;
 /** Interval at which the controller checks whether the workers use the new munge key. */

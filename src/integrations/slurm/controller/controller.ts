@@ -33,6 +33,7 @@ import { files, folders, mungeKey, service, workerPort } from '../names.ts';
 import { controllerCandidates } from '../plan/candidates.ts';
 import { withoutStartLines } from '../unsaved-jobs/guarded-start.ts';
 import type { ControllerLease } from './lease.ts';
+import { pauseScheduling } from './scheduling-pause.ts';
 import {
   answers,
   awaitController,
@@ -97,6 +98,7 @@ export async function missingControllerStep(
     return action('slurmctld', 'start slurmctld', async () => {
       await start(usable, plain);
       await host.writeFile(takenFile, `${assignment.token}\n`, { mode: 0o600 });
+      await pauseScheduling(host, view.wallMs);
     });
   if (await isSuspended(host, pid))
     return action('answering', 'resume slurmctld, which was suspended by a signal', () => resume(host, pid));

@@ -1,0 +1,25 @@
+// Delays the start of jobs after a crash or a failover. The saved queue may list a job as pending although it is already running. When its
+// node registers, slurmctld aborts this run and revokes the job's credential. If the scheduler starts the job on the same node within the
+// same second, slurmd rejects the new credential too, and the job fails with "Job credential revoked" (slurm_cred_handle_reissue).
+import type { Host } from '../../host.ts';
+import { schedulingPauseMs } from '../../limits.ts';
+import { scontrol, squeue } from '../commands.ts';
+
+/**
+ * Reserves all nodes until they have registered with a slurmctld that has just started. The reservation ends automatically, even if the
+ * agent crashes.
+ * @throws ServiceError when slurmctld refuses the request or does not answer
+ */
+export async function pauseScheduling(host: Host, wallMs: number): Promise<void> {
+  if ((await squeue(host, '--states', 'pending', '--format', '%A')).trim() === '') return;
+  await scontrol(host, [
+    'create',
+    'reservation',
+    `reservationname=clusteros-failover-${Math.round(wallMs)}`,
+    'starttime=now',
+    `endtime=now+${schedulingPauseMs / 1000}`,
+    'nodes=ALL',
+    'users=root',
+    'flags=ignore_jobs,overlap',
+  ]);
+}
