@@ -101,10 +101,11 @@ test('a job that starts a second time before its node has registered is requeued
     what: 'the job to run on its node',
   });
   agent.kill('SIGSTOP');
-  await shell(`pkill -STOP -x slurmd; pkill -KILL -x slurmctld; cp -p /run/job_state ${jobState}`);
+  await shell('kill -STOP $(cat /run/slurmd.pid); kill -KILL $(cat /run/slurmctld/slurmctld.pid)');
+  await shell(`cp -p /run/job_state ${jobState}`);
   agent.kill('SIGCONT');
   await untilJob(left, job, /JobState=RUNNING/, 60_000, () => everything(left));
-  await shell('pkill -CONT -x slurmd');
+  await shell('kill -CONT $(cat /run/slurmd.pid)');
   // slurmctld waits 120 s before it starts a requeued job, until the credential of the first run has expired. The test does not wait that
   // long.
   await untilJob(left, job, /Reason=BeginTime .*Restarts=1/, 90_000, () => everything(left));
