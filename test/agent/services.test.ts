@@ -35,7 +35,7 @@ function administered(
     verb === 'datastore' ? { nodes, question: verb } : undefined;
   return {
     agent: {
-      options: { id: 'a', integrations: [{ name: 'k3s', callees }] },
+      options: { id: 'a', integrations: [{ name: 'k3s', commands: { callees, idleReason: () => '' } }] },
       records: () => records,
       record: (id: string) => records.find(each => each.id === id),
       nameOf: (id: string) => names[id] ?? id,

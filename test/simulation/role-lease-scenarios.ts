@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import type { Assignment, ClusterView } from '../../src/integrations/cluster-view.ts';
 import { beginsInMs } from '../../src/integrations/exclusive-role.ts';
+import type { Integration } from '../../src/integrations/integration.ts';
 import { roleLeaseAloneMs } from '../../src/integrations/limits.ts';
-import type { Integration } from '../../src/integrations/reconciler.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { haveVoters } from './acts.ts';
 import { scenario } from './scenario.ts';

@@ -10,7 +10,7 @@ import type { Environment } from '../../src/agent/runtime/environment.ts';
 import type { ClusterEvent } from '../../src/agent/runtime/event-log.ts';
 import type { FoundingPolicy } from '../../src/election/founding.ts';
 import type { Host } from '../../src/integrations/host.ts';
-import type { Integration } from '../../src/integrations/reconciler.ts';
+import type { Integration } from '../../src/integrations/integration.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { Checkers, type Watched } from './checkers.ts';
 import { VirtualDisk } from './disk.ts';

@@ -1,6 +1,6 @@
 // Shows and changes the settings of a service. Checks new settings before the leader commits them, then waits until the service uses them.
 import type { SettingsReply } from '../../api/gen/clusteros/v1/SettingsReply.ts';
-import { newerSettings } from '../../integrations/reconciler.ts';
+import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { answerReserveMs, historyMessageMax, settingsFollowedMsMax } from '../limits.ts';

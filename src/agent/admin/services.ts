@@ -5,7 +5,7 @@ import type { ServicePart } from '../../api/gen/clusteros/v1/ServicePart.ts';
 import type { Assignment } from '../../election/cluster-state.ts';
 import type { RecoveredJob } from '../../election/command.ts';
 import { recoveredJobsMax } from '../../election/limits.ts';
-import type { Integration, SecretKey } from '../../integrations/reconciler.ts';
+import type { Integration, SecretKey } from '../../integrations/integration.ts';
 import { isNewer } from '../../integrations/state-copy/manifest.ts';
 import { isReachable, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
@@ -68,7 +68,7 @@ export const showService: Handler<'ShowService'> = async (administered, { servic
         .map(report => partOf(record, report)),
     );
   if (parts.length === 0 && !agent.state.assignments.some(each => each.service === service)) {
-    const idle = integrationNamed(agent, service).idleReason?.(agent.view());
+    const idle = integrationNamed(agent, service).commands?.idleReason(agent.view());
     throw notFound('no-role', `${service} is not running: ${idle || 'no member has a role in it'}`);
   }
   const order = ({ holds, report, member }: ServicePart) => `${holds ? 0 : 1} ${report?.role} ${member}`;
@@ -169,7 +169,7 @@ export const callService: Handler<'CallService'> = async (
 ) => {
   const { agent, peers } = administered;
   const integration = integrationNamed(agent, service);
-  const callees = integration.callees?.(agent.view(), verb, argument);
+  const callees = integration.commands?.callees(agent.view(), verb, argument);
   if (!callees) throw notFound('no-such-verb', `${service} has no command "${verb}" on this agent`);
   const wanted = member === '' ? undefined : memberNamed(administered, member).id;
   let problem = `${member === '' ? 'no member can' : `${member} cannot`} run "${verb}" for ${service}`;
@@ -185,7 +185,7 @@ export const callService: Handler<'CallService'> = async (
       if (code !== status.UNAVAILABLE) throw rejected('member-failed', problem);
     }
   }
-  const idle = integration.idleReason?.(agent.view());
+  const idle = integration.commands?.idleReason(agent.view());
   if (idle) throw rejected('no-role', `${service} is not running: ${idle}`);
   throw unavailable('nobody-answers', `${problem}: see "clusterctl service show ${service}"`);
 };
@@ -197,7 +197,7 @@ export const recoverService: Handler<'RecoverService'> = async (
 ) => {
   const { agent } = administered;
   const { id: node } = memberNamed(administered, member);
-  const found = integrationNamed(agent, service).recoverable?.(agent.view(), node);
+  const found = integrationNamed(agent, service).commands?.recoverable(agent.view(), node);
   if (!found)
     throw rejected(
       'no-server',
@@ -226,7 +226,7 @@ export const recoverService: Handler<'RecoverService'> = async (
 export const forgetService: Handler<'ForgetService'> = async (administered, { service }) => {
   const { agent } = administered;
   const harm =
-    integrationNamed(agent, service).forgetHarm?.(agent.view()) ??
+    integrationNamed(agent, service).commands?.forgetHarm(agent.view()) ??
     `${service} has no stored state that can be discarded`;
   if (harm !== '') throw rejected('needed', harm);
   await decide(administered, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });

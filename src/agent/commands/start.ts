@@ -2,20 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
 import { version } from '../../api/version.ts';
 import { operatorCommandFrom } from '../../election/command.ts';
-import { accessIntegration } from '../../integrations/access/access.ts';
-import type { Counterparts } from '../../integrations/counterparts.ts';
-import { homeIntegration } from '../../integrations/home/home.ts';
 import { realHost } from '../../integrations/host.ts';
-import { kubeClient } from '../../integrations/k3s/api/kube-client.ts';
-import { k3sIntegration } from '../../integrations/k3s/k3s.ts';
-import { type Integration, retryWithBackoff } from '../../integrations/reconciler.ts';
-import { copiedState } from '../../integrations/slurm/names.ts';
-import { slurmIntegration } from '../../integrations/slurm/slurm.ts';
-import { usersIntegration } from '../../integrations/users/users.ts';
 import { addressOf, portOf } from '../address.ts';
 import { clearAdminSocket, serveAdmin } from '../admin/admin-socket.ts';
 import { noCaller } from '../admin/caller.ts';
@@ -24,7 +15,6 @@ import { recordHistory } from '../admin/history.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
 import { linkTo } from '../admin/members.ts';
 import type { Administered } from '../admin/requests.ts';
-import { recordJobs } from '../admin/services.ts';
 import { collectWorkload, ownUsage, reused } from '../admin/workload.ts';
 import { Agent } from '../agent.ts';
 import { type Config, foundingPolicyFrom } from '../config.ts';
@@ -38,12 +28,10 @@ import type { PeerAnswers } from '../peers/answers.ts';
 import { PeerCalls } from '../peers/calls.ts';
 import { KnownMembers } from '../peers/known-members.ts';
 import { GrpcPeerTransport } from '../peers/transport.ts';
-import { StateCopies } from '../replication/state-copies.ts';
-import { StateLink } from '../replication/state-link.ts';
 import { stateHandlers } from '../replication/state-service.ts';
 import type { Environment } from '../runtime/environment.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
-import { exitCode, IdentityConflict, StartError, usageError } from '../start-error.ts';
+import { exitCode, IdentityConflict, StartError } from '../start-error.ts';
 import { ensureDataFolder, openStores } from '../storage/data-folder.ts';
 import { readIfThere, writeDurably } from '../storage/durable-file.ts';
 import { logDiskOf, makeRoom } from '../storage/log-disk.ts';
@@ -52,6 +40,7 @@ import { detectTailnet, waitForAddress } from '../tailnet/detect.ts';
 import { followTailnet } from '../tailnet/follow.ts';
 import { findings } from './doctor.ts';
 import { foundingMarker } from './init.ts';
+import { enabledIntegrations, openCopies } from './integrations.ts';
 import { systemdNotifierFrom } from './systemd-notify.ts';
 
 const nowMs = () => performance.now();
@@ -73,7 +62,10 @@ export async function start(config: Config): Promise<number> {
     for (const each of ['SIGTERM', 'SIGINT'] as const) process.once(each, resolve);
   });
   const ready = Promise.withResolvers<Administered>();
-  const { calls, copies, integrations } = await openServices(config, node, network, ready.promise);
+  const calls = new PeerCalls(transport);
+  const copies = await openCopies(values.dataDir, { transport, calls, log, clocks });
+  transport.serve(stateHandlers(copies, members));
+  const integrations = await enabledIntegrations(config, { calls, copies, wallMs, admin: ready.promise });
   const pages = ready.promise.then(administered => openPages(administered, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
   const closeHttp = await openHttp(values, routes, why => log.warn({ event: 'http.failed' }, why));
@@ -162,7 +154,6 @@ async function closeAfter(error: unknown, dataDir: string, transport: GrpcPeerTr
 }
 
 type Node = Awaited<ReturnType<typeof openNode>>;
-type Network = Awaited<ReturnType<typeof openNetwork>>;
 
 /** Opens the keys, identity, tags, log and member table on this node's disk. @throws StartError */
 async function openNode({ values }: Config) {
@@ -221,61 +212,6 @@ async function openNetwork(
     secretBytes,
   };
   return { bind, follows, tailnet, transport, members, environment };
-}
-
-/** Opens the enabled integrations, and the state copies of the SLURM controller. */
-async function openServices(
-  { values }: Config,
-  { log }: Node,
-  { transport, members }: Network,
-  ready: Promise<Administered>,
-) {
-  const { dataDir } = values;
-  const calls = new PeerCalls(transport);
-  const copies = await StateCopies.open({
-    ...copiedState,
-    ...clocks,
-    folder: join(dataDir, 'copies', 'slurm-controller'),
-    link: peer => new StateLink(transport, peer, setTimer),
-    describe: peer => calls.describeCopy(peer),
-    onProblem: why =>
-      log.warn({ event: 'copy.failed' }, `the copy of the SLURM queue is not up to date: ${why}`),
-  });
-  transport.serve(stateHandlers(copies, members));
-  const counterparts = (service: string): Counterparts => ({
-    ask: (peer, question) => calls.counterpart(peer, service, question),
-  });
-  const known: readonly Integration[] = [
-    slurmIntegration({
-      fencingFile: join(dataDir, 'fencing.json'),
-      takenFile: join(dataDir, 'slurm-taken'),
-      retry: retryWithBackoff,
-      copies,
-      remember: async jobs => recordJobs(await ready, 'slurm', jobs),
-      startsAccounting: values['integrations.slurm.accounting'],
-      counterparts: counterparts('slurm'),
-    }),
-    k3sIntegration({
-      fencingFile: join(dataDir, 'fencing-k3s.json'),
-      markFile: join(dataDir, 'k3s.json'),
-      retry: retryWithBackoff,
-      kube: kubeClient(),
-      wallMs,
-      counterparts: counterparts('k3s'),
-    }),
-    // Do not store this list in the data folder. An installation from a USB stick copies the accounts but not the data folder, and
-    // ClusterOS needs the list to manage the copied accounts.
-    usersIntegration(join(dirname(values.clusterKey), 'accounts.json')),
-    homeIntegration({ fencingFile: join(dataDir, 'fencing-home.json'), retry: retryWithBackoff }),
-    accessIntegration,
-  ];
-  const integrations: Integration[] = [];
-  for (const integration of known) {
-    const enabled = values[`integrations.${integration.name as 'slurm' | 'k3s'}.enabled`];
-    if (enabled === true) await refuseWithout(integration);
-    if (enabled !== false) integrations.push(integration);
-  }
-  return { calls, copies, integrations };
 }
 
 /** Creates a logger that writes one line of JSON for each event to stdout. */
@@ -355,20 +291,4 @@ async function refuseAfterConflict(dataDir: string): Promise<void> {
     `${what}. If this cluster has no other member, delete ${marker} instead`,
     exitCode.denied,
   );
-}
-
-const missingTexts: Readonly<Record<string, string>> = {
-  slurm:
-    'setting integrations.slurm.enabled is true, but slurmctld and slurmd are not installed: ' +
-    'run "apt-get install slurm-wlm munge", or change the setting to auto',
-  k3s:
-    'setting integrations.k3s.enabled is true, but this machine has no k3s that ClusterOS can use: ' +
-    'copy the k3s binary to /usr/local/bin, or change the setting to auto',
-};
-
-/** @throws StartError if the settings require an integration whose programs are not installed */
-async function refuseWithout({ name, capabilities }: Integration): Promise<void> {
-  const found = await capabilities(realHost());
-  if (!found.some(capability => capability.startsWith(`${name}-`)))
-    throw usageError(missingTexts[name] ?? `${name} is not installed`);
 }

@@ -1,6 +1,6 @@
 // Runs the reconciler of one role group on this machine, after each change and periodically. Never runs two passes at the same time.
 import type { ClusterView, ServiceReport } from '../../integrations/cluster-view.ts';
-import type { RoleGroup } from '../../integrations/reconciler.ts';
+import type { RoleGroup } from '../../integrations/integration.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
 import { reconcileIntervalMs, reconcileSoonMs } from '../limits.ts';
 import type { AgentContext } from '../runtime/context.ts';

@@ -1,7 +1,7 @@
 // The settings of an agent, and what its parts share.
 import type { FoundingPolicy } from '../../election/founding.ts';
 import type { ElectionInput } from '../../election/messages.ts';
-import type { Integration } from '../../integrations/reconciler.ts';
+import type { Integration } from '../../integrations/integration.ts';
 import type { Membership } from '../../membership/membership.ts';
 import type { MembershipInput } from '../../membership/messages.ts';
 import type { Sealer } from '../identity/sealing.ts';

@@ -1,6 +1,6 @@
 // The access integration: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
 import { entriesOf } from '../getent.ts';
-import type { Integration } from '../reconciler.ts';
+import type { Integration } from '../integration.ts';
 import { readable } from '../settings-file.ts';
 import { type AccessSettings, service, settingsFrom, settingsOf } from './settings.ts';
 

@@ -2,8 +2,9 @@
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
+import type { Integration, SettingsChecker } from '../integration.ts';
 import { homeCopies } from '../limits.ts';
-import { type Integration, type Retry, reconcile, type SettingsChecker } from '../reconciler.ts';
+import { type Retry, reconcile } from '../reconciler.ts';
 import { serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
 import { filesToHeal } from './gluster.ts';

@@ -1,5 +1,5 @@
 // Names and paths of the home integration.
-import type { SecretKey } from '../reconciler.ts';
+import type { SecretKey } from '../integration.ts';
 
 /** Seed of the key that signs all members' GlusterFS certificates. An Ed25519 key has 32 bytes (RFC 8032). */
 export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };

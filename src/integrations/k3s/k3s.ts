@@ -1,7 +1,9 @@
 // The Kubernetes integration: connects its parts, and answers requests from other members.
 import type { Counterparts } from '../counterparts.ts';
 import { fenceIn } from '../fencing.ts';
-import type { Integration, Retry } from '../reconciler.ts';
+import type { Integration } from '../integration.ts';
+import type { Retry } from '../reconciler.ts';
+import type { ServiceCommands } from '../service-commands.ts';
 import { type Workload, workloadQuestion } from '../workload.ts';
 import type { Kube } from './api/kube-client.ts';
 import { hasRole } from './api/member-requests.ts';
@@ -30,6 +32,19 @@ export interface K3sOptions {
   readonly wallMs: () => number;
 }
 
+const commands: ServiceCommands = {
+  idleReason,
+  forgetHarm,
+  callees(view, verb, argument) {
+    const nodes = calleesOf(view, verb);
+    return nodes && { nodes, question: `operator ${verb} ${argument}` };
+  },
+  recoverable(view, node) {
+    const assignment = holdersOf(view, roles.server).find(each => each.node === node);
+    return assignment && { assignment, steps: recoverParts };
+  },
+};
+
 export function k3sIntegration(options: K3sOptions): Integration {
   const { fencingFile, markFile, retry, counterparts, kube, wallMs } = options;
   const fence = fenceIn(fencingFile);
@@ -43,17 +58,8 @@ export function k3sIntegration(options: K3sOptions): Integration {
     settings: settingsChecker,
     capabilities: host => k3sCapabilities(host, markFile),
     decide: decideK3s,
-    idleReason,
     removalHarm,
-    forgetHarm,
-    callees(view, verb, argument) {
-      const nodes = calleesOf(view, verb);
-      return nodes && { nodes, question: `operator ${verb} ${argument}` };
-    },
-    recoverable(view, node) {
-      const assignment = holdersOf(view, roles.server).find(each => each.node === node);
-      return assignment && { assignment, steps: recoverParts };
-    },
+    commands,
     withdraw: host => withdrawK3s(host, markFile, wallMs()),
     async answer(host, question, asker) {
       const view = nodeRoles.lastView;

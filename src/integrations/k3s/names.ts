@@ -1,5 +1,5 @@
 // Names that are shared within the k3s integration: roles, steps, secrets, labels and k3s files.
-import type { SecretKey } from '../reconciler.ts';
+import type { SecretKey } from '../integration.ts';
 
 export const service = 'k3s';
 

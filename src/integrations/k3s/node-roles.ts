@@ -3,7 +3,8 @@ import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts'
 import type { Fence } from '../fencing.ts';
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
-import { type Retry, type RoleGroup, reconcile, Waiting } from '../reconciler.ts';
+import type { RoleGroup } from '../integration.ts';
+import { type Retry, reconcile, Waiting } from '../reconciler.ts';
 import { oneLine, serviceErrorFrom } from '../service-error.ts';
 import type { Step } from '../step.ts';
 import { K3sAgent } from './agent.ts';

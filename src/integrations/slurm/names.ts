@@ -1,5 +1,5 @@
 // Names, ports and paths of the SLURM integration. SLURM's own paths are those of Debian's packages.
-import type { SecretKey } from '../reconciler.ts';
+import type { SecretKey } from '../integration.ts';
 
 export const service = 'slurm';
 /** munged accepts keys of 32 to 1024 bytes (munged(8)). A long key has no disadvantage. */

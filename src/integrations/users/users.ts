@@ -3,7 +3,7 @@ import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { isMounted } from '../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../home/settings.ts';
 import type { Host } from '../host.ts';
-import { type Integration, newerSettings, type SettingsChecker } from '../reconciler.ts';
+import { type Integration, newerSettings, type SettingsChecker } from '../integration.ts';
 import { messageOf, oneLine } from '../service-error.ts';
 import { matchAccounts, systemGroups, withTheirId } from './accounts.ts';
 import { createHomes } from './homes.ts';

@@ -1,6 +1,6 @@
 // Checks new Kubernetes settings against the cluster, and lists their effects.
 import type { ClusterView } from '../../cluster-view.ts';
-import type { SettingsChecker } from '../../reconciler.ts';
+import type { SettingsChecker } from '../../integration.ts';
 import { readable } from '../../settings-file.ts';
 import { caSecret, service } from '../names.ts';
 import { compareVersions, versionFrom, versionOf } from '../versions.ts';

@@ -4,8 +4,9 @@ import type { ClusterView, OperationView, ServiceReport } from '../../cluster-vi
 import { beginsInMs } from '../../exclusive-role.ts';
 import type { Fence } from '../../fencing.ts';
 import type { Host } from '../../host.ts';
+import type { RoleGroup } from '../../integration.ts';
 import { hasJoined } from '../../joins.ts';
-import { type RoleGroup, Waiting } from '../../reconciler.ts';
+import { Waiting } from '../../reconciler.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../service-error.ts';
 import type { EtcdMember, Kube, KubeNode, KubePod } from '../api/kube-client.ts';
 import type { Admission, NodeStatus } from '../api/member-requests.ts';

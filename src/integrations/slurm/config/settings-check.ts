@@ -2,7 +2,7 @@
 import type { ClusterView, Decision } from '../../cluster-view.ts';
 import { counted } from '../../counted.ts';
 import type { Host } from '../../host.ts';
-import type { SettingsChecker } from '../../reconciler.ts';
+import type { SettingsChecker } from '../../integration.ts';
 import { readable } from '../../settings-file.ts';
 import { squeue } from '../commands.ts';
 import { service } from '../names.ts';

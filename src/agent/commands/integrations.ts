@@ -1,0 +1,113 @@
+// Creates the integrations that the agent runs. To add an integration, add it to the list in `allIntegrations`.
+import { dirname, join } from 'node:path';
+import type { Logger } from 'pino';
+import { accessIntegration } from '../../integrations/access/access.ts';
+import type { Counterparts } from '../../integrations/counterparts.ts';
+import { homeIntegration } from '../../integrations/home/home.ts';
+import { realHost } from '../../integrations/host.ts';
+import type { Integration } from '../../integrations/integration.ts';
+import { kubeClient } from '../../integrations/k3s/api/kube-client.ts';
+import { k3sIntegration } from '../../integrations/k3s/k3s.ts';
+import { retryWithBackoff } from '../../integrations/reconciler.ts';
+import { copiedState } from '../../integrations/slurm/names.ts';
+import { slurmIntegration } from '../../integrations/slurm/slurm.ts';
+import { usersIntegration } from '../../integrations/users/users.ts';
+import type { Administered } from '../admin/requests.ts';
+import { recordJobs } from '../admin/services.ts';
+import type { Config } from '../config.ts';
+import type { PeerCalls } from '../peers/calls.ts';
+import type { GrpcPeerTransport } from '../peers/transport.ts';
+import { StateCopies } from '../replication/state-copies.ts';
+import { StateLink } from '../replication/state-link.ts';
+import type { Environment } from '../runtime/environment.ts';
+import { usageError } from '../start-error.ts';
+
+/** The parts of the agent that integrations use. */
+interface AgentParts {
+  readonly calls: PeerCalls;
+  readonly copies: StateCopies;
+  readonly wallMs: () => number;
+  /** Resolves when the agent has started. */
+  readonly admin: Promise<Administered>;
+}
+
+function allIntegrations({ values }: Config, { calls, copies, wallMs, admin }: AgentParts): Integration[] {
+  const { dataDir } = values;
+  const counterparts = (service: string): Counterparts => ({
+    ask: (peer, question) => calls.counterpart(peer, service, question),
+  });
+  return [
+    slurmIntegration({
+      fencingFile: join(dataDir, 'fencing.json'),
+      takenFile: join(dataDir, 'slurm-taken'),
+      retry: retryWithBackoff,
+      copies,
+      remember: async jobs => recordJobs(await admin, 'slurm', jobs),
+      startsAccounting: values['integrations.slurm.accounting'],
+      counterparts: counterparts('slurm'),
+    }),
+    k3sIntegration({
+      fencingFile: join(dataDir, 'fencing-k3s.json'),
+      markFile: join(dataDir, 'k3s.json'),
+      retry: retryWithBackoff,
+      kube: kubeClient(),
+      wallMs,
+      counterparts: counterparts('k3s'),
+    }),
+    // Do not store this list in the data folder. An installation from a USB stick copies the accounts but not the data folder, and
+    // ClusterOS needs the list to manage the copied accounts.
+    usersIntegration(join(dirname(values.clusterKey), 'accounts.json')),
+    homeIntegration({ fencingFile: join(dataDir, 'fencing-home.json'), retry: retryWithBackoff }),
+    accessIntegration,
+  ];
+}
+
+/** Returns the integrations that the settings do not disable. @throws StartError if the programs of a required one are missing */
+export async function enabledIntegrations(config: Config, parts: AgentParts): Promise<Integration[]> {
+  const integrations: Integration[] = [];
+  for (const integration of allIntegrations(config, parts)) {
+    const enabled = config.values[`integrations.${integration.name as 'slurm' | 'k3s'}.enabled`];
+    if (enabled === true) await refuseWithout(integration);
+    if (enabled !== false) integrations.push(integration);
+  }
+  return integrations;
+}
+
+const missingTexts: Readonly<Record<string, string>> = {
+  slurm:
+    'setting integrations.slurm.enabled is true, but slurmctld and slurmd are not installed: ' +
+    'run "apt-get install slurm-wlm munge", or change the setting to auto',
+  k3s:
+    'setting integrations.k3s.enabled is true, but this machine has no k3s that ClusterOS can use: ' +
+    'copy the k3s binary to /usr/local/bin, or change the setting to auto',
+};
+
+/** @throws StartError if the settings require an integration whose programs are not installed */
+async function refuseWithout({ name, capabilities }: Integration): Promise<void> {
+  const found = await capabilities(realHost());
+  if (!found.some(capability => capability.startsWith(`${name}-`)))
+    throw usageError(missingTexts[name] ?? `${name} is not installed`);
+}
+
+interface CopyParts {
+  readonly transport: GrpcPeerTransport;
+  readonly calls: PeerCalls;
+  readonly log: Logger;
+  readonly clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>;
+}
+
+/** Opens this node's copy of the SLURM controller's state folder. */
+export function openCopies(
+  dataDir: string,
+  { transport, calls, log, clocks }: CopyParts,
+): Promise<StateCopies> {
+  return StateCopies.open({
+    ...copiedState,
+    ...clocks,
+    folder: join(dataDir, 'copies', 'slurm-controller'),
+    link: peer => new StateLink(transport, peer, clocks.setTimer),
+    describe: peer => calls.describeCopy(peer),
+    onProblem: why =>
+      log.warn({ event: 'copy.failed' }, `the copy of the SLURM queue is not up to date: ${why}`),
+  });
+}

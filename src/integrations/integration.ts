@@ -1,0 +1,96 @@
+// The interface between the agent and a service that it runs.
+import type { ClusterView, Decision, ServiceReport } from './cluster-view.ts';
+import type { Host } from './host.ts';
+import type { ServiceCommands } from './service-commands.ts';
+
+/** One or more roles of a service that a node reconciles one at a time. */
+export interface RoleGroup {
+  readonly name: string;
+  /** True if the group needs another pass soon, even if it reports no problem. */
+  isRestless?(): boolean;
+  /**
+   * Runs one pass over the group's roles on this node. Resolves with a report for each role. `onReport` receives reports while the pass is
+   * still running.
+   */
+  pass(
+    host: Host,
+    view: ClusterView,
+    onReport: (report: ServiceReport) => void,
+  ): Promise<readonly ServiceReport[]>;
+}
+
+/** A secret in the log that consists of random bytes. */
+export interface SecretKey {
+  /** Name in the log, such as `slurm/munge.key`. */
+  readonly name: string;
+  readonly bytes: number;
+  /** Roles that use the secret; absent if all roles do. */
+  readonly roles?: readonly string[];
+}
+
+export const newerSettings =
+  'the current settings were written by a newer version of ClusterOS: run this command on a member with that version';
+
+/** Checks an operator's settings for a service. */
+export interface SettingsChecker {
+  /** Set if every member applies the settings itself. Otherwise, only the node with the exclusive role does. */
+  readonly onEveryMember?: true;
+  /**
+   * Returns the settings from the log, completed with default values; undefined if this version of ClusterOS cannot read them. An operator
+   * who then changed a single setting would reset all others.
+   */
+  inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
+  /** Checks requested settings, as far as this machine can. Returns their effect, or the reason why they are rejected. */
+  judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
+}
+
+export interface Judgement {
+  /** The settings to save in the log. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /** What would change, as text for the operator. */
+  readonly changes: readonly string[];
+  /** What would be lost, such as running jobs, as text for the operator. */
+  readonly harms: readonly string[];
+}
+
+/** A service that the agent can run, such as SLURM or k3s. */
+export interface Integration {
+  readonly name: string;
+  /** Returns what this machine can do for the service, such as `slurm-worker`. The result is gossiped. */
+  capabilities(host: Host): Promise<string[]>;
+  /** The service's secrets in the log that can be replaced while the service runs. */
+  readonly keys: readonly SecretKey[];
+  readonly settings: SettingsChecker;
+  /** Names of the service's secrets that must match data on the machines, and are therefore never restored from a backup. */
+  readonly boundSecrets?: readonly string[];
+  /** Returns the decisions that are due; empty if there are none. Runs only on the leader. Pure. */
+  decide(view: ClusterView): Decision[];
+  /**
+   * Stops the service's exclusive role on this node at once, without waiting for a running pass. Called when the node may no longer act in
+   * the role. Resolves with true if anything was running. A service without an exclusive role has neither this method nor `renew`.
+   */
+  lapse?(host: Host): Promise<boolean>;
+  /** Lets this node act in its exclusive role for `leftMs()` from now. Called repeatedly while the role lease is valid. */
+  renew?(host: Host, leftMs: () => number): Promise<void>;
+  /**
+   * Stops the exclusive role on this node, and lets the standby nodes copy its final state. Called before the agent stops, when no pass is
+   * running.
+   */
+  stop?(host: Host, view: ClusterView): Promise<void>;
+  /**
+   * Stops everything that runs for the service on this node, and deletes its keys and settings. Called after the node has been removed from
+   * the cluster, when no pass is running. Resolves with a message about anything that is left; empty if nothing is left.
+   */
+  withdraw(host: Host): Promise<string>;
+  /**
+   * Answers a question from the same integration on the node `asker` (counterparts.ts). If there is no answer, rejects with an Error whose
+   * message is for the operator.
+   */
+  answer?(host: Host, question: string, asker: string): Promise<string>;
+  /** Absent if the service has no commands of its own for operators. */
+  readonly commands?: ServiceCommands;
+  /** Why a member should not be removed now, and the fix, as text for the operator; empty if the member can be removed. Pure. */
+  removalHarm?(view: ClusterView, node: string): string;
+  /** Groups that are reconciled in parallel, so a waiting role does not delay the other groups. */
+  readonly roleGroups: readonly RoleGroup[];
+}

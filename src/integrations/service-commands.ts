@@ -1,0 +1,23 @@
+// Commands for a service that keeps its own datastore, such as `clusterctl k3s snapshot`, `recover` and `forget`. All methods are pure.
+import type { Assignment, ClusterView } from './cluster-view.ts';
+
+export interface ServiceCommands {
+  /**
+   * Returns the IDs of the members that can run the operator's command `verb`, best first, and the question to send to them. Undefined if
+   * the verb is unknown.
+   */
+  callees(
+    view: ClusterView,
+    verb: string,
+    argument: string,
+  ): { readonly nodes: readonly string[]; readonly question: string } | undefined;
+  /** Returns the assignment and the steps with which `node` can recover the service from its own data; undefined if it cannot. */
+  recoverable(
+    view: ClusterView,
+    node: string,
+  ): { readonly assignment: Assignment; readonly steps: readonly string[] } | undefined;
+  /** Why the service's data must not be discarded now, as text for the operator; empty if it can be discarded. */
+  forgetHarm(view: ClusterView): string;
+  /** Why no member has a role in the service, and the fix, as text for the operator; empty if some member has a role. */
+  idleReason(view: ClusterView): string;
+}
