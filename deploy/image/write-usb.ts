@@ -11,7 +11,12 @@ import { Command } from 'commander';
 import { confirmed } from '../../src/boot/confirmation.ts';
 import { isRemovable } from '../../src/boot/disks/devices.ts';
 import { BootError, exitCode, type Problem, runProgram } from '../../src/boot/exit.ts';
-import { inspectDisk, inspectDisks, inspectMachine, refuseIfChanged } from '../../src/boot/install/look.ts';
+import {
+  inspectDisk,
+  inspectDisks,
+  inspectMachine,
+  refuseIfChanged,
+} from '../../src/boot/install/inspect.ts';
 import {
   chosenDisk,
   contentText,

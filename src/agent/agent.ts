@@ -1,7 +1,7 @@
 // Connects membership, election and the service reconciler. The agent accesses the outside world only through its Environment, so that the
 // simulator can run the same class.
 
-import { type ClusterState, knownLevel } from '../election/cluster-state.ts';
+import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
 import { nodeNameFrom } from '../election/command.ts';
 import { Election } from '../election/election.ts';
 import type { Configuration } from '../election/quorum.ts';
@@ -72,7 +72,7 @@ export class Agent {
 
   /** Loads the saved state, listens for peers and starts all parts. Rejects with a StartError on failure. */
   static async start(options: AgentOptions, environment: Environment): Promise<Agent> {
-    const { id, epoch, name, version, address, tags, level = knownLevel } = options;
+    const { id, epoch, name, version, address, tags, level = clusterVersionMax } = options;
     const saved = await environment.logStore.load();
     const known = await environment.tableStore.load();
     const capabilities = await Promise.all([

@@ -5,7 +5,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { z } from 'zod';
 import { isTailnetAddress } from '../api/tailnet-range.ts';
 import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
-import type { FoundingPolicy } from '../election/founding.ts';
+import type { FoundingPolicy } from '../election/bootstrap.ts';
 import { nearestName } from '../integrations/settings-file.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
 import { tagProblem } from '../membership/claim-codec.ts';

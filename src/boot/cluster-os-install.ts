@@ -15,12 +15,13 @@ import {
   inspectDisks,
   inspectMachine,
   refuseIfChanged,
-} from './install/look.ts';
+} from './install/inspect.ts';
 import {
   chosenDisk,
   consentFor,
   contentText,
   type Disk,
+  type DiskSelector,
   deviceText,
   diskRefusals,
   installSteps,
@@ -28,7 +29,6 @@ import {
   type Machine,
   machineRefusals,
   requiredBytes,
-  type Wish,
   wishFrom,
 } from './install/plan.ts';
 
@@ -103,7 +103,7 @@ async function main(): Promise<number> {
   await confirm(disk, machine, wish, flags.yes === true);
   await refuseIfChanged(host, disk);
   // Load the code that writes to a disk only now, so that the read-only commands cannot run it.
-  const { Installation } = await import('./install/work.ts');
+  const { Installation } = await import('./install/install.ts');
   await new Installation(host, machine, disk).run();
   console.log(doneText(device.path));
   return exitCode.done;
@@ -167,7 +167,7 @@ function planText({ device, content }: Disk, machine: Machine): string {
 }
 
 /** @throws BootError unless the operator confirms or `--yes` is enough */
-async function confirm(disk: Disk, machine: Machine, wish: Wish, saysYes: boolean): Promise<void> {
+async function confirm(disk: Disk, machine: Machine, wish: DiskSelector, saysYes: boolean): Promise<void> {
   const consent = consentFor(disk, machine, wish, saysYes);
   console.error(planText(disk, machine));
   if (consent === 'none') return;

@@ -6,9 +6,9 @@ import { realHost } from '../integrations/host.ts';
 import { inspectDevices } from './disks/devices.ts';
 import { BootError, exitCode, newProgram, runProgram } from './exit.ts';
 import { grubTimeoutMs } from './limits.ts';
+import { replaceWhole } from './loader/atomic-replace.ts';
 import { bootProblems, espFolder, hostArchitecture, loaderName } from './loader/grub.ts';
-import { replaceWhole } from './loader/placing.ts';
-import { renewalFrom, stagingFolder } from './loader/renewal.ts';
+import { renewalFrom, stagingFolder } from './loader/reinstall-plan.ts';
 
 const program = newProgram(
   'renew-boot-loader',

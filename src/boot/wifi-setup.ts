@@ -9,7 +9,7 @@ import { readPrivateFile } from './env-file.ts';
 import { BootError, exitCode, newProgram, runProgram, timeoutMsFrom } from './exit.ts';
 import { peerPortDefault, wifiTrialTimeoutMsDefault } from './limits.ts';
 import { Secrets } from './secrets.ts';
-import { checkReach } from './tailnet/reach.ts';
+import { checkReach } from './tailnet/reachability.ts';
 import {
   applyWifi,
   cardsOf,

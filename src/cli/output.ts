@@ -5,7 +5,7 @@ import { plain, type Shell } from './shell.ts';
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type Format = (typeof formats)[number];
 /** The formats of commands that do not print a list. */
-export const sheetFormats: readonly Format[] = ['table', 'json', 'yaml'];
+export const detailFormats: readonly Format[] = ['table', 'json', 'yaml'];
 
 export interface Output {
   readonly shell: Shell;

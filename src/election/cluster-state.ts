@@ -156,7 +156,7 @@ export interface ClusterState {
 }
 
 /** The highest cluster version that this program supports. */
-export const knownLevel = 2;
+export const clusterVersionMax = 2;
 
 export const emptyState: ClusterState = {
   level: 1,

@@ -2,15 +2,15 @@
 // tasks.
 
 import { applyCommand } from './apply-command.ts';
-import { type ClusterState, emptyState, knownLevel } from './cluster-state.ts';
+import { Discovery, type FoundingPolicy } from './bootstrap.ts';
+import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
 import type { Command, Entry } from './command.ts';
 import { expulsionOf } from './expulsion.ts';
-import { Discovery, type FoundingPolicy } from './founding.ts';
 import { LeaderTasks } from './leader-tasks.ts';
 import { snapshotEntries } from './limits.ts';
+import { isKnown, leaps, objectionTo } from './message-checks.ts';
 import type { ElectionEffect, ElectionInput, ElectionMessage } from './messages.ts';
 import { Notices } from './notices.ts';
-import { isKnown, leaps, objectionTo } from './objections.ts';
 import { ObserverSync } from './observer-sync.ts';
 import { Outbox } from './outbox.ts';
 import { isMember } from './quorum.ts';
@@ -67,7 +67,7 @@ export class Election {
   constructor(options: ElectionOptions) {
     const { id, bootstrap, saved, random, nowMs } = options;
     this.#options = options;
-    this.#level = options.level ?? knownLevel;
+    this.#level = options.level ?? clusterVersionMax;
     this.#leaderTasks = new LeaderTasks(id, this.#level);
     this.#discovery = new Discovery(id, bootstrap, nowMs);
     this.raft = new Raft(id, saved, this.#outbox, random, nowMs);

@@ -91,7 +91,7 @@ export const nodeNameLengthMax = 63;
 /** If a new node has the same name and hardware as a member that seems to be alive, the leader waits this long before it admits the node under another name. If the new node is the same machine after a reinstallation, the old member will have been declared dead by then. */
 export const formerSelfWaitMs = 15_000;
 /** Maximum amount by which the term in a message may exceed this node's term. Each election raises the term by only one, so an honest node is never further ahead. */
-export const termLeapMax = 2 ** 20;
+export const termJumpMax = 2 ** 20;
 /** Maximum number of new nodes that the leader admits immediately. This is enough for a rack that is switched on at once. */
 export const admissionBurst = 100;
 /** Each time this period passes, the leader may admit one more node immediately, up to `admissionBurst` nodes. */

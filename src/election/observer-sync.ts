@@ -10,8 +10,8 @@ import {
   snapshotRetryMs,
   snapshotTriesMax,
 } from './limits.ts';
+import { isKnown } from './message-checks.ts';
 import type { MessageOf } from './messages.ts';
-import { isKnown } from './objections.ts';
 import type { Outbox } from './outbox.ts';
 import { isMember } from './quorum.ts';
 import type { Raft } from './raft.ts';

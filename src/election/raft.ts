@@ -11,7 +11,7 @@ import {
   electionTimeoutMinMs,
   lostLeaderMs,
   lostLeaderTurnMs,
-  termLeapMax,
+  termJumpMax,
   unfitElectionTimeouts,
 } from './limits.ts';
 import type { MessageOf, Role } from './messages.ts';
@@ -180,7 +180,7 @@ export class Raft {
 
   /** Raises the term by the largest step that other nodes accept. */
   approachTerm(nowMs: number): void {
-    this.#stepDown(this.term + termLeapMax, nowMs);
+    this.#stepDown(this.term + termJumpMax, nowMs);
   }
 
   /** Called after every input, because it may have committed a configuration without this node. */

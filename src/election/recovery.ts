@@ -2,7 +2,7 @@
 // makes a backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses it with the old
 // one.
 import { applyCommand } from './apply-command.ts';
-import { type ClusterState, emptyState, knownLevel } from './cluster-state.ts';
+import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
 import { recoveryIndexGap } from './limits.ts';
 import type { Save } from './messages.ts';
 import type { Saved } from './replica.ts';
@@ -29,9 +29,9 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   if (saved.clusterId === '')
     throw new Error('this node does not belong to a cluster, so there is nothing to recover');
   const state = stateIn(saved);
-  if (state.level > knownLevel)
+  if (state.level > clusterVersionMax)
     throw new Error(
-      `this cluster uses cluster version ${state.level}, but this program supports only versions up to ${knownLevel}: upgrade ClusterOS first`,
+      `this cluster uses cluster version ${state.level}, but this program supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
     );
   if (!Object.hasOwn(state.nodes, node))
     throw new Error("this node's log does not list it as a member of the cluster: recover from another node");

@@ -197,6 +197,6 @@ export const formerClustersMax = 8;
 /** Largest epoch, incarnation or size that is accepted. At one change per millisecond, a counter would take three centuries to reach this value. */
 export const absurdCount = 10 ** 13;
 /** Maximum amount by which an incarnation may exceed the last known one of the same epoch. This allows one change per second for a year. */
-export const incarnationLeapMax = 40_000_000;
+export const incarnationJumpMax = 40_000_000;
 /** Maximum number of duplicate identities that a node remembers, so that it reports each only once. */
 export const duplicatesRememberedMax = 1000;

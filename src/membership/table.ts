@@ -3,7 +3,7 @@ import { claimFrom, claimText } from './claim-codec.ts';
 import { TableDigest } from './digest.ts';
 import {
   endedStrangersMax,
-  incarnationLeapMax,
+  incarnationJumpMax,
   membersMax,
   reapDeadMs,
   reapLeftMs,
@@ -139,7 +139,7 @@ export class Table {
       return believed ? { ...nothing, subject: id, duplicate: claim } : { ...nothing, subject: id };
     }
     if (!before && epoch <= (this.#tombstones.get(id) ?? -1)) return reject('forgotten', id);
-    if (incarnation - (before?.epoch === epoch ? before.incarnation : 0) > incarnationLeapMax)
+    if (incarnation - (before?.epoch === epoch ? before.incarnation : 0) > incarnationJumpMax)
       return reject('absurd', id);
     if (!this.#seal.verify(signed.publicKey, signed.body, signed.signature))
       return reject('bad-signature', id);

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { type Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { Caller } from '../../src/agent/admin/caller.ts';
 import { denied } from '../../src/agent/admin/refusal.ts';
-import { type Administered, adminHandlers, requests } from '../../src/agent/admin/requests.ts';
+import { type AdminContext, adminHandlers, requests } from '../../src/agent/admin/requests.ts';
 import { v1 } from '../../src/api/proto.ts';
 import { accessRoles } from '../../src/integrations/access/settings.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -16,7 +16,7 @@ const { service } = v1.AdminService;
 async function refusedTo(t: TestContext, callerOf: () => Promise<Caller>): Promise<readonly string[]> {
   const server = new Server();
   // The requests that pass the check fail later, because there is no agent.
-  server.addService(service, adminHandlers({ agent: { options: {} } } as Administered, callerOf));
+  server.addService(service, adminHandlers({ agent: { options: {} } } as AdminContext, callerOf));
   const address = `unix:${join(await temporaryFolder(t), 'socket')}`;
   await new Promise<void>((resolve, reject) =>
     server.bindAsync(address, ServerCredentials.createInsecure(), error =>

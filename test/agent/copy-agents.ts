@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { recordSignerOf } from '../../src/agent/identity/identity.ts';
-import type { PeerAnswers } from '../../src/agent/peers/answers.ts';
 import { type PeerAddress, PeerCalls } from '../../src/agent/peers/calls.ts';
+import type { PeerHandlers } from '../../src/agent/peers/handlers.ts';
 import { KnownMembers } from '../../src/agent/peers/known-members.ts';
 import type { GrpcPeerTransport } from '../../src/agent/peers/transport.ts';
 import { StateCopies } from '../../src/agent/replication/state-copies.ts';
@@ -37,7 +37,7 @@ export async function startPeer<Served extends Pick<StateCopies, 'partsFor' | 'c
   const { transport, id, address } = await loopbackTransport(identity, { members, ...options });
   const copies = await open(transport);
   transport.serve(stateHandlers(copies, members));
-  transport.answer({ describeCopy: async () => copies.describe() } as unknown as PeerAnswers);
+  transport.answer({ describeCopy: async () => copies.describe() } as unknown as PeerHandlers);
   await transport.open({ epoch: 1, boot: `${number}`, name: `side-${number}`, address }, () => {});
   undoAfter(t, () => transport.close());
   return { id, address, transport, copies };

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { status } from '@grpc/grpc-js';
-import type { PeerAnswers } from '../../src/agent/peers/answers.ts';
 import { PeerCalls } from '../../src/agent/peers/calls.ts';
+import type { PeerHandlers } from '../../src/agent/peers/handlers.ts';
 import { TagError } from '../../src/agent/storage/tags.ts';
 import { openLoopback } from './loopback.ts';
 
@@ -15,7 +15,7 @@ async function openAgent(t: TestContext, name: string) {
   const calls = new PeerCalls(side.transport);
   t.after(() => calls.close());
   const decided: string[] = [];
-  const answers: PeerAnswers = {
+  const answers: PeerHandlers = {
     usage: async () => ({ load: 0.5, memoryAvailableMib: 1024 }),
     links: async ({ members }) => ({ links: members.map(member => ({ member, state: `seen by ${name}` })) }),
     tag: async ({ set }) => {
@@ -77,7 +77,7 @@ test('the errors for failed requests contain the reason, and a gRPC code', async
 
 test('only admitted members may send requests', async t => {
   const [{ calls, id }, b] = await pair(t);
-  const requests: Readonly<Record<keyof PeerAnswers, () => Promise<unknown>>> = {
+  const requests: Readonly<Record<keyof PeerHandlers, () => Promise<unknown>>> = {
     usage: () => calls.usage(b),
     links: () => calls.links(b, []),
     tag: () => calls.tag(b, { site: 'east' }, []),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import { tagMember } from '../../src/agent/admin/members.ts';
-import type { Administered } from '../../src/agent/admin/requests.ts';
+import type { AdminContext } from '../../src/agent/admin/requests.ts';
 import { callService, showService } from '../../src/agent/admin/services.ts';
 import { TagError } from '../../src/agent/storage/tags.ts';
 
@@ -27,7 +27,7 @@ const assignments = [
  * An agent on atlas, which is the SLURM controller and the Kubernetes coordinator. borea is a second Kubernetes server.
  * @param answer answers an operator's command for Kubernetes on the member with this id
  */
-function administered(
+function admin(
   answer: (id: string) => Promise<string> = async id => `from ${names[id]}`,
   nodes = ['a', 'b'],
 ) {
@@ -48,11 +48,11 @@ function administered(
       describeCopy: async () => ({ token: 5, generation: 3, atMs: 1000 }),
       callService: ({ id }: { readonly id: string }) => answer(id),
     },
-  } as unknown as Administered;
+  } as unknown as AdminContext;
 }
 
 test('a dead member is shown with its last report', async () => {
-  const { parts = [] } = await showService(administered(), { service: 'k3s' });
+  const { parts = [] } = await showService(admin(), { service: 'k3s' });
   assert.deepEqual(
     parts.map(({ member, memberState, report: own }) => [member, memberState, own?.state]),
     [
@@ -65,7 +65,7 @@ test('a dead member is shown with its last report', async () => {
 
 test('state copies are shown only for the service that has them', async () => {
   const copies = async (service: string) =>
-    (await showService(administered(), { service })).parts?.map(
+    (await showService(admin(), { service })).parts?.map(
       ({ member, report: own, holds, copy, copiedAtMs }) => [member, own?.role, holds, copy, copiedAtMs],
     );
   assert.deepEqual(await copies('slurm'), [['atlas', 'controller', true, 'current', 1000]]);
@@ -82,9 +82,9 @@ const failing = (code: status, message: string) => () =>
 
 test('the first reachable member answers, and no other member is asked after an error', async () => {
   const isAway = failing(status.UNAVAILABLE, 'no connection');
-  const first = administered(id => (id === 'a' ? isAway() : Promise.resolve('an answer')));
+  const first = admin(id => (id === 'a' ? isAway() : Promise.resolve('an answer')));
   assert.deepEqual(await callService(first, asked), { answer: 'an answer', member: 'borea' });
-  await assert.rejects(callService(administered(failing(status.INTERNAL, 'the disk is full')), asked), {
+  await assert.rejects(callService(admin(failing(status.INTERNAL, 'the disk is full')), asked), {
     code: status.FAILED_PRECONDITION,
     reason: 'member-failed',
     message: 'atlas: the disk is full',
@@ -95,20 +95,20 @@ test('if no member answers, the error names the member and the command to run ne
   const isAway = failing(status.UNAVAILABLE, 'no connection');
   const see = 'see "clusterctl service show k3s"';
   for (const [all, problem] of [
-    [administered(isAway), 'borea: no connection'],
-    [administered(isAway, []), 'no member can run "datastore" for k3s'],
+    [admin(isAway), 'borea: no connection'],
+    [admin(isAway, []), 'no member can run "datastore" for k3s'],
   ] as const)
     await assert.rejects(callService(all, asked), {
       code: status.UNAVAILABLE,
       reason: 'nobody-answers',
       message: `${problem}: ${see}`,
     });
-  await assert.rejects(callService(administered(), { ...asked, verb: 'sing' }), { reason: 'no-such-verb' });
+  await assert.rejects(callService(admin(), { ...asked, verb: 'sing' }), { reason: 'no-such-verb' });
 });
 
 test('an invalid tag of the own node is reported without the name of the error class', async () => {
   const peers = { tag: () => Promise.reject(new TagError('the tag is too long')) };
-  const own = { ...administered(), peers } as unknown as Administered;
+  const own = { ...admin(), peers } as unknown as AdminContext;
   await assert.rejects(tagMember(own, { member: 'atlas', set: {}, remove: [] }), {
     reason: 'bad-tag',
     message: 'the tag is too long',

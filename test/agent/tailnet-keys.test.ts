@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { noCaller } from '../../src/agent/admin/caller.ts';
 import { Refusal } from '../../src/agent/admin/refusal.ts';
-import type { Administered } from '../../src/agent/admin/requests.ts';
+import type { AdminContext } from '../../src/agent/admin/requests.ts';
 import { createTailnetKey, keepTailnetClient } from '../../src/agent/admin/tailnet-keys.ts';
 import { sealerFrom } from '../../src/agent/identity/sealing.ts';
 import { client, complaint, FakeApi, mintedKey } from '../boot/fake-api.ts';
@@ -29,7 +29,7 @@ function cluster(own = sealer) {
       return { refused: '', index: 1 };
     },
   };
-  return { administered: { agent, peers, caller: noCaller } as unknown as Administered, secrets, decided };
+  return { admin: { agent, peers, caller: noCaller } as unknown as AdminContext, secrets, decided };
 }
 
 async function api(t: TestContext) {
@@ -42,24 +42,24 @@ const override = { lifeS: 900, tags: [], description: 'a new machine' };
 
 test('the OAuth client is stored in encrypted form and creates auth keys', async t => {
   const fake = await api(t);
-  const { administered, secrets, decided } = cluster();
+  const { admin, secrets, decided } = cluster();
   const kept = { ...client, tags: ['tag:cluster'], apiUrl: fake.url };
-  await keepTailnetClient(administered, { ...kept, secret: `${client.secret}?ephemeral=false` });
+  await keepTailnetClient(admin, { ...kept, secret: `${client.secret}?ephemeral=false` });
   assert.deepEqual(decided, ['secret']);
   assert.ok(!JSON.stringify(secrets).includes(client.secret));
-  const made = await createTailnetKey(administered, override);
+  const made = await createTailnetKey(admin, override);
   assert.deepEqual([made.key, made.tags], [mintedKey, ['tag:cluster']]);
-  await keepTailnetClient(administered, { ...kept, id: '' });
+  await keepTailnetClient(admin, { ...kept, id: '' });
   assert.deepEqual(decided, ['secret', 'replace-secret']);
-  await assert.rejects(createTailnetKey(administered, override), /has no OAuth client/);
+  await assert.rejects(createTailnetKey(admin, override), /has no OAuth client/);
 });
 
 test('an API error is reported with the fix and without the secret', async t => {
   const fake = await api(t);
   fake.tokens = [complaint(401, 'API token invalid')];
-  const { administered } = cluster();
-  await keepTailnetClient(administered, { ...client, tags: ['tag:cluster'], apiUrl: fake.url });
-  await assert.rejects(createTailnetKey(administered, override), (error: unknown) => {
+  const { admin } = cluster();
+  await keepTailnetClient(admin, { ...client, tags: ['tag:cluster'], apiUrl: fake.url });
+  await assert.rejects(createTailnetKey(admin, override), (error: unknown) => {
     assert.ok(error instanceof Refusal);
     assert.equal(error.reason, 'bad-client');
     assert.match(error.message, /rejected the OAuth client .*: create an OAuth client/);
@@ -69,13 +69,13 @@ test('an API error is reported with the fix and without the secret', async t => 
 });
 
 test('an OAuth client that was encrypted with another cluster key causes an error', async () => {
-  const { administered, secrets } = cluster();
+  const { admin, secrets } = cluster();
   secrets['tailscale/oauth-client'] = sealerFrom(new Uint8Array(32).fill(2), random).seal(random(10));
-  await assert.rejects(createTailnetKey(administered, override), /cannot decrypt it: store one with/);
+  await assert.rejects(createTailnetKey(admin, override), /cannot decrypt it: store one with/);
 });
 
 test('an invalid OAuth client, key lifetime or tag is rejected', async () => {
-  const { administered, decided } = cluster();
+  const { admin, decided } = cluster();
   const kept = { ...client, tags: ['tag:cluster'], apiUrl: '' };
   for (const [change, pattern] of [
     [{ secret: 'tskey?ephemeral=true' }, /its secret has ephemeral=true/],
@@ -86,12 +86,9 @@ test('an invalid OAuth client, key lifetime or tag is rejected', async () => {
     [{ apiUrl: 'http://192.0.2.1' }, /apiUrl: must use https/],
   ] as const)
     await assert.rejects(
-      keepTailnetClient(administered, { ...kept, ...change, tags: [...(change.tags ?? kept.tags)] }),
+      keepTailnetClient(admin, { ...kept, ...change, tags: [...(change.tags ?? kept.tags)] }),
       pattern,
     );
   assert.deepEqual(decided, []);
-  await assert.rejects(
-    createTailnetKey(administered, { ...override, lifeS: 0 }),
-    /use a value from 1s to 90d/,
-  );
+  await assert.rejects(createTailnetKey(admin, { ...override, lifeS: 0 }), /use a value from 1s to 90d/);
 });

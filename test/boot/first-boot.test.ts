@@ -6,7 +6,7 @@ import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { hostsWith, physicalCards, ruleName } from '../../src/boot/first-boot/host-name.ts';
+import { derivedHostName, hostsWith, physicalCards } from '../../src/boot/first-boot/host-name.ts';
 import { createIdentity } from '../../src/boot/first-boot/identity.ts';
 import { machineIdentity, writeEnrolment } from '../../src/integrations/tailscale/enrolment.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
@@ -138,12 +138,12 @@ test('the default host name comes from a wired card, or else from a WiFi card, o
   const card = (name: string, mac: string, isWifi = false) => ({ name, mac, isWifi });
   const wifi = card('wlan0', 'b8:27:eb:00:00:01', true);
   assert.equal(
-    ruleName([wifi, card('eno2', '00:00:00:00:00:02'), card('eno1', '00:00:00:AA:00:01')], ''),
+    derivedHostName([wifi, card('eno2', '00:00:00:00:00:02'), card('eno1', '00:00:00:AA:00:01')], ''),
     'node-aa0001',
   );
-  assert.equal(ruleName([wifi], 'ffffffff'), 'node-000001');
-  assert.equal(ruleName([], '0123456789'), 'node-456789');
-  assert.equal(ruleName([], ''), undefined);
+  assert.equal(derivedHostName([wifi], 'ffffffff'), 'node-000001');
+  assert.equal(derivedHostName([], '0123456789'), 'node-456789');
+  assert.equal(derivedHostName([], ''), undefined);
 });
 
 test('virtual cards, and cards without a permanent address, are not used for the host name', async () => {

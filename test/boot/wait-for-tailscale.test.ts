@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { describe } from 'node:test';
-import type { Status } from '../../src/integrations/tailscale/shapes.ts';
+import type { Status } from '../../src/integrations/tailscale/schemas.ts';
 import { device } from '../integrations/tailscale/fake-tailscaled.ts';
 import { type Bench, onBench as onAnyBench } from './bench.ts';
 

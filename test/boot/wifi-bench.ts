@@ -1,7 +1,7 @@
 // A fake machine whose only network is WiFi. netplan and the access points are fakes, time passes only in pauses, and the power can fail at
 // any step.
 
-import type { Reach } from '../../src/boot/tailnet/reach.ts';
+import type { Reach } from '../../src/boot/tailnet/reachability.ts';
 import { applyWifi, type WifiMachine } from '../../src/boot/wifi/apply.ts';
 import { tryWifi, type WifiTrial } from '../../src/boot/wifi/trial.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';

@@ -6,7 +6,7 @@ import {
   type LocalApiError,
   tailscaleLocalApi,
 } from '../../src/integrations/tailscale/local-api.ts';
-import { membersIn } from '../../src/integrations/tailscale/shapes.ts';
+import { membersIn } from '../../src/integrations/tailscale/schemas.ts';
 
 export interface LocalApiFixture {
   /** Socket of a running tailscaled whose tailnet has at least one peer. This node and the peer have the tag tag:cluster. */

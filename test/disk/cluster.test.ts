@@ -60,7 +60,7 @@ test('three machines form a cluster after power-on and run a job together', asyn
       `all three machines had a shell after ${seconds(shellAt)} s, and had run a job together after ${seconds(performance.now())} s`,
     );
   } catch (error) {
-    const words = machines.map(each => `${each.name}:\n  ${each.lastWords()}`).join('\n');
+    const words = machines.map(each => `${each.name}:\n  ${each.logTail()}`).join('\n');
     throw new Error(`${(error as Error).message}\n${words}`, { cause: error });
   }
 });

@@ -115,7 +115,7 @@ export class DiskMachine {
     this.#shell = new Shell({ port, keyFile: `${folder}/key`, socket: this.#file('ssh') });
     if (menuPicture !== undefined) await this.#untilMenu(menuPicture, deadline);
     while (!(await this.#shell.open())) {
-      const words = this.lastWords();
+      const words = this.logTail();
       const isPanic = words.includes('Kernel panic');
       const isLate = performance.now() > deadline;
       if (isPanic || isLate || !this.#qemu.isRunning) {
@@ -133,7 +133,7 @@ export class DiskMachine {
   async #untilMenu(picture: string, deadline: number): Promise<void> {
     while (!this.console().includes('automatically in'))
       if (!this.#qemu?.isRunning || performance.now() > deadline)
-        throw new Error(`the boot menu did not appear\n${this.lastWords()}`);
+        throw new Error(`the boot menu did not appear\n${this.logTail()}`);
       else await sleep(menuPollMs);
     await takePicture(this.#file('qmp'), picture);
   }
@@ -160,7 +160,7 @@ export class DiskMachine {
     try {
       await work();
     } catch (error) {
-      throw new Error(`${(error as Error).message}\n${this.lastWords()}`, { cause: error });
+      throw new Error(`${(error as Error).message}\n${this.logTail()}`, { cause: error });
     }
   }
 
@@ -190,7 +190,7 @@ export class DiskMachine {
     return stripVTControlCharacters(text).replaceAll('\r', '');
   }
 
-  lastWords(): string {
+  logTail(): string {
     return this.console().split('\n').filter(Boolean).slice(-consoleLinesMax).join('\n  ');
   }
 

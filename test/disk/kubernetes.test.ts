@@ -188,7 +188,7 @@ async function stateOf(machine: DiskMachine): Promise<string> {
     'journalctl -u k3s -u k3s-agent -n 60 --no-pager -o cat',
   ];
   const { stdout, stderr } = await machine.run(['sh', '-c', commands.join('; ')]);
-  return `${machine.name}:\n${stdout}${stderr}\n${machine.lastWords()}`;
+  return `${machine.name}:\n${stdout}${stderr}\n${machine.logTail()}`;
 }
 
 let hasFailed = false;

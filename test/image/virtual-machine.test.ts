@@ -54,7 +54,7 @@ test('a machine can shut down cleanly, and synced data survives a power cut', as
   await b.run(['sh', '-c', 'echo kept > /root/note; sync /root/note']);
   await Promise.all([a.shutDown(), b.powerOff()]);
   assert.deepEqual([a.isOn, b.isOn], [false, false]);
-  assert.match(a.lastWords(), /Power down|reboot: /);
+  assert.match(a.logTail(), /Power down|reboot: /);
   await b.powerOn();
   assert.equal((await b.run(['cat', '/root/note'])).stdout, 'kept\n');
 });

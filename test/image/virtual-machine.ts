@@ -83,7 +83,7 @@ export class VirtualMachine {
       const why = this.#whyNotBooting(deadline);
       if (why !== undefined) {
         await this.powerOff();
-        throw new Error(`${this.name} did not boot: ${why}\n${this.lastWords()}`);
+        throw new Error(`${this.name} did not boot: ${why}\n${this.logTail()}`);
       }
       await sleep(connectPauseMs);
     }
@@ -103,7 +103,7 @@ export class VirtualMachine {
     const end = this.#qemu?.exited;
     const late = sleep(powerOffTimeoutMs, 'late' as const, { ref: false });
     const how = await Promise.race([end, late]);
-    const words = this.lastWords();
+    const words = this.logTail();
     await this.powerOff();
     if (how === 'late')
       throw new Error(`${this.name} did not shut down in ${powerOffTimeoutMs} ms\n${words}`);
@@ -113,7 +113,7 @@ export class VirtualMachine {
   async run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     if (this.#shell === undefined) throw new Error(`${this.name} is off`);
     return await this.#shell.run(argv, options).catch((error: unknown) => {
-      throw new Error(`${this.name}: ${(error as Error).message}\n${this.lastWords()}`, { cause: error });
+      throw new Error(`${this.name}: ${(error as Error).message}\n${this.logTail()}`, { cause: error });
     });
   }
 
@@ -125,7 +125,7 @@ export class VirtualMachine {
   }
 
   /** Returns the last lines of the console output, for error messages. */
-  lastWords(): string {
+  logTail(): string {
     if (!existsSync(this.#console)) return `${this.name} has no console output`;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours of systemd
     const text = readFileSync(this.#console, 'utf8').replace(/\u001b\[[0-9;?]*[A-Za-z]|\r/g, '');
@@ -135,7 +135,7 @@ export class VirtualMachine {
 
   #whyNotBooting(deadline: number): string | undefined {
     if (!this.isOn) return `QEMU exited: ${this.#qemu?.stderr.join('; ')}`;
-    if (this.lastWords().includes('Kernel panic')) return 'kernel panic';
+    if (this.logTail().includes('Kernel panic')) return 'kernel panic';
     return performance.now() > deadline ? `no shell within ${bootTimeoutMs} ms` : undefined;
   }
 

@@ -1,4 +1,4 @@
-// The exact log lines that k3s v1.35.1 writes for each failure, for the unit tests and the in-memory fake. test/lab/k3s-words.test.ts
+// The exact log lines that k3s v1.35.1 writes for each failure, for the unit tests and the in-memory fake. test/lab/k3s-log-lines.test.ts
 // triggers each failure in the real k3s, and compares its log lines with these.
 
 const line = (level: string, text: string) =>

@@ -84,7 +84,7 @@ export class RunningAgent {
     return await waitFor(() => this.events.find(isIt), {
       timeoutMs,
       what: `${event} ${member ?? ''} on ${this.machine.name}`,
-      explain: () => this.lastWords(),
+      explain: () => this.logTail(),
     });
   }
 
@@ -107,7 +107,7 @@ export class RunningAgent {
   }
 
   /** Returns the last lines of the agent's log, for error messages. */
-  lastWords(lines = 15): string {
+  logTail(lines = 15): string {
     const words = this.child.stdout.slice(-lines).map(line => {
       const event = eventFrom(line);
       return event === undefined
@@ -149,9 +149,9 @@ export async function startAgent(
   await waitFor(() => hasStarted() || !child.isRunning, {
     timeoutMs: agentReadyTimeoutMs,
     what: `the agent on ${machine.name} to listen`,
-    explain: () => agent.lastWords(),
+    explain: () => agent.logTail(),
   });
-  if (!hasStarted()) throw new Error(`the agent on ${machine.name} exited immediately\n${agent.lastWords()}`);
+  if (!hasStarted()) throw new Error(`the agent on ${machine.name} exited immediately\n${agent.logTail()}`);
   return agent;
 }
 

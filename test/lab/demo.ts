@@ -4,7 +4,7 @@
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { clusterctlProgram, clusterctlText, type RunningAgent, startAgents } from './agent-host.ts';
-import { type Ground, openLab, openLoopback, whyNoHosts } from './demo-ground.ts';
+import { type Ground, openLab, openLoopback, whyNoHosts } from './demo-machines.ts';
 import { Narrator } from './demo-narrator.ts';
 import { Lab } from './lab.ts';
 import { demoClusterTimeoutMs, demoJobTimeoutMs, demoServicesTimeoutMs, graceMs } from './limits.ts';
@@ -168,7 +168,7 @@ try {
 } catch (error) {
   if (!isEnding) {
     process.stderr.write(`error: ${reasonOf(error)}\n`);
-    for (const agent of agents) process.stderr.write(`${agent.lastWords()}\n`);
+    for (const agent of agents) process.stderr.write(`${agent.logTail()}\n`);
   }
   await end(1);
 }

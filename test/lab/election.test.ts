@@ -82,7 +82,7 @@ test('a leader transfers leadership before it stops', async () => {
   const { host, leader } = await besideLeader();
   const stopped = cluster.agentOn(leader.name);
   stopped.kill('SIGTERM');
-  assert.equal((await stopped.child.exited).exitCode, 0, stopped.lastWords());
+  assert.equal((await stopped.child.exited).exitCode, 0, stopped.logTail());
   const { name, term, confirmed } = await leaderSeenBy(host);
   assert.notEqual(name, leader.name);
   assert.deepEqual([term, confirmed], [leader.term + 1, true], 'the term did not increase by exactly one');

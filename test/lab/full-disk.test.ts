@@ -54,7 +54,7 @@ function supervise(): { readonly exits: Exit[]; readonly words: string[]; stop()
       const exit = await agent.child.exited;
       if (!supervising || stopping) return;
       exits.push(exit);
-      words.push(agent.lastWords());
+      words.push(agent.logTail());
       await sleep(restartDelayMs);
       await trial.restart([small]).catch((error: unknown) => words.push(String(error)));
     }

@@ -77,7 +77,7 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   while (performance.now() < untilMs) {
     await new Promise(resolve => setTimeout(resolve, 2000));
     for (const { name } of hosts)
-      assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).lastWords());
+      assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).logTail());
     assert.ok(attack.isRunning, attack.stderr.join('\n'));
     answers.push(await durationOf(() => clusterctl(first, ['members'])));
   }

@@ -150,7 +150,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
     explain: () => `output of the clone:\n${clone.stdout.slice(-12).join('\n')}\n${clone.stderr}`,
   });
   const exit = await cluster.agentOn('node-b').child.exited;
-  assert.equal(exit.exitCode, 4, cluster.agentOn('node-b').lastWords());
+  assert.equal(exit.exitCode, 4, cluster.agentOn('node-b').logTail());
   assert.equal(cluster.eventsOf('node-b', 'identity.conflict').length, 1);
   await waitFor(() => clone.stdout.some(line => line.includes('identity.conflict')), {
     timeoutMs: 10_000,
@@ -162,7 +162,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
   assert.equal(again.exitCode, 4, again.stdout);
   assert.match(again.stderr, /delete \S+identity-conflict instead/);
   for (const name of ['node-a', 'node-c', 'node-d']) {
-    assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).lastWords());
+    assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).logTail());
     assert.deepEqual(
       cluster.eventsOf(name, 'member.failed').filter(({ member }) => member === 'node-b'),
       [],
@@ -184,6 +184,6 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
   await waitFor(isBack, {
     timeoutMs: 60_000,
     what: 'the original to join again',
-    explain: () => cluster.agentOn('node-b').lastWords(),
+    explain: () => cluster.agentOn('node-b').logTail(),
   });
 });

@@ -136,6 +136,6 @@ test('a removed member cannot join again with its old disk, and its agent report
   );
   const agent = await startAgent(third, { peers: [], settings: { 'integrations.slurm.enabled': false } });
   const { exitCode } = await agent.child.exited;
-  assert.equal(exitCode, 4, agent.lastWords());
-  assert.match(agent.lastWords(), /was permanently removed from cluster .* by an operator/);
+  assert.equal(exitCode, 4, agent.logTail());
+  assert.match(agent.logTail(), /was permanently removed from cluster .* by an operator/);
 });

@@ -50,7 +50,7 @@ async function served(hosts: readonly Host[], former: string): Promise<string> {
   const holder = await controllerSeenBy(first, {
     except: former,
     timeoutMs: 40_000,
-    explain: () => cluster.agentOn(first.name).lastWords(30),
+    explain: () => cluster.agentOn(first.name).logTail(30),
   });
   holders.push(holder);
   const answers = async (host: Host) => (await host.run(['timeout', '5', 'squeue', '-h'])).exitCode === 0;

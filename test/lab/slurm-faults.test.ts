@@ -373,7 +373,7 @@ test('if a node is cloned to another machine, only one of the two agents continu
     );
   cluster.agentOn(name).kill('SIGCONT');
   const { exitCode } = await cluster.agentOn(name).child.exited;
-  assert.equal(exitCode, 4, cluster.agentOn(name).lastWords());
+  assert.equal(exitCode, 4, cluster.agentOn(name).logTail());
   await waitFor(async () => (await slurmSays(name)).includes(` NodeAddr=${bystander.ip} `), {
     timeoutMs: 60_000,
     what: `SLURM to use the address ${bystander.ip} for ${name}`,

@@ -69,7 +69,7 @@ test('after `node-agent recover`, the remaining machine runs SLURM and its jobs 
   await waitFor(async () => (await left.run(['timeout', '5', 'squeue', '-h'])).exitCode === 0, {
     timeoutMs: 90_000,
     what: 'SLURM to respond',
-    explain: () => cluster.agentOn(left.name).lastWords(30),
+    explain: () => cluster.agentOn(left.name).logTail(30),
   });
   const next = await submit(left, 'true', '--mem', '10', '-w', left.name);
   for (const job of [next, long]) await untilEndedOnce(left, job, 120_000, all);

@@ -83,7 +83,7 @@ test('jobs are submitted right before the controller loses power', async () => {
   await controllerSeenBy(one, {
     except: former,
     timeoutMs: 40_000,
-    explain: () => cluster.agentOn(one.name).lastWords(30),
+    explain: () => cluster.agentOn(one.name).logTail(30),
   });
 });
 

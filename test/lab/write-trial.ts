@@ -9,7 +9,7 @@ import { violationsOf } from './history-checker.ts';
 import type { Host } from './host.ts';
 import type { LabCluster } from './lab-cluster.ts';
 import { recoveryTimeoutMs, writeTimeoutMs } from './limits.ts';
-import { inspectLog } from './log-look.ts';
+import { inspectLog } from './log-reader.ts';
 import { waitFor } from './wait-for.ts';
 import { Writer } from './writer.ts';
 

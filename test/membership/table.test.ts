@@ -6,7 +6,7 @@ import {
   claimBytesMax,
   endedStrangersMax,
   goneHoldMs,
-  incarnationLeapMax,
+  incarnationJumpMax,
   membersMax,
   reapDeadMs,
   silentHoldMs,
@@ -123,7 +123,7 @@ test('absurd counters, oversized tags and texts, and malformed records are rejec
   const refused = (change: object) => reasonsOf(table, carried(claimOf(id, change)));
   assert.deepEqual(refused({ incarnation: Number.MAX_SAFE_INTEGER }), ['absurd']);
   assert.deepEqual(refused({ epoch: -1 }), ['absurd']);
-  assert.deepEqual(refused({ incarnation: incarnationLeapMax + 10 }), ['absurd']);
+  assert.deepEqual(refused({ incarnation: incarnationJumpMax + 10 }), ['absurd']);
   assert.deepEqual(refused({ incarnation: 2, tags: { site: 'x'.repeat(300) } }), ['oversized']);
   const many = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`k${i}`, 'x'.repeat(200)]));
   assert.deepEqual(refused({ incarnation: 2, tags: many }), ['oversized']);

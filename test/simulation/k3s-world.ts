@@ -2,7 +2,7 @@
 // nodes take as long as on the virtual network, and commands and file writes take time too, so that a process can crash
 // in the middle.
 import assert from 'node:assert/strict';
-import { type ClusterState, knownLevel } from '../../src/election/cluster-state.ts';
+import { type ClusterState, clusterVersionMax } from '../../src/election/cluster-state.ts';
 import type { Counterparts } from '../../src/integrations/counterparts.ts';
 import type { Outcome, Ownership } from '../../src/integrations/host.ts';
 import type { Integration, RoleGroup } from '../../src/integrations/integration.ts';
@@ -167,7 +167,7 @@ export class K3sWorld {
 
   isSettled(servers: number): boolean {
     const agent = this.world.leader()?.agent;
-    if (!agent || agent.state.level < knownLevel) return false;
+    if (!agent || agent.state.level < clusterVersionMax) return false;
     const { assignments, operations, nodes } = agent.state;
     const assignedTo = (role: string) =>
       assignments.filter(each => each.service === service && each.role === role);

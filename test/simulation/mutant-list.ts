@@ -253,7 +253,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'if (last || !last) return undefined;',
     },
   ],
-  'src/election/founding.ts': [
+  'src/election/bootstrap.ts': [
     {
       name: 'nodes leave a working cluster for one that was recovered from one of its nodes',
       caughtBy: 'S35b',
@@ -367,7 +367,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'if (node.leaseAgeMs === Infinity) await removeNode(',
     },
   ],
-  'src/integrations/k3s/node/own-k3s.ts': [
+  'src/integrations/k3s/node/local-k3s.ts': [
     {
       name: 'k3s: other users can read a token',
       caughtBy: 'S60c',

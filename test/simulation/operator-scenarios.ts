@@ -1,6 +1,6 @@
 // Scenarios about the work of an operator, such as removing nodes, upgrading them, and recovering a cluster.
 import assert from 'node:assert/strict';
-import { emptyState, knownLevel } from '../../src/election/cluster-state.ts';
+import { clusterVersionMax, emptyState } from '../../src/election/cluster-state.ts';
 import { planRecovery } from '../../src/election/recovery.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import {
@@ -53,25 +53,33 @@ inCluster('S33b: voters can be removed until one node is left', 3, 15, async wor
 
 inCluster('S48: the cluster version rises after the last node is upgraded', 3, 25, async world => {
   const levelOf = () => leaderOf(world).agent?.state.level;
-  await world.runUntil(() => levelOf() === knownLevel, 10_000, 'all nodes support the cluster version');
+  await world.runUntil(
+    () => levelOf() === clusterVersionMax,
+    10_000,
+    'all nodes support the cluster version',
+  );
   for (const machine of world.machines) {
-    assert.equal(levelOf(), knownLevel, 'the cluster version stays the same until all programs are upgraded');
+    assert.equal(
+      levelOf(),
+      clusterVersionMax,
+      'the cluster version stays the same until all programs are upgraded',
+    );
     machine.crash();
-    machine.level = knownLevel + 1;
+    machine.level = clusterVersionMax + 1;
     world.boot(machine);
     await writeThrough(world, `with-${machine.name}-upgraded`);
     await world.settleDown();
   }
-  await world.runUntil(() => levelOf() === knownLevel + 1, 10_000, 'the cluster version rises');
+  await world.runUntil(() => levelOf() === clusterVersionMax + 1, 10_000, 'the cluster version rises');
   const old = followerOf(world);
   await world.run(2000);
   old.crash();
-  old.level = knownLevel;
+  old.level = clusterVersionMax;
   world.boot(old);
   await world.runUntil(() => old.fatal !== undefined, 20_000, 'the older program exits');
-  const why = `needs cluster version ${knownLevel + 1}, but this program supports only versions up to ${knownLevel}: upgrade`;
+  const why = `needs cluster version ${clusterVersionMax + 1}, but this program supports only versions up to ${clusterVersionMax}: upgrade`;
   assert.ok(String(old.fatal).includes(why), String(old.fatal));
-  old.level = knownLevel + 1;
+  old.level = clusterVersionMax + 1;
   world.boot(old);
   await writeThrough(world, 'after-the-downgrade');
   await world.settleDown();
@@ -85,7 +93,11 @@ scenario('S48b: a reinstalled machine gets its old name back', 25, async seed =>
     await world.runUntil(() => state().nodes[machine.id] !== undefined, 30_000, 'it is admitted');
     return state().nodes[machine.id]?.name;
   };
-  await world.runUntil(() => state().level === knownLevel, 10_000, 'all nodes can replace an identity');
+  await world.runUntil(
+    () => state().level === clusterVersionMax,
+    10_000,
+    'all nodes can replace an identity',
+  );
   await world.run(world.random() * 3000);
   const former = world.machine(Math.floor(world.random() * 4));
   const recreated = world.recreated(former);

@@ -8,7 +8,7 @@ import { sealerFrom } from '../../src/agent/identity/sealing.ts';
 import type { AgentOptions } from '../../src/agent/runtime/context.ts';
 import type { Environment } from '../../src/agent/runtime/environment.ts';
 import type { ClusterEvent } from '../../src/agent/runtime/event-log.ts';
-import type { FoundingPolicy } from '../../src/election/founding.ts';
+import type { FoundingPolicy } from '../../src/election/bootstrap.ts';
 import type { Host } from '../../src/integrations/host.ts';
 import type { Integration } from '../../src/integrations/integration.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';

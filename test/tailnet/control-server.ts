@@ -40,7 +40,7 @@ export abstract class Headscale {
     await waitFor(async () => (await this.run(['users', 'list'])).exitCode === 0, {
       timeoutMs: controlReadyTimeoutMs,
       what: 'headscale to answer',
-      explain: () => this.lastWords(),
+      explain: () => this.logTail(),
     });
     if (!(await this.ask(['users', 'list'])).includes('"lab"')) await this.ask(['users', 'create', 'lab']);
   }
@@ -50,7 +50,7 @@ export abstract class Headscale {
     await this.child?.exited;
   }
 
-  lastWords(): string {
+  logTail(): string {
     return this.child?.stdout.slice(-15).join('\n') ?? '';
   }
 
@@ -91,8 +91,7 @@ export abstract class Headscale {
 
   protected async ask(args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await this.run(args);
-    if (exitCode !== 0)
-      throw new Error(`headscale ${args.join(' ')}: ${stdout}${stderr}\n${this.lastWords()}`);
+    if (exitCode !== 0) throw new Error(`headscale ${args.join(' ')}: ${stdout}${stderr}\n${this.logTail()}`);
     return stdout;
   }
 }

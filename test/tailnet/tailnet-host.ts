@@ -46,7 +46,7 @@ export class TailnetHost {
     });
     await waitFor(async () => (await host.run(['test', '-S', socket])).exitCode === 0, {
       what: `tailscaled's socket on ${host.name}`,
-      explain: () => this.lastWords(),
+      explain: () => this.logTail(),
     });
   }
 
@@ -56,7 +56,7 @@ export class TailnetHost {
     await this.#child?.exited;
   }
 
-  lastWords(): string {
+  logTail(): string {
     return this.#child?.stdout.slice(-25).join('\n') ?? '';
   }
 
@@ -91,7 +91,7 @@ export class TailnetHost {
       {
         timeoutMs: joinTimeoutMs,
         what: `${this.host.name} to log out`,
-        explain: () => this.lastWords(),
+        explain: () => this.logTail(),
       },
     );
   }

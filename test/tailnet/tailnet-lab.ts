@@ -1,7 +1,7 @@
 // Runs a tailnet on one machine: several lab hosts, each with its own tailscaled, and a control server on another lab host. The hosts are
 // connected by a network that does not use tailnet addresses.
 import { tailscaleLocalApi } from '../../src/integrations/tailscale/local-api.ts';
-import type { Status } from '../../src/integrations/tailscale/shapes.ts';
+import type { Status } from '../../src/integrations/tailscale/schemas.ts';
 import { Lab } from '../lab/lab.ts';
 import { groundWire } from '../lab/network.ts';
 import { ControlServer } from './control-server.ts';
@@ -47,7 +47,7 @@ export class TailnetLab {
     const { exitCode, stdout, stderr } = await host.boot('tailscale-auth', '--timeout', '45s');
     if (exitCode !== 0)
       throw new Error(
-        `${host.host.name} could not sign in: ${stdout}${stderr}\n${host.lastWords()}\n${this.control.lastWords()}`,
+        `${host.host.name} could not sign in: ${stdout}${stderr}\n${host.logTail()}\n${this.control.logTail()}`,
       );
     return key;
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { tailscaleLocalApi } from '../../src/integrations/tailscale/local-api.ts';
-import { membersIn, nameOf, type Status } from '../../src/integrations/tailscale/shapes.ts';
+import { membersIn, nameOf, type Status } from '../../src/integrations/tailscale/schemas.ts';
 import { localApiSuite } from '../contract/local-api.suite.ts';
 import { waitFor } from '../lab/wait-for.ts';
 import { testUnless } from '../test-unless.ts';

@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { clusterctl } from '../cli/clusterctl.ts';
+import { documentedCommands, otherTestsOf } from './documented-commands.ts';
 
 const root = new URL('../../', import.meta.url).pathname;
 const pages = [
@@ -65,6 +66,22 @@ for (const page of pages)
     }
     assert.deepEqual(wrong, []);
   });
+
+test('the ClusterOS commands that the lab cannot run appear in the tests that are listed for them', () => {
+  const wrong = documentedCommands.flatMap(each => {
+    const tests = otherTestsOf(each).map(file => read(`test/${file}`));
+    const [, used] = new RegExp(command.source).exec(each.line) ?? [];
+    if (tests.length === 0 || used === undefined) return [];
+    // Leave out the program, which helper functions start, and the values of options.
+    const words = used
+      .replace(/( --[\w-]+) [^-\s]\S*/g, '$1')
+      .split(' ')
+      .slice(1);
+    const missing = words.filter(word => /^(--)?[a-z][a-z3-]+$/.test(word) && !tests.join().includes(word));
+    return missing.length === 0 ? [] : [`${each.line}: ${missing.join(', ')}`];
+  });
+  assert.deepEqual(wrong, []);
+});
 
 test('every "make" target in the documentation exists', () => {
   const targets = /^\.PHONY:(.*)$/m.exec(read('Makefile'))?.[1]?.trim().split(' ') ?? [];

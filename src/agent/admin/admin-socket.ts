@@ -7,7 +7,7 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey } from '../../api/admin-client.ts';
 import { v1 } from '../../api/proto.ts';
 import { exitCode, StartError } from '../start-error.ts';
-import { type Administered, adminHandlers } from './requests.ts';
+import { type AdminContext, adminHandlers } from './requests.ts';
 
 const otherPath = 'choose another path with --set admin.socket=PATH';
 
@@ -38,12 +38,12 @@ export async function clearAdminSocket(path: string): Promise<void> {
  * Listens on the unix socket `path`, which only its owner can open. Call `clearAdminSocket` first. Returns a function that stops the server.
  * @throws StartError if the agent cannot listen there
  */
-export async function serveAdmin(administered: Administered, path: string): Promise<() => void> {
+export async function serveAdmin(admin: AdminContext, path: string): Promise<() => void> {
   const server = new Server();
-  const { name } = administered.agent.options;
+  const { name } = admin.agent.options;
   server.addService(
     v1.AdminService.service,
-    adminHandlers(administered, async ({ metadata }) => {
+    adminHandlers(admin, async ({ metadata }) => {
       const [user = 'root'] = metadata.get(userKey);
       return { name: `${user} on ${name}`, grantee: '', role: 'administrator', account: '' };
     }),

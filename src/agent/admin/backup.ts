@@ -8,7 +8,7 @@ import { decisionSeenMs } from '../limits.ts';
 import { decide } from './decide.ts';
 import { confirmed } from './leader.ts';
 import { invalid, unavailable } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 export interface Backup {
   /** Time of the backup on the agent's wall clock, in milliseconds since 1970. */
@@ -97,9 +97,9 @@ export function restoreOf(
 }
 
 /** Returns a backup with all changes that were committed before the call. */
-export const backup: Handler<'Backup'> = async administered => {
-  const { agent } = administered;
-  const { index, refused } = await confirmed(administered);
+export const backup: Handler<'Backup'> = async admin => {
+  const { agent } = admin;
+  const { index, refused } = await confirmed(admin);
   await agent.until(() => agent.consensus.logIndexes.applied >= index, decisionSeenMs);
   const { applied } = agent.consensus.logIndexes;
   if (refused !== undefined || applied < index)
@@ -112,15 +112,15 @@ export const backup: Handler<'Backup'> = async administered => {
 };
 
 /** Restores a backup. With `dryRun`, returns the changes without applying them. */
-export const restore: Handler<'Restore'> = async (administered, { content, dryRun }) => {
-  const { command, changes } = await planFor(administered, content.toString('utf8')).catch((error: Error) => {
+export const restore: Handler<'Restore'> = async (admin, { content, dryRun }) => {
+  const { command, changes } = await planFor(admin, content.toString('utf8')).catch((error: Error) => {
     throw invalid('bad-backup', `cannot restore this backup: ${error.message}`);
   });
-  if (!dryRun && changes.length > 0) await decide(administered, command);
+  if (!dryRun && changes.length > 0) await decide(admin, command);
   return { changes: [...changes] };
 };
 
-async function planFor({ agent, host }: Administered, text: string): Promise<ReturnType<typeof restoreOf>> {
+async function planFor({ agent, host }: AdminContext, text: string): Promise<ReturnType<typeof restoreOf>> {
   const kept = backupFrom(text);
   const { integrations, sealer } = agent.options;
   const refused: Record<string, string> = {};

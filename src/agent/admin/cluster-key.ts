@@ -12,11 +12,11 @@ import { formerKeysMax, keyPollMs, keyTakenMs } from '../limits.ts';
 import { type KeyCheck, KeyRefusal } from '../peers/key-exchange.ts';
 import { decide, refusalTexts } from './decide.ts';
 import { invalid, Refusal, unavailable } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 /** Replaces the cluster key, and waits until all reachable members use the new key. */
-export const rotateClusterKey: Handler<'RotateClusterKey'> = async (administered, { dryRun }) => {
-  const { agent, keys, peers } = administered;
+export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dryRun }) => {
+  const { agent, keys, peers } = admin;
   const { clusterKey, secrets } = agent.state;
   const namesOf = (members: readonly MemberRecord[]) => members.map(({ id }) => agent.nameOf(id)).sort();
   const members = agent.records().filter(({ id }) => agent.isAdmitted(id));
@@ -39,7 +39,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (administered
       `${namesOf(present.filter(each => !having.includes(each))).join(', ')} could not store the new key. Nothing was changed, because a majority of the voters must first store the key. Check these members with "clusterctl members", and try again`,
     );
   const former = Buffer.concat([keys.current, ...keys.former()].slice(0, formerKeysMax));
-  await decide(administered, {
+  await decide(admin, {
     kind: 'replace-cluster-key',
     id: keyIdOf(key),
     from: clusterKey?.id ?? '',
@@ -77,21 +77,21 @@ export async function expectKey(
 }
 
 /** Creates a ticket. The key file of a new machine can contain the ticket instead of the cluster key. */
-export const createTicket: Handler<'CreateTicket'> = async (administered, { lifeMs }) => {
-  const { agent, keys } = administered;
+export const createTicket: Handler<'CreateTicket'> = async (admin, { lifeMs }) => {
+  const { agent, keys } = admin;
   if (lifeMs < 1000 || lifeMs > ticketLifeMaxMs)
     throw invalid('bad-life', 'invalid ticket lifetime: use a value from 1s to 7d');
   const secret = agent.secretBytes(clusterKeyBytes);
   const atMs = Math.round(agent.wallMs);
   const untilMs = atMs + Math.round(lifeMs);
   const sealed = keys.seal(secret);
-  await decide(administered, { kind: 'create-ticket', ticket: keyIdOf(secret), sealed, atMs, untilMs });
+  await decide(admin, { kind: 'create-ticket', ticket: keyIdOf(secret), sealed, atMs, untilMs });
   return { ticket: `${ticketPrefix}${Buffer.from(secret).toString('base64')}`, untilMs };
 };
 
 /** Decides which nodes get the cluster key in exchange for an old key or a ticket. */
-export function keyCheckOf(administered: Administered): KeyCheck {
-  const { agent, keys } = administered;
+export function keyCheckOf(admin: AdminContext): KeyCheck {
+  const { agent, keys } = admin;
   return async (node, keyId) => {
     if (agent.isRemoved(node))
       throw new KeyRefusal('an operator has removed this node from the cluster', true);
@@ -110,7 +110,7 @@ export function keyCheckOf(administered: Administered): KeyCheck {
     if (ticket.untilMs <= agent.wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
     if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
     const command = { kind: 'use-ticket' as const, ticket: keyId, node, atMs: Math.round(agent.wallMs) };
-    await decide(administered, command).catch((error: unknown) => {
+    await decide(admin, command).catch((error: unknown) => {
       throw error instanceof Refusal && error.reason.startsWith('ticket-')
         ? new KeyRefusal(error.message)
         : error;

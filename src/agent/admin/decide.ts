@@ -7,7 +7,7 @@ import type { Agent } from '../agent.ts';
 import { decisionRetryMs, decisionSeenMs, decisionTimeoutMs } from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
 import { invalid, notFound, type Refusal, rejected, unavailable } from './refusal.ts';
-import type { Administered } from './requests.ts';
+import type { AdminContext } from './requests.ts';
 
 export const refusalTexts = {
   'unknown-node': 'the node is not admitted to the cluster',
@@ -36,7 +36,7 @@ const doubtful = ['leadership-lost', 'timed-out', 'unreachable'];
  * @throws Refusal when the command is rejected, or not committed within `decisionTimeoutMs`
  */
 export async function decide(
-  { agent, peers, caller: { name: by } }: Pick<Administered, 'agent' | 'peers' | 'caller'>,
+  { agent, peers, caller: { name: by } }: Pick<AdminContext, 'agent' | 'peers' | 'caller'>,
   command: OperatorCommand,
   client: string = randomUUID(),
   seq = 1,
@@ -92,7 +92,7 @@ export function peerNamed(agent: Agent, id: string): PeerAddress {
 }
 
 /** Returns the member with this name or id. @throws Refusal if there is none */
-export function memberNamed({ agent }: Pick<Administered, 'agent'>, name: string): MemberRecord {
+export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string): MemberRecord {
   const named = agent.records().filter(({ id }) => id === name || agent.nameOf(id) === name);
   // Prefer a current member to a removed member with the same name.
   const record = named.find(({ id }) => !agent.isRemoved(id)) ?? named[0];

@@ -4,13 +4,13 @@ import { roleOf } from '../runtime/cluster-view.ts';
 import type { Answer } from '../runtime/consensus.ts';
 import { checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
 import { rejected, unavailable } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 /** Returns the leader, and whether a majority has just confirmed it. @throws Refusal when there is no leader */
-export const showLeader: Handler<'Leader'> = async administered => {
-  const { agent } = administered;
+export const showLeader: Handler<'Leader'> = async admin => {
+  const { agent } = admin;
   const { leader, role } = agent.leadership;
-  const { refused } = await confirmed(administered);
+  const { refused } = await confirmed(admin);
   if (refused !== undefined && role === 'leader')
     throw unavailable(
       'no-quorum',
@@ -27,7 +27,7 @@ export const showLeader: Handler<'Leader'> = async administered => {
 };
 
 /** Asks the leader for a read index, which a majority must confirm. @throws Refusal when no leader is known */
-export async function confirmed({ agent, peers }: Administered): Promise<Answer> {
+export async function confirmed({ agent, peers }: AdminContext): Promise<Answer> {
   const { leader } = agent.leadership;
   if (leader === '') throw noLeader(agent);
   // A leader that does not answer is reported as unconfirmed.
@@ -35,11 +35,11 @@ export async function confirmed({ agent, peers }: Administered): Promise<Answer>
 }
 
 /** Transfers leadership to a voter, or to the most up-to-date voter if `member` is empty. Returns the new leader. */
-export const transferLeader: Handler<'TransferLeader'> = async (administered, { member }) => {
-  const { agent, peers } = administered;
-  const target = member === '' ? '' : memberNamed(administered, member).id;
+export const transferLeader: Handler<'TransferLeader'> = async (admin, { member }) => {
+  const { agent, peers } = admin;
+  const target = member === '' ? '' : memberNamed(admin, member).id;
   const { leader } = agent.leadership;
-  if (leader === '' || leader === target) return showLeader(administered, {});
+  if (leader === '' || leader === target) return showLeader(admin, {});
   const refused = await peers
     .handOver(peerNamed(agent, leader), target)
     .catch(({ message }: Error) => message);
@@ -51,7 +51,7 @@ export const transferLeader: Handler<'TransferLeader'> = async (administered, { 
   if (refused !== '')
     throw unavailable('not-transferred', `${agent.nameOf(leader)} still leads (${refused}): try again`);
   await agent.until(() => !['', leader].includes(agent.leadership.leader), handOverSeenMs);
-  return showLeader(administered, {});
+  return showLeader(admin, {});
 };
 
 /** Returns each node's voting role and the reason for it, as this agent sees them. */
@@ -68,18 +68,12 @@ export const showVoting: Handler<'Voting'> = async ({ agent }) => {
 };
 
 /** Overrides the leader's choice for a member, and changes the number of voters. */
-export const changeVoting: Handler<'ChangeVoting'> = async (
-  administered,
-  { member, override, count, client },
-) => {
+export const changeVoting: Handler<'ChangeVoting'> = async (admin, { member, override, count, client }) => {
   const rule = 'the number of voters must be 1, 3 or 5, and an override must be always, never or none';
   const commands = [
-    ...(member === ''
-      ? []
-      : [{ kind: 'override-voter', node: memberNamed(administered, member).id, override }]),
+    ...(member === '' ? [] : [{ kind: 'override-voter', node: memberNamed(admin, member).id, override }]),
     ...(count === 0 ? [] : [{ kind: 'want-voters', count }]),
   ].map(command => checked(command, rule));
-  for (const [at, command] of commands.entries())
-    await decide(administered, command, client || undefined, at + 1);
-  return showVoting(administered, {});
+  for (const [at, command] of commands.entries()) await decide(admin, command, client || undefined, at + 1);
+  return showVoting(admin, {});
 };

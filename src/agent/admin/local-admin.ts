@@ -8,7 +8,7 @@ import { wireEvent } from './events.ts';
 import { showLeader } from './leader.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
-import type { Administered } from './requests.ts';
+import type { AdminContext } from './requests.ts';
 
 export interface LocalAdmin extends HealthSource {
   workload(): Promise<WorkloadReply__Output>;
@@ -26,21 +26,21 @@ function complete<Reply, Output>(
   return method.responseDeserialize(method.responseSerialize(reply as Reply));
 }
 
-export function localAdmin(administered: Administered): LocalAdmin {
-  const { agent } = administered;
+export function localAdmin(admin: AdminContext): LocalAdmin {
+  const { agent } = admin;
   return {
     status: async () => complete(service.Status, statusOf(agent)),
     members: async () => complete(service.Members, membersOf(agent)),
     operations: async () => complete(service.Operations, operationsOf(agent)),
     leader: async () => {
       try {
-        return complete(service.Leader, await showLeader(administered, {}));
+        return complete(service.Leader, await showLeader(admin, {}));
       } catch (error) {
         if (error instanceof Refusal) throw new AdminError('unavailable', error.message, error.reason);
         throw error;
       }
     },
-    workload: async () => complete(service.Workload, await administered.workload()),
+    workload: async () => complete(service.Workload, await admin.workload()),
     history: max =>
       (agent.state.history ?? []).slice(-max).map(each => complete(service.Events, wireEvent(each))),
   };

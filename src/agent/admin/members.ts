@@ -10,15 +10,15 @@ import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
 import { checked, decide, memberNamed, refusalTexts } from './decide.ts';
 import { invalid, Refusal, rejected, unavailable } from './refusal.ts';
 import { memberOf } from './replies.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 /**
  * Returns a member and its links to the peers that monitor it. Queries the member and these peers in parallel, and waits at most
  * `linkTimeoutMs`.
  */
-export const showMember: Handler<'ShowMember'> = async (administered, request) => {
-  const { agent, peers } = administered;
-  const member = memberNamed(administered, request.member);
+export const showMember: Handler<'ShowMember'> = async (admin, request) => {
+  const { agent, peers } = admin;
+  const member = memberNamed(admin, request.member);
   const monitoring = agent.watchersOf(member.id);
   const watchers = agent.records().filter(({ id, state }) => monitoring.has(id) && !isEnded(state));
   const ownLinks = peers.links(
@@ -59,10 +59,10 @@ export function linkTo(agent: Agent, member: string): Link__Output {
 }
 
 /** Changes the tags of a member. Each member stores its own tags. */
-export const tagMember: Handler<'TagMember'> = async (administered, { member, set, remove }) => {
-  const { id, address } = memberNamed(administered, member);
+export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remove }) => {
+  const { id, address } = memberNamed(admin, member);
   try {
-    return { tags: { ...(await administered.peers.tag({ id, address }, set, remove)) } };
+    return { tags: { ...(await admin.peers.tag({ id, address }, set, remove)) } };
   } catch (error) {
     const { code, message } = error as ServiceError;
     if (code === status.INVALID_ARGUMENT) throw invalid('bad-tag', message);
@@ -71,9 +71,9 @@ export const tagMember: Handler<'TagMember'> = async (administered, { member, se
 };
 
 /** Removes a member permanently. Removing a reachable member requires `force`. */
-export const removeMember: Handler<'RemoveMember'> = async (administered, { member, force }) => {
-  const { agent } = administered;
-  const { id, state } = memberNamed(administered, member);
+export const removeMember: Handler<'RemoveMember'> = async (admin, { member, force }) => {
+  const { agent } = admin;
+  const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
   if (isReachable(state) && !force)
     throw rejected(
@@ -86,16 +86,16 @@ export const removeMember: Handler<'RemoveMember'> = async (administered, { memb
   if (harm && (isReachable(state) || !force))
     throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);
   const { voters } = agent.configuration;
-  if (voters.length === 1 && voters[0] === id) await replaceOnlyVoter(administered, id);
-  await decide(administered, { kind: 'remove', node: id, atMs: Math.round(agent.wallMs) });
+  if (voters.length === 1 && voters[0] === id) await replaceOnlyVoter(admin, id);
+  await decide(admin, { kind: 'remove', node: id, atMs: Math.round(agent.wallMs) });
   return { id, name };
 };
 
 /** Makes another member a voter before the only voter is removed. Without any voter, the cluster could not commit changes. */
-async function replaceOnlyVoter(administered: Administered, id: string): Promise<void> {
-  const { agent } = administered;
+async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> {
+  const { agent } = admin;
   if (Object.keys(agent.state.nodes).length === 1) throw rejected('last-node', refusalTexts['last-node']);
-  await decide(administered, { kind: 'override-voter', node: id, override: 'never' });
+  await decide(admin, { kind: 'override-voter', node: id, override: 'never' });
   const isReplaced = () => {
     const { voters, outgoing } = agent.configuration;
     if (outgoing.length > 0 || agent.leadership.leader === '') return false;
@@ -103,7 +103,7 @@ async function replaceOnlyVoter(administered: Administered, id: string): Promise
   };
   await agent.until(isReplaced, voterReplacedMs);
   if (isReplaced()) return;
-  await decide(administered, { kind: 'override-voter', node: id, override: 'none' });
+  await decide(admin, { kind: 'override-voter', node: id, override: 'none' });
   throw rejected(
     'only-voter',
     `${agent.nameOf(id)} is the only voter, and no other member can replace it: start another member, or add one, and try again`,
@@ -112,21 +112,21 @@ async function replaceOnlyVoter(administered: Administered, id: string): Promise
 
 /** Prevents services from starting new work on a member. With `requeue`, its running work restarts on other members after a delay. */
 export const drainMember: Handler<'DrainMember'> = async (
-  administered,
+  admin,
   { member, reason, requeue, requeueAfterMs },
 ) => {
-  const { agent } = administered;
-  const { id } = memberNamed(administered, member);
+  const { agent } = admin;
+  const { id } = memberNamed(admin, member);
   const requeueAtMs = requeue ? Math.max(1, Math.round(agent.wallMs + requeueAfterMs)) : 0;
   const rule = `the reason must be one line of 1 to ${drainReasonLengthMax} characters without quotes`;
-  await decide(administered, checked({ kind: 'drain', node: id, reason, requeueAtMs }, rule));
+  await decide(admin, checked({ kind: 'drain', node: id, reason, requeueAtMs }, rule));
   return { id, name: agent.nameOf(id) };
 };
 
-export const resumeMember: Handler<'ResumeMember'> = async (administered, { member }) => {
-  const { agent } = administered;
-  const { id } = memberNamed(administered, member);
-  await decide(administered, { kind: 'resume', node: id }).catch((error: Error) => {
+export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) => {
+  const { agent } = admin;
+  const { id } = memberNamed(admin, member);
+  await decide(admin, { kind: 'resume', node: id }).catch((error: Error) => {
     // If the member is not drained, there is nothing to do.
     if (!(error instanceof Refusal && error.reason === 'not-drained')) throw error;
   });
@@ -134,11 +134,11 @@ export const resumeMember: Handler<'ResumeMember'> = async (administered, { memb
 };
 
 /** Turns approval on or off if `mode` is set, and approves `member` if it is set. */
-export const changeApproval: Handler<'Approval'> = async (administered, { mode, member }) => {
-  const { agent } = administered;
+export const changeApproval: Handler<'Approval'> = async (admin, { mode, member }) => {
+  const { agent } = admin;
   if (!['', 'on', 'off'].includes(mode)) throw invalid('bad-request', 'invalid mode: use on or off');
   const joining = mode === 'off' ? unapproved(agent) : [];
-  if (mode !== '') await decide(administered, { kind: 'require-approval', required: mode === 'on' });
+  if (mode !== '') await decide(admin, { kind: 'require-approval', required: mode === 'on' });
   if (member !== '') {
     const found = unapproved(agent).filter(({ id, name }) => id === member || name === member);
     const [machine] = found;
@@ -147,7 +147,7 @@ export const changeApproval: Handler<'Approval'> = async (administered, { mode, 
         'no-such-machine',
         `${found.length} machines named ${member} are waiting for approval: see "clusterctl approval" for their IDs`,
       );
-    await decide(administered, { kind: 'approve', node: machine.id });
+    await decide(admin, { kind: 'approve', node: machine.id });
     await agent.until(() => agent.isAdmitted(machine.id), decisionSeenMs);
   }
   return { required: agent.state.approval?.required ?? false, waiting: unapproved(agent), joining };

@@ -37,7 +37,7 @@ import {
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 import { cancelJob } from './workload.ts';
 
-export interface Administered {
+export interface AdminContext {
   readonly agent: Agent;
   readonly peers: PeerCalls;
   readonly keys: ClusterKeys;
@@ -61,8 +61,8 @@ export type AdminMethod = keyof {
  */
 export type Handler<Method extends AdminMethod> =
   AdminServiceHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
-    ? (administered: Administered, request: Request, deadlineMs?: number) => Promise<Reply>
-    : (administered: Administered, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
+    ? (admin: AdminContext, request: Request, deadlineMs?: number) => Promise<Reply>
+    : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
 
 /**
  * The role that each request needs, and its answer. A viewer can only look, and cancel their own jobs. An operator can also move work
@@ -121,10 +121,10 @@ export const requests: {
 };
 
 /** Answers a request if its caller has the necessary role. @throws Refusal */
-export function answerTo(administered: Administered, method: AdminMethod, ...request: unknown[]): unknown {
+export function answerTo(admin: AdminContext, method: AdminMethod, ...request: unknown[]): unknown {
   const [needed, answer] = requests[method];
-  authorise(administered.caller, needed);
-  return (answer as (...all: unknown[]) => unknown)(administered, ...request);
+  authorise(admin.caller, needed);
+  return (answer as (...all: unknown[]) => unknown)(admin, ...request);
 }
 
 type AdminCall = Pick<
@@ -137,12 +137,12 @@ type AdminCall = Pick<
  * @param callerOf rejects with a Refusal if the caller has no access at all
  */
 export function adminHandlers(
-  administered: Administered,
+  admin: AdminContext,
   callerOf: (call: AdminCall) => Promise<Caller>,
 ): UntypedServiceImplementation {
   const handlerOf = (method: string) => async (call: AdminCall, answer?: sendUnaryData<unknown>) => {
     try {
-      const all = { ...administered, caller: await callerOf(call) };
+      const all = { ...admin, caller: await callerOf(call) };
       // The caller has disconnected, so nothing would end a watch that starts now.
       if (call.cancelled) return;
       const request = answer ? [call.request, Number(call.getDeadline())] : [call];

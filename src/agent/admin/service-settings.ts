@@ -17,11 +17,11 @@ export const showSettings: Handler<'ShowSettings'> = async ({ agent }, { service
 
 /** Changes the settings of a service. With `dryRun`, returns the effect without changing the settings. */
 export const configure: Handler<'Configure'> = async (
-  administered,
+  admin,
   { service, settings, from, dryRun, force },
   deadlineMs = Number.POSITIVE_INFINITY,
 ) => {
-  const { agent, host } = administered;
+  const { agent, host } = admin;
   const judged = await integrationNamed(agent, service).settings.judge(host, agent.view(), valueIn(settings));
   if ('refused' in judged) throw invalid('bad-settings', `invalid settings: ${judged.refused}`);
   const changes = [...judged.changes];
@@ -33,7 +33,7 @@ export const configure: Handler<'Configure'> = async (
         `this would end running work: ${harms.join('; ')}. To apply the settings anyway, use --force`,
       );
     const summary = changes.join('; ').slice(0, historyMessageMax);
-    await decide(administered, { kind: 'configure', service, from, settings: judged.settings, summary });
+    await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });
     const leftMs = deadlineMs - agent.wallMs - answerReserveMs;
     await agent.until(() => progressOf(agent, service).followed, Math.min(leftMs, settingsFollowedMsMax));
   }

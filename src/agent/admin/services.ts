@@ -14,7 +14,7 @@ import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
 import { decide, memberNamed, peerNamed } from './decide.ts';
 import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
 export function integrationNamed({ options }: Agent, service: string): Integration {
@@ -42,8 +42,8 @@ export function reportOf(
 }
 
 /** Returns the state of each role of a service: first the exclusive role, then by role and name. */
-export const showService: Handler<'ShowService'> = async (administered, { service }) => {
-  const { agent, peers, copies } = administered;
+export const showService: Handler<'ShowService'> = async (admin, { service }) => {
+  const { agent, peers, copies } = admin;
   const exclusive = exclusiveOf(agent, service);
   const copyOn = async ({ id, address, state }: MemberRecord): Promise<DatedCopy | undefined> =>
     isReachable(state) ? peers.describeCopy({ id, address }).catch(() => undefined) : undefined;
@@ -86,8 +86,8 @@ function nearness(
 }
 
 /** Moves the exclusive role of a service to another member, and waits until the service runs there. */
-export const moveService: Handler<'MoveService'> = async (administered, { service, member }) => {
-  const { agent } = administered;
+export const moveService: Handler<'MoveService'> = async (admin, { service, member }) => {
+  const { agent } = admin;
   const exclusive = exclusiveOf(agent, service);
   if (!exclusive) throw notFound('no-such-service', `service ${service} has no exclusive role that can move`);
   const { role, node, token } = exclusive;
@@ -97,7 +97,7 @@ export const moveService: Handler<'MoveService'> = async (administered, { servic
     .filter(({ id }) => reportOf(agent, { ...exclusive, role: 'standby', node: id })?.state === 'ready')
     .map(({ id }) => id)
     .sort();
-  const target = member === '' ? standbys[0] : memberNamed(administered, member).id;
+  const target = member === '' ? standbys[0] : memberNamed(admin, member).id;
   if (target === node)
     throw rejected('held-already', `${agent.nameOf(node)} is already the ${service} ${role}`);
   if (target === undefined || !standbys.includes(target))
@@ -105,13 +105,13 @@ export const moveService: Handler<'MoveService'> = async (administered, { servic
       'no-copy',
       `${member === '' ? 'no member is' : `${member} is not`} a standby with a current copy of the ${service} ${role} state: see "clusterctl service show ${service}"`,
     );
-  await decide(administered, { kind: 'move', service, role, node: target, from: token });
+  await decide(admin, { kind: 'move', service, role, node: target, from: token });
   const report = () => {
     const present = exclusiveOf(agent, service);
     return present?.node === target ? reportOf(agent, present) : undefined;
   };
   await agent.until(() => report()?.state === 'ready', serviceMovedMs);
-  if (report()?.state === 'ready') return showService(administered, { service });
+  if (report()?.state === 'ready') return showService(admin, { service });
   const detail = report()?.detail;
   throw unavailable(
     'not-ready',
@@ -120,14 +120,14 @@ export const moveService: Handler<'MoveService'> = async (administered, { servic
 };
 
 /** Replaces the key of a service, and waits until all reachable members use the new key. */
-export const rotateKey: Handler<'RotateKey'> = async (administered, { service, dryRun, noWait }) => {
-  const { agent } = administered;
+export const rotateKey: Handler<'RotateKey'> = async (admin, { service, dryRun, noWait }) => {
+  const { agent } = admin;
   const integration = agent.options.integrations.find(({ name }) => name === service);
   const key = integration?.keys.find(({ name }) => Object.hasOwn(agent.state.secrets, name));
   if (!key) throw notFound('no-such-service', `service ${service} has no key that can be replaced`);
   if (!dryRun) {
     const sealed = agent.newSecret(key.bytes);
-    await decide(administered, { kind: 'replace-secret', name: key.name, sealed });
+    await decide(admin, { kind: 'replace-secret', name: key.name, sealed });
     if (!noWait) await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keyTakenMs);
   }
   return { key: key.name, ...usersOf(agent, service, key) };
@@ -163,15 +163,12 @@ function usersOf(
 }
 
 /** Forwards an operator's command to the first reachable member that can run it. */
-export const callService: Handler<'CallService'> = async (
-  administered,
-  { service, verb, argument, member },
-) => {
-  const { agent, peers } = administered;
+export const callService: Handler<'CallService'> = async (admin, { service, verb, argument, member }) => {
+  const { agent, peers } = admin;
   const integration = integrationNamed(agent, service);
   const callees = integration.commands?.callees(agent.view(), verb, argument);
   if (!callees) throw notFound('no-such-verb', `${service} has no command "${verb}" on this agent`);
-  const wanted = member === '' ? undefined : memberNamed(administered, member).id;
+  const wanted = member === '' ? undefined : memberNamed(admin, member).id;
   let problem = `${member === '' ? 'no member can' : `${member} cannot`} run "${verb}" for ${service}`;
   for (const id of callees.nodes.filter(each => wanted === undefined || each === wanted)) {
     const name = agent.nameOf(id);
@@ -191,12 +188,9 @@ export const callService: Handler<'CallService'> = async (
 };
 
 /** Recovers a service from the data or a snapshot on one member. */
-export const recoverService: Handler<'RecoverService'> = async (
-  administered,
-  { service, member, argument },
-) => {
-  const { agent } = administered;
-  const { id: node } = memberNamed(administered, member);
+export const recoverService: Handler<'RecoverService'> = async (admin, { service, member, argument }) => {
+  const { agent } = admin;
+  const { id: node } = memberNamed(admin, member);
   const found = integrationNamed(agent, service).commands?.recoverable(agent.view(), node);
   if (!found)
     throw rejected(
@@ -205,7 +199,7 @@ export const recoverService: Handler<'RecoverService'> = async (
     );
   const { role, token } = found.assignment;
   const former = agent.state.operations.at(-1)?.id ?? 0;
-  await decide(administered, {
+  await decide(admin, {
     kind: 'open-operation',
     operation: 'recover',
     service,
@@ -223,13 +217,13 @@ export const recoverService: Handler<'RecoverService'> = async (
 };
 
 /** Discards the stored state of a service, so that the service starts empty. */
-export const forgetService: Handler<'ForgetService'> = async (administered, { service }) => {
-  const { agent } = administered;
+export const forgetService: Handler<'ForgetService'> = async (admin, { service }) => {
+  const { agent } = admin;
   const harm =
     integrationNamed(agent, service).commands?.forgetHarm(agent.view()) ??
     `${service} has no stored state that can be discarded`;
   if (harm !== '') throw rejected('needed', harm);
-  await decide(administered, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });
+  await decide(admin, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });
   return {};
 };
 
@@ -238,18 +232,18 @@ export const forgetService: Handler<'ForgetService'> = async (administered, { se
  * false if the leader did not commit the list. A retry is safe.
  */
 export async function recordJobs(
-  administered: Administered,
+  admin: AdminContext,
   service: string,
   jobs: readonly RecoveredJob[],
 ): Promise<boolean> {
-  const { state, wallMs } = administered.agent;
+  const { state, wallMs } = admin.agent;
   const keyOf = ({ formerId, id, note }: RecoveredJob) => JSON.stringify([formerId, id, note]);
   const known = state.recoveredJobs.filter(each => each.service === service).map(keyOf);
   // The cluster state keeps only the newest jobs.
   const news = jobs.slice(-recoveredJobsMax).filter(job => !known.includes(keyOf(job)));
   if (news.length === 0) return true;
   const command = { kind: 'recovered-jobs', service, jobs: news, atMs: Math.round(wallMs) } as const;
-  return decide(administered, command).then(
+  return decide(admin, command).then(
     () => true,
     error => {
       if (error instanceof Refusal) return false;

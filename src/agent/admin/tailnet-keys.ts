@@ -12,7 +12,7 @@ import { clientSecretFrom, problemOfClientSecret } from '../../integrations/tail
 import { tailnetKeyLifeMaxS } from '../limits.ts';
 import { decide } from './decide.ts';
 import { invalid, Refusal, rejected } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 
 const secretName = 'tailscale/oauth-client';
 
@@ -29,7 +29,7 @@ const shape = z.strictObject({
 
 /** Stores the OAuth client, or removes it when `id` is empty. @throws Refusal with the reason, but never with the secret */
 export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
-  administered,
+  admin,
   { id, secret, tags, apiUrl },
 ) => {
   const found = clientSecretFrom(secret);
@@ -38,11 +38,11 @@ export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
   const wrong = problemOfClientSecret(secret);
   const problem = wrong ? `its secret ${wrong}` : issue && `${issue.path.join('.')}: ${issue.message}`;
   if (id !== '' && problem !== undefined) throw invalid('bad-client', `invalid OAuth client: ${problem}`);
-  const { agent } = administered;
+  const { agent } = admin;
   const text = id === '' ? '' : JSON.stringify(kept);
   const sealed = agent.options.sealer.seal(new TextEncoder().encode(text));
   const kind = Object.hasOwn(agent.state.secrets, secretName) ? 'replace-secret' : 'secret';
-  await decide(administered, { kind, name: secretName, sealed });
+  await decide(admin, { kind, name: secretName, sealed });
   return {};
 };
 
@@ -70,7 +70,7 @@ export const createTailnetKey: Handler<'CreateTailnetKey'> = async (
   }
 };
 
-function keptClient({ state, options: { sealer } }: Administered['agent']): z.infer<typeof shape> {
+function keptClient({ state, options: { sealer } }: AdminContext['agent']): z.infer<typeof shape> {
   const text = new TextDecoder().decode(sealer.open(state.secrets[secretName] ?? ''));
   if (text !== '') return shape.parse(JSON.parse(text));
   throw rejected(

@@ -8,10 +8,10 @@ import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
 import { isReachable } from '../../membership/member.ts';
 import { peerNamed } from './decide.ts';
 import { denied, rejected, unavailable } from './refusal.ts';
-import type { Administered, Handler } from './requests.ts';
+import type { AdminContext, Handler } from './requests.ts';
 import { exclusiveOf } from './services.ts';
 
-type Asking = Pick<Administered, 'agent' | 'peers'>;
+type Asking = Pick<AdminContext, 'agent' | 'peers'>;
 
 /** How busy this machine is. */
 export function ownUsage(): Required<UsageReply> {
@@ -81,8 +81,8 @@ async function askHolder({ agent, peers }: Asking, service: string, question: st
 }
 
 /** Cancels a SLURM job. A viewer can cancel only the jobs of their own account. */
-export const cancelJob: Handler<'CancelJob'> = async (administered, { id }) => {
-  const { name, grantee, role, account } = administered.caller;
+export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
+  const { name, grantee, role, account } = admin.caller;
   const isLimited = role === 'viewer';
   if (isLimited && account === '')
     throw denied(
@@ -90,7 +90,7 @@ export const cancelJob: Handler<'CancelJob'> = async (administered, { id }) => {
         ? `${name} cannot cancel jobs: run "scancel ${id}" as the owner of the job`
         : `the account of ${name} is unknown: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
     );
-  await askHolder(administered, 'slurm', cancelQuestion(id, isLimited ? account : '')).catch(
+  await askHolder(admin, 'slurm', cancelQuestion(id, isLimited ? account : '')).catch(
     ({ message }: Error) => {
       throw rejected('not-cancelled', message);
     },

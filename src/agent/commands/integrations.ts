@@ -12,7 +12,7 @@ import { retryWithBackoff } from '../../integrations/reconciler.ts';
 import { copiedState } from '../../integrations/slurm/names.ts';
 import { slurmIntegration } from '../../integrations/slurm/slurm.ts';
 import { usersIntegration } from '../../integrations/users/users.ts';
-import type { Administered } from '../admin/requests.ts';
+import type { AdminContext } from '../admin/requests.ts';
 import { recordJobs } from '../admin/services.ts';
 import type { Config } from '../config.ts';
 import type { PeerCalls } from '../peers/calls.ts';
@@ -28,7 +28,7 @@ interface AgentParts {
   readonly copies: StateCopies;
   readonly wallMs: () => number;
   /** Resolves when the agent has started. */
-  readonly admin: Promise<Administered>;
+  readonly admin: Promise<AdminContext>;
 }
 
 function allIntegrations({ values }: Config, { calls, copies, wallMs, admin }: AgentParts): Integration[] {

@@ -14,7 +14,7 @@ import { expectKey, keyCheckOf } from '../admin/cluster-key.ts';
 import { recordHistory } from '../admin/history.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
 import { linkTo } from '../admin/members.ts';
-import type { Administered } from '../admin/requests.ts';
+import type { AdminContext } from '../admin/requests.ts';
 import { collectWorkload, ownUsage, reused } from '../admin/workload.ts';
 import { Agent } from '../agent.ts';
 import { type Config, foundingPolicyFrom } from '../config.ts';
@@ -24,8 +24,8 @@ import { readClusterKey } from '../identity/cluster-key.ts';
 import { loadIdentity, raiseEpoch, recordSignerOf } from '../identity/identity.ts';
 import { hasOwnKeys, openClusterKeys } from '../identity/key-files.ts';
 import { duplicateNoticeMs, peerPort, stopTimeoutMs, workloadLifeMs } from '../limits.ts';
-import type { PeerAnswers } from '../peers/answers.ts';
 import { PeerCalls } from '../peers/calls.ts';
+import type { PeerHandlers } from '../peers/handlers.ts';
 import { KnownMembers } from '../peers/known-members.ts';
 import { GrpcPeerTransport } from '../peers/transport.ts';
 import { stateHandlers } from '../replication/state-service.ts';
@@ -61,12 +61,12 @@ export async function start(config: Config): Promise<number> {
   const signal = new Promise<NodeJS.Signals>(resolve => {
     for (const each of ['SIGTERM', 'SIGINT'] as const) process.once(each, resolve);
   });
-  const ready = Promise.withResolvers<Administered>();
+  const ready = Promise.withResolvers<AdminContext>();
   const calls = new PeerCalls(transport);
   const copies = await openCopies(values.dataDir, { transport, calls, log, clocks });
   transport.serve(stateHandlers(copies, members));
   const integrations = await enabledIntegrations(config, { calls, copies, wallMs, admin: ready.promise });
-  const pages = ready.promise.then(administered => openPages(administered, transport, tailnet));
+  const pages = ready.promise.then(admin => openPages(admin, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
   const closeHttp = await openHttp(values, routes, why => log.warn({ event: 'http.failed' }, why));
   // The epoch must be on disk before the first packet is sent.
@@ -83,7 +83,7 @@ export async function start(config: Config): Promise<number> {
   const follower = new KeyFollower({ agent, keys, transport, setTimer });
   logEvents(agent, node, failure.reject);
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
-  const administered = {
+  const admin = {
     agent,
     keys,
     copies,
@@ -93,11 +93,11 @@ export async function start(config: Config): Promise<number> {
     workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers: calls })),
     caller: noCaller,
   };
-  transport.answer(answersOf(administered, node.tagStore));
-  transport.keyExchange.answer(keyCheckOf(administered), key => follower.offered(key));
+  transport.answer(peerHandlers(admin, node.tagStore));
+  transport.keyExchange.answer(keyCheckOf(admin), key => follower.offered(key));
   recordHistory(agent);
-  const closeAdmin = await serveAdmin(administered, values['admin.socket']);
-  ready.resolve(administered);
+  const closeAdmin = await serveAdmin(admin, values['admin.socket']);
+  ready.resolve(admin);
   const { close: closePages } = await pages;
   // Write the compile cache now, so that the next start can use it even if this process is killed.
   flushCompileCache();
@@ -235,7 +235,7 @@ function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) =
 }
 
 /** Answers the requests of other members, and those of this node to itself. */
-function answersOf({ agent, host, keys, copies }: Administered, tagStore: TagStore): PeerAnswers {
+function peerHandlers({ agent, host, keys, copies }: AdminContext, tagStore: TagStore): PeerHandlers {
   const { id, integrations } = agent.options;
   return {
     usage: async () => ownUsage(),

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { isLoopbackAddress } from '../address.ts';
 import { somebodyOn } from '../admin/caller.ts';
 import { localAdmin } from '../admin/local-admin.ts';
-import type { Administered } from '../admin/requests.ts';
+import type { AdminContext } from '../admin/requests.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
@@ -18,19 +18,19 @@ import { routesOf, type Site } from './site.ts';
  * @param tailnet undefined if the agent does not use a tailnet
  */
 export function openPages(
-  administered: Administered,
+  context: AdminContext,
   transport: GrpcPeerTransport,
   tailnet: TailnetWatcher | undefined,
 ): { readonly routes: Routes; close(): void } {
-  const { agent, copies } = administered;
-  const admin = localAdmin(administered);
+  const { agent, copies } = context;
+  const admin = localAdmin(context);
   const feed = new OverviewFeed(admin);
   const metrics = async () => [
     ...(await clusterMetrics(agent, admin)),
     ...agentMetrics({ agent, transport, copies }),
   ];
-  const routes = (callerOf: Site['callerOf']) => routesOf({ administered, feed, metrics, callerOf });
-  const remote = tailnet && new RemoteAccess({ administered, tailnet, routes });
+  const routes = (callerOf: Site['callerOf']) => routesOf({ context, feed, metrics, callerOf });
+  const remote = tailnet && new RemoteAccess({ context, tailnet, routes });
   const somebody = somebodyOn(agent.options.name);
   const callerOf = async ({ socket: { remoteAddress: ip = '' } }: IncomingMessage) =>
     remote && !isLoopbackAddress(ip) ? remote.callerAt(ip) : somebody;

@@ -13,7 +13,7 @@ import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { hostOf } from '../address.ts';
 import { type Caller, somebodyOn } from '../admin/caller.ts';
 import { denied } from '../admin/refusal.ts';
-import { type Administered, adminHandlers } from '../admin/requests.ts';
+import { type AdminContext, adminHandlers } from '../admin/requests.ts';
 import {
   accessChangeMs,
   accessRetryMs,
@@ -25,7 +25,7 @@ import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { httpServer, type Routes } from './listener.ts';
 
 export interface RemoteAccessOptions {
-  readonly administered: Administered;
+  readonly admin: AdminContext;
   readonly tailnet: Pick<TailnetWatcher, 'ip' | 'ownerOf'>;
   /** Returns the pages for callers that `callerOf` identifies. */
   readonly routes: (callerOf: (request: IncomingMessage) => Promise<Caller>) => Routes;
@@ -55,8 +55,8 @@ export class RemoteAccess {
 
   /** Finds out who is calling from a tailnet address. @throws Refusal if they have no access */
   async callerAt(ip: string): Promise<Caller> {
-    const { tailnet, administered } = this.#options;
-    const { agent } = administered;
+    const { tailnet, admin } = this.#options;
+    const { agent } = admin;
     const member = agent.records().find(({ address }) => hostOf(address) === ip);
     // Every user of a member's machine can connect from this address, not only the owner of the device.
     if (member) return somebodyOn(agent.nameOf(member.id));
@@ -76,7 +76,7 @@ export class RemoteAccess {
 
   /** Opens and closes the server as the settings and the address of this machine change. */
   async #run(): Promise<void> {
-    const { agent } = this.#options.administered;
+    const { agent } = this.#options.admin;
     /** The address is empty if nobody has access. */
     const situation = () => {
       const settings = agent.state.settings[service];
@@ -102,7 +102,7 @@ export class RemoteAccess {
   }
 
   #report({ message }: Error): undefined {
-    const { events } = this.#options.administered.agent;
+    const { events } = this.#options.admin.agent;
     events.report('access.failed', `people cannot reach this member over the tailnet: ${message}`, {
       level: 'warn',
     });
@@ -117,7 +117,7 @@ export class RemoteAccess {
         () => -1,
       );
     const http = httpServer(this.#options.routes(({ socket }) => callerOf(socket.remoteAddress)));
-    const handlers = adminHandlers(this.#options.administered, call => callerOf(hostOf(call.getPeer())));
+    const handlers = adminHandlers(this.#options.admin, call => callerOf(hostOf(call.getPeer())));
     const allowed = new Server();
     // gRPC buffers a request before the agent checks the caller, so callers without access can send only small requests.
     const refused = new Server({

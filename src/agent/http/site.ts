@@ -6,7 +6,7 @@ import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import type { Caller } from '../admin/caller.ts';
 import { invalid, Refusal } from '../admin/refusal.ts';
-import { type Administered, type AdminMethod, answerTo } from '../admin/requests.ts';
+import { type AdminContext, type AdminMethod, answerTo } from '../admin/requests.ts';
 import { httpBodyBytesMax, overviewPagesMax, streamTimeoutMs } from '../limits.ts';
 import { linePage, type Page, type Routes } from './listener.ts';
 import { type Metric, metricsText } from './metrics.ts';
@@ -14,7 +14,7 @@ import type { OverviewFeed } from './overview.ts';
 import { pageFiles } from './page-files.ts';
 
 export interface Site {
-  readonly administered: Administered;
+  readonly admin: AdminContext;
   readonly feed: OverviewFeed;
   readonly metrics: () => Promise<readonly Metric[]>;
   /** Returns who sent the request. Rejects with a Refusal if they have no access. */
@@ -41,12 +41,12 @@ const page = (type: string, body: string): Page => ({ status: 200, type, body, h
 const file = ([name, text]: readonly [name: string, text: string]) =>
   page(`${types[name.split('.')[1] ?? '']}; charset=utf-8`, text);
 
-export function routesOf({ administered, feed, metrics, callerOf }: Site): Routes {
+export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
   /** Answers a request of the page in the same way as a request of clusterctl. */
   const api =
     (method: AdminMethod): Answer =>
     async (caller, request) => {
-      const reply = await answerTo({ ...administered, caller }, method, await fieldsOf(request));
+      const reply = await answerTo({ ...admin, caller }, method, await fieldsOf(request));
       return page('application/json', JSON.stringify(reply));
     };
   const answers: Readonly<Record<string, Answer>> = {

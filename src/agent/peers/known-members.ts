@@ -1,6 +1,6 @@
 // Checks that a peer uses its own tailnet device, and that only members send requests. A TLS handshake only proves that a peer has the
 // cluster key. A member publishes its device as a capability in its signed record. For votes and log entries, see
-// src/election/objections.ts.
+// src/election/message-checks.ts.
 import { isIP } from 'node:net';
 import { claimFrom } from '../../membership/claim-codec.ts';
 import { type Claim, compareClaims, type MemberRecord, type SignedClaim } from '../../membership/member.ts';

@@ -25,10 +25,10 @@ import type {
   UnreachableReason,
 } from '../runtime/environment.ts';
 import { AcceptedSockets } from './accepted-sockets.ts';
-import { type PeerAnswers, requestKinds } from './answers.ts';
 import { callerOf } from './caller.ts';
 import { type PeerClient, peerClient } from './client.ts';
 import { encodeMessage, greetingFrom, helloFrame } from './codec.ts';
+import { type PeerHandlers, requestKinds } from './handlers.ts';
 import { hasOldKey, type KeyExchange, openKeyExchange } from './key-exchange.ts';
 import type { KnownMembers } from './known-members.ts';
 import { type Listener, listen } from './listener.ts';
@@ -58,7 +58,7 @@ export class GrpcPeerTransport implements PeerTransport {
   readonly #injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
   readonly #accepted = new AcceptedSockets();
   readonly #handlers: UntypedServiceImplementation = {};
-  #answers: PeerAnswers | undefined;
+  #answers: PeerHandlers | undefined;
   #greeting: Greeting = { epoch: 0, boot: '', name: '', address: '' };
   #onEvent: (event: TransportEvent) => void = () => {};
   #listener: Listener | undefined;
@@ -84,7 +84,7 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /** Starts answering the requests of other members. */
-  answer(answers: PeerAnswers): void {
+  answer(answers: PeerHandlers): void {
     this.#answers = answers;
   }
 
@@ -132,13 +132,13 @@ export class GrpcPeerTransport implements PeerTransport {
     });
   }
 
-  async #answer(kind: keyof PeerAnswers, call: ServerUnaryCall<unknown, unknown>): Promise<unknown> {
+  async #answer(kind: keyof PeerHandlers, call: ServerUnaryCall<unknown, unknown>): Promise<unknown> {
     const refusal = await this.#options.members.refusalOfRequest(call);
     if (refusal !== '') throw { code: status.PERMISSION_DENIED, details: refusal };
     return this.#answerTo(callerOf(call), kind, call.request);
   }
 
-  async #answerTo(asker: string, kind: keyof PeerAnswers, request: unknown): Promise<unknown> {
+  async #answerTo(asker: string, kind: keyof PeerHandlers, request: unknown): Promise<unknown> {
     if (!this.#answers) throw { code: status.UNAVAILABLE, details: 'this agent is still starting' };
     return this.#answers[kind](request as never, asker);
   }
@@ -151,7 +151,7 @@ export class GrpcPeerTransport implements PeerTransport {
     const { originalName, requestSerialize, requestDeserialize, responseSerialize, responseDeserialize } =
       method;
     const decoded = requestDeserialize(requestSerialize(request));
-    const reply = await this.#answerTo(this.id, originalName as keyof PeerAnswers, decoded);
+    const reply = await this.#answerTo(this.id, originalName as keyof PeerHandlers, decoded);
     return responseDeserialize(responseSerialize(reply as Reply));
   }
 

@@ -1,5 +1,5 @@
 // The settings of an agent, and what its parts share.
-import type { FoundingPolicy } from '../../election/founding.ts';
+import type { FoundingPolicy } from '../../election/bootstrap.ts';
 import type { ElectionInput } from '../../election/messages.ts';
 import type { Integration } from '../../integrations/integration.ts';
 import type { Membership } from '../../membership/membership.ts';

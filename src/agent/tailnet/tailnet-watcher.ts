@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { EnrolmentVerdict } from '../../integrations/tailscale/enrolment.ts';
 import { type LocalApi, LocalApiError, type WhoIs } from '../../integrations/tailscale/local-api.ts';
-import { membersIn, type Status } from '../../integrations/tailscale/shapes.ts';
+import { membersIn, type Status } from '../../integrations/tailscale/schemas.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { type TailnetWarning, tailnetWarnings } from '../../integrations/tailscale/warnings.ts';
 import { addressOf } from '../address.ts';

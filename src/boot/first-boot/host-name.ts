@@ -33,13 +33,13 @@ export const isHostName = (name: string): boolean =>
  * Returns `node-` followed by the last six digits of the first card's MAC address. Wired cards come before WiFi cards.
  * @param otherwise an ID of this machine in hex, used if the machine has no network card
  */
-export function ruleName(cards: readonly Card[], otherwise: string): string | undefined {
+export function derivedHostName(cards: readonly Card[], otherwise: string): string | undefined {
   const [first] = cards.toSorted((a, b) => Number(a.isWifi) - Number(b.isWifi) || (a.name < b.name ? -1 : 1));
   const hex = first?.mac.replaceAll(':', '').toLowerCase() ?? otherwise;
   return hex.length < 6 ? undefined : `node-${hex.slice(-6)}`;
 }
 
-/** Whether `ruleName` could have returned this name. */
+/** Whether `derivedHostName` could have returned this name. */
 export const isRuleName = (name: string): boolean => /^node-[0-9a-f]{6}$/.test(name);
 
 /** Returns the physical network cards that have a permanent MAC address. */

@@ -8,7 +8,14 @@ import { type Act, BootError } from '../exit.ts';
 import { firstBootCommandTimeoutMs, sshKeysTimeoutMs, udevSettleS } from '../limits.ts';
 import { nodeSettings } from '../tailnet/node-settings.ts';
 import { defaultSettingsFile, settingsFrom } from '../tailnet/settings.ts';
-import { hostsWith, isDefaultName, isHostName, isRuleName, physicalCards, ruleName } from './host-name.ts';
+import {
+  derivedHostName,
+  hostsWith,
+  isDefaultName,
+  isHostName,
+  isRuleName,
+  physicalCards,
+} from './host-name.ts';
 
 /** Records which machine the disk belongs to. */
 const recordFile = '/var/lib/clusteros/machine.json';
@@ -51,7 +58,7 @@ export async function createIdentity(
   const former = recorded ?? enrolment?.machine;
   const isOther = machine !== undefined && former !== undefined && former !== machine;
   const isCopy = isOther && !adopts;
-  const { name: wishedName, dataDir } = await wishes(host, say);
+  const { name: requestedName, dataDir } = await wishes(host, say);
   const ssh = await host.listFolder('/etc/ssh');
   if (isCopy) {
     say(
@@ -71,7 +78,7 @@ export async function createIdentity(
     );
   if (ssh.includes('sshd_config') && (isCopy || !ssh.some(name => /^ssh_host_.*_key$/.test(name))))
     await act('create SSH host keys', () => createSshKeys(host));
-  await nameHost(host, { wishedName, isCopy, machine }, act, say);
+  await nameHost(host, { requestedName, isCopy, machine }, act, say);
   if (isOther && adopts && enrolment)
     await act('record that this machine has signed in to the tailnet', () =>
       writeEnrolment(host, { ...enrolment, machine }),
@@ -160,7 +167,7 @@ async function createSshKeys(host: Host): Promise<void> {
 }
 
 interface Naming {
-  readonly wishedName: string;
+  readonly requestedName: string;
   readonly isCopy: boolean;
   readonly machine: string | undefined;
 }
@@ -168,7 +175,7 @@ interface Naming {
 /** Replaces a default host name, and the derived name of another machine. Keeps a name that an operator chose, even on a copied disk. */
 async function nameHost(
   host: Host,
-  { wishedName, isCopy, machine }: Naming,
+  { requestedName, isCopy, machine }: Naming,
   act: Act,
   say: (line: string) => void,
 ): Promise<void> {
@@ -178,7 +185,7 @@ async function nameHost(
   await host.run('udevadm', ['settle', `--timeout=${udevSettleS}`], {
     timeoutMs: udevSettleS * 1000 + firstBootCommandTimeoutMs,
   });
-  const name = wishedName || ruleName(await physicalCards(host), machine ?? '');
+  const name = requestedName || derivedHostName(await physicalCards(host), machine ?? '');
   if (name === undefined || name === former) return;
   await act(`set the host name to ${name}${former === '' ? '' : ` (was ${former})`}`, async () => {
     // Write /etc/hosts before the host name, so that this step runs again if the boot is interrupted in between.

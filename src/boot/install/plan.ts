@@ -134,13 +134,13 @@ function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
 }
 
 /** How an operator selects a disk. `isLasting` means that the name refers to the same disk even after other disks have been plugged in. */
-export type Wish =
+export type DiskSelector =
   | { readonly kind: 'path'; readonly path: string; readonly isLasting: boolean }
   | { readonly kind: 'serial'; readonly serial: string; readonly isLasting: true }
   | { readonly kind: 'auto'; readonly isLasting: false };
 
 /** @throws BootError unless exactly one disk is selected */
-export function wishFrom(path: string | undefined, disk: string | undefined, isAuto: boolean): Wish {
+export function wishFrom(path: string | undefined, disk: string | undefined, isAuto: boolean): DiskSelector {
   const usage = 'use one of: /dev/X, --disk serial:NUMBER, --disk by-id:NAME, --auto';
   const given = [path, disk, isAuto ? 'auto' : undefined].filter(each => each !== undefined);
   if (given.length !== 1)
@@ -155,7 +155,7 @@ export function wishFrom(path: string | undefined, disk: string | undefined, isA
 }
 
 /** Finds the selected disk. @throws BootError unless exactly one disk matches */
-export function chosenDisk(wish: Wish, disks: readonly Disk[], machine: Machine): Device {
+export function chosenDisk(wish: DiskSelector, disks: readonly Disk[], machine: Machine): Device {
   const all = `available disks:\n${listText(disks, machine)}`;
   if (wish.kind === 'path') {
     // The path may be a link, such as /dev/disk/by-id/...
@@ -209,7 +209,7 @@ export function contentText(content: Content | undefined): string {
 export function consentFor(
   { content }: Disk,
   { devices }: Machine,
-  { isLasting }: Wish,
+  { isLasting }: DiskSelector,
   saysYes: boolean,
 ): 'none' | 'yes' | 'name' {
   const isEmpty = content?.kind === 'blank' || content?.kind === 'unfinished';

@@ -15,7 +15,7 @@ import {
   writeEnrolment,
 } from '../../integrations/tailscale/enrolment.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import type { Status } from '../../integrations/tailscale/shapes.ts';
+import type { Status } from '../../integrations/tailscale/schemas.ts';
 import { stageOf } from '../../integrations/tailscale/stage.ts';
 import {
   lastLoginError,

@@ -3,7 +3,7 @@
 import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
 import { BootError, exitCode } from '../exit.ts';
 import { systemctlTimeoutMs, wifiDeadManGraceMs, wifiTrialPollMs, wifiTrialSettleMs } from '../limits.ts';
-import { lostSince, type Reach } from '../tailnet/reach.ts';
+import { lostSince, type Reach } from '../tailnet/reachability.ts';
 import {
   applyWifi,
   cardsOf,

@@ -1,7 +1,7 @@
 // `clusterctl access`: shows and changes who may use the cluster from another computer on the tailnet.
 import { CliError, exitCode } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { formats, type Noun, printList, sheetFormats } from '../output.ts';
+import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { changeSettings, settingsOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import { type Verb, wordFrom } from '../verb.ts';
@@ -48,7 +48,7 @@ export function addAccess(program: Verb): void {
     .verb(
       'grant',
       'Give a role to a Tailscale user, a domain or a tag. Viewers can see everything except secrets, operators can also drain members and cancel jobs, and administrators can do everything.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument('<WHO>', 'login name such as ada@example.com, *@example.com, or a tag such as tag:monitoring')
@@ -66,7 +66,7 @@ export function addAccess(program: Verb): void {
       return changeSettings(session, 'access', add, { dryRun, yes: true });
     });
   access
-    .verb('revoke', 'Remove the role of a user, a domain or a tag.', sheetFormats, moveTimeoutMsDefault)
+    .verb('revoke', 'Remove the role of a user, a domain or a tag.', detailFormats, moveTimeoutMsDefault)
     .argument('<WHO>', 'as shown by "clusterctl access list"')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run((session, { dryRun }, who: string) => {

@@ -2,7 +2,7 @@
 // file.
 import { exitCode } from '../exit.ts';
 import { readInput, writeNewFile } from '../files.ts';
-import { print, sheetFormats } from '../output.ts';
+import { detailFormats, print } from '../output.ts';
 import { confirm, note } from '../shell.ts';
 import type { Verb } from '../verb.ts';
 
@@ -11,7 +11,7 @@ export function addBackup(program: Verb): void {
     .verb(
       'backup',
       'Back up the cluster state to a new file. Secrets in the backup stay encrypted with the cluster key.',
-      sheetFormats,
+      detailFormats,
     )
     .argument('<FILE>', 'file to create, or - for standard output')
     .run(async (session, _flags, path: string) => {
@@ -32,7 +32,7 @@ export function addBackup(program: Verb): void {
     .verb(
       'restore',
       'Restore settings, secrets and the choice of voters from a backup. Membership and role assignments do not change.',
-      sheetFormats,
+      detailFormats,
     )
     .argument('<FILE>', 'file written by "clusterctl backup", or - for standard input')
     .option('--dry-run', 'show the changes without making them', false)

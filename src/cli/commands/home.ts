@@ -1,6 +1,6 @@
 // `clusterctl home`: chooses where the home folders of all members are stored.
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { sheetFormats } from '../output.ts';
+import { detailFormats } from '../output.ts';
 import { changeSettings } from '../settings.ts';
 import type { Verb } from '../verb.ts';
 
@@ -18,7 +18,7 @@ export function addHome(program: Verb): void {
     .verb(
       'set',
       'Choose where the home folders are stored. All members mount them at /home, which hides the files that are currently in /home.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument(

@@ -7,7 +7,7 @@ import { spanText } from '../../api/text.ts';
 import { exitCode, usageError } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
 import { clusterKeyBytes, moveTimeoutMsDefault } from '../limits.ts';
-import { isTable, print, sheetFormats } from '../output.ts';
+import { detailFormats, isTable, print } from '../output.ts';
 import { confirm, hint, note, type Shell } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 
@@ -40,7 +40,7 @@ export function addKey(program: Verb): void {
     .verb(
       'rotate',
       'Replace the cluster key on all members. Offline members get the new key when they reconnect.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .option('--dry-run', 'show which members would get a new key, without changing anything', false)
@@ -56,7 +56,7 @@ export function addTicket(program: Verb): void {
     .verb(
       'create',
       'Create a ticket that lets one new machine join without the cluster key. The ticket is printed only once.',
-      sheetFormats,
+      detailFormats,
     )
     .option('--ttl <DURATION>', 'lifetime of the ticket, from 1s to 7d', '15m')
     .run(async (session, { ttl }) => {

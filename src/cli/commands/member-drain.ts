@@ -3,7 +3,7 @@
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { spanText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
-import { print, sheetFormats } from '../output.ts';
+import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { note } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
@@ -27,7 +27,7 @@ export function addDrain(member: Verb): void {
     .verb(
       'drain',
       'Drain a member before maintenance. Prevents new work from starting on it, and waits until running work has ended.',
-      sheetFormats,
+      detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')
     .option('--reason <TEXT>', 'reason shown to other users', 'drained by an operator')
@@ -45,7 +45,7 @@ export function addDrain(member: Verb): void {
     .addHelpText('before', examples)
     .run(drain);
   member
-    .verb('resume', 'Let a drained member accept new work again.', sheetFormats)
+    .verb('resume', 'Let a drained member accept new work again.', detailFormats)
     .argument('<NAME>', 'name or ID of the member')
     .run(async (session, _flags, name: string) => {
       const reply = await session.client.resumeMember({ member: name });

@@ -2,7 +2,7 @@
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { print, sheetFormats } from '../output.ts';
+import { detailFormats, print } from '../output.ts';
 import { confirm, hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { newKeyHint } from './key.ts';
@@ -25,7 +25,7 @@ export function addRemove(member: Verb): void {
     .verb(
       'remove',
       'Remove a member permanently. Its ID cannot join again.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument('<NAME>', 'name or ID of the member')

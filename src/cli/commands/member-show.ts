@@ -6,7 +6,7 @@ import type { ShowMemberReply__Output } from '../../api/gen/clusteros/v1/ShowMem
 import { worstReports } from '../../api/health.ts';
 import { ageText, listed } from '../../api/text.ts';
 import { lossText, rttText, seenText, tagsText } from '../member-text.ts';
-import { type Column, isTable, type Noun, printList, sheetFormats } from '../output.ts';
+import { type Column, detailFormats, isTable, type Noun, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -42,7 +42,7 @@ const pairNoun: Noun<LinkPair__Output> = {
 
 export function addShow(member: Verb): void {
   member
-    .verb('show', 'Show a member and its links to the peers that monitor it.', sheetFormats)
+    .verb('show', 'Show a member and its links to the peers that monitor it.', detailFormats)
     .argument('<NAME>', 'name or ID of the member')
     .addHelpText('before', examples)
     .run(show);

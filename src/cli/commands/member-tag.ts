@@ -1,7 +1,7 @@
 // `clusterctl member tag`: sets and removes tags of a member. Each member stores its own tags.
 import { usageError } from '../exit.ts';
 import { tagsText } from '../member-text.ts';
-import { print, sheetFormats } from '../output.ts';
+import { detailFormats, print } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -18,7 +18,7 @@ export function addTag(member: Verb): void {
     .verb(
       'tag',
       'Set or remove tags of a member. All members can read the tags, so never put a secret in a tag.',
-      sheetFormats,
+      detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')
     .argument('<CHANGE...>', 'KEY=VALUE to set a tag, KEY- to remove it')

@@ -6,7 +6,7 @@ import { spanText } from '../../api/text.ts';
 import { exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { formats, type Noun, print, printList, sheetFormats } from '../output.ts';
+import { detailFormats, formats, type Noun, print, printList } from '../output.ts';
 import { changeSettings, reportUse, settingsIn } from '../settings.ts';
 import { note } from '../shell.ts';
 import { type Session, type Verb, wordFrom } from '../verb.ts';
@@ -76,7 +76,7 @@ export function addService(program: Verb): void {
     .verb(
       'rotate-key',
       'Replace the key of a service on all members. Waits until all reachable members use the new key.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .addArgument(movable())
@@ -91,7 +91,7 @@ function addSettings(service: Verb): void {
     .verb(
       'settings',
       'Print the settings of a service as YAML. To change them, edit the output and run "service configure".',
-      sheetFormats,
+      detailFormats,
     )
     .argument('<SERVICE>', anyService)
     .run(async (session, _flags, name: string) => {
@@ -111,7 +111,7 @@ function addSettings(service: Verb): void {
     .verb(
       'configure',
       'Apply the settings in a file to a service. The file replaces all current settings.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument('<SERVICE>', anyService)

@@ -3,7 +3,7 @@ import { activeReports, askHealth, type Check, type Health } from '../../api/hea
 import { overviewOf } from '../../api/overview.ts';
 import { spanText } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
-import { type Column, isTable, print, sheetFormats, tableText } from '../output.ts';
+import { type Column, detailFormats, isTable, print, tableText } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -12,7 +12,7 @@ export function addStatus(program: Verb): void {
     .verb(
       'status',
       'Show the health of the cluster. Exits with code 6 if something needs attention.',
-      sheetFormats,
+      detailFormats,
     )
     .option('--short', 'show only two lines, as in the message at login', false)
     .run(async (session, { short }) => {

@@ -3,7 +3,7 @@
 import { spanText } from '../../api/text.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
-import { print, sheetFormats } from '../output.ts';
+import { detailFormats, print } from '../output.ts';
 import { confirm, hint, note } from '../shell.ts';
 import { durationFrom, type Verb } from '../verb.ts';
 
@@ -72,7 +72,7 @@ function addCreate(keys: Verb): void {
     .verb(
       'create',
       'Create a single-use auth key for one new machine. The key is printed only once.',
-      sheetFormats,
+      detailFormats,
     )
     .option('--ttl <DURATION>', 'lifetime of the key', '15m')
     .option(

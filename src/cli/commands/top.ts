@@ -4,7 +4,7 @@ import { askHealth } from '../../api/health.ts';
 import { type Overview, type OverviewMember, overviewOf } from '../../api/overview.ts';
 import { spanText } from '../../api/text.ts';
 import { topIntervalMs } from '../limits.ts';
-import { type Column, print, sheetFormats, tableText } from '../output.ts';
+import { type Column, detailFormats, print, tableText } from '../output.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const gib = (mib: number) => (mib / 1024).toFixed(1);
@@ -56,7 +56,7 @@ export function addTop(program: Verb): void {
     .verb(
       'top',
       'Show the load of the members and the job queue, refreshed until you press Ctrl-C.',
-      sheetFormats,
+      detailFormats,
     )
     .run(top);
 }

@@ -2,7 +2,7 @@
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { formats, type Noun, printList, sheetFormats } from '../output.ts';
+import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { changeSettings, settingsOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
@@ -51,7 +51,7 @@ export function addUser(program: Verb): void {
     .verb(
       'add',
       'Add a user to all members. The user has the same UID everywhere, and logs in with an SSH key.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user (lowercase letters, digits, _ and -)')
@@ -64,7 +64,7 @@ export function addUser(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(add);
   user
-    .verb('key', 'Replace the SSH keys of a user on all members.', sheetFormats, moveTimeoutMsDefault)
+    .verb('key', 'Replace the SSH keys of a user on all members.', detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
     .argument('<FILE...>', 'files with public SSH keys, or - for standard input')
     .option('--dry-run', 'show what would change, without changing anything', false)
@@ -76,7 +76,7 @@ export function addUser(program: Verb): void {
     .verb(
       'remove',
       'Remove a user from all members. Ends the processes of the user, but keeps the home folder and waiting jobs.',
-      sheetFormats,
+      detailFormats,
       moveTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user')

@@ -1,6 +1,6 @@
 // `clusterctl version`: shows the versions of clusterctl and the agent, and warns if they differ.
 import { version as clientVersion } from '../../api/version.ts';
-import { type Noun, printList, sheetFormats } from '../output.ts';
+import { detailFormats, type Noun, printList } from '../output.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -22,7 +22,7 @@ const buildNoun: Noun<Build> = {
 
 export function addVersion(program: Verb): void {
   program
-    .verb('version', 'Show the versions of clusterctl and the agent.', sheetFormats)
+    .verb('version', 'Show the versions of clusterctl and the agent.', detailFormats)
     .option('--client', 'show only the version of clusterctl; works without a running agent', false)
     .run(showVersion);
 }

@@ -12,7 +12,7 @@ import { agentConfig, essenceOf, joinLineOf, urlOf } from './node/config-file.ts
 import { fixedByCoordinator } from './node/failures.ts';
 import { FlannelWatch } from './node/flannel.ts';
 import { writeMark } from './node/installation-record.ts';
-import { forgetKubelet, inspect, letIn, type Means, writeConfig, writeSecret } from './node/own-k3s.ts';
+import { forgetKubelet, inspect, letIn, type Means, writeConfig, writeSecret } from './node/local-k3s.ts';
 import { logOf, startK3s, stopK3s } from './node/service-unit.ts';
 import { skewOf, versionOf } from './versions.ts';
 import { leaveOf, readyServers } from './view.ts';

@@ -5,13 +5,13 @@ export const startDeadlineMs = 300_000;
 /** Time after the start of k3s before its node or flannel's interface counts as missing. A small machine may need this long to create them. */
 export const settleMs = 120_000;
 /** Delay between the restarts of two servers when several have lost flannel's interface, for example because tailscaled was updated on all of them. */
-export const flannelTurnMs = 90_000;
+export const flannelStaggerMs = 90_000;
 /** Delay before the agent restarts k3s after its first exit. The delay doubles with each further exit. */
 export const restartFirstMs = 5000;
 /** Maximum delay before the agent restarts k3s after an exit. */
 export const restartMaxMs = 300_000;
 /** If k3s has run this long, it counts as healthy: after the next exit, the restart delay starts from its minimum again. */
-export const soundAfterMs = 600_000;
+export const healthyAfterMs = 600_000;
 /** Maximum time for k3s to stop. k3s leaves its pods running, but etcd has to sync its data to the disk. */
 export const stopTimeoutMs = 60_000;
 /** Polling interval while waiting for k3s to stop. */

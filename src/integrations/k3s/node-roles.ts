@@ -15,7 +15,7 @@ import { released, withdrawK3s } from './datastore/release-role.ts';
 import { agentParts, caSecret, files, roles, serverParts, serverToken, service } from './names.ts';
 import { certificateProblem } from './node/certificates.ts';
 import { isOf, type Mark, readMark } from './node/installation-record.ts';
-import type { Means } from './node/own-k3s.ts';
+import type { Means } from './node/local-k3s.ts';
 import { syncFiles } from './node/power-cut.ts';
 import { isRunning, stopWithContainers } from './node/service-unit.ts';
 import { evidence, reportWith } from './reports.ts';

@@ -5,7 +5,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import { localApiTimeoutMs, shownAnswerLength } from './limits.ts';
-import { type Prefs, prefsShape, type Status, statusShape, whoIsShape } from './shapes.ts';
+import { type Prefs, prefsShape, type Status, statusShape, whoIsShape } from './schemas.ts';
 import type { Stage } from './stage.ts';
 
 /** Socket path in Debian's and Tailscale's packages. */

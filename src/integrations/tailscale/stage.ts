@@ -1,5 +1,5 @@
 // Determines how far this machine has got in joining the tailnet, and what to do next. Pure.
-import type { Status } from './shapes.ts';
+import type { Status } from './schemas.ts';
 
 export interface Stage {
   readonly name:

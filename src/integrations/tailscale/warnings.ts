@@ -1,7 +1,7 @@
 // Current and upcoming tailnet problems on this node, each with its fix. Pure.
 import type { EnrolmentVerdict } from './enrolment.ts';
 import { keyExpiryErrorDays, keyExpiryNoticeDays, keyExpiryWarningDays, peersNamedMax } from './limits.ts';
-import { type Device, membersIn, nameOf, type Status } from './shapes.ts';
+import { type Device, membersIn, nameOf, type Status } from './schemas.ts';
 
 /** `notice`: good to know. `warning`: may become an error. `error`: the node is cut off, or soon will be. */
 const severities = ['notice', 'warning', 'error'] as const;

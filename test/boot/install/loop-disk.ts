@@ -20,7 +20,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { rehearsalVariable } from '../../../src/boot/install/look.ts';
+import { rehearsalVariable } from '../../../src/boot/install/inspect.ts';
 import { type WatchedFolder, watchedFolder } from '../../image/janitor.ts';
 import { missingFor } from '../../lab/requirements.ts';
 import { waitFor } from '../../lab/wait-for.ts';

@@ -20,10 +20,10 @@ function loadedWith(file: URL, found = new Set<string>()): ReadonlySet<string> {
 test('--list, --check-only and --dry-run load nothing that writes to a disk', () => {
   const program = new URL('cluster-os-install.ts', src);
   const loaded = [...loadedWith(program)].map(href => href.replace(src.href, ''));
-  assert.ok(loaded.includes('install/look.ts'), loaded.join());
-  assert.ok(!loaded.includes('install/work.ts'));
+  assert.ok(loaded.includes('install/inspect.ts'), loaded.join());
+  assert.ok(!loaded.includes('install/install.ts'));
   const writers = /'--wipe|'mkfs\.vfat', \[|'mke2fs', \[/;
-  assert.match(text('install/work.ts'), writers);
+  assert.match(text('install/install.ts'), writers);
   for (const file of loaded.filter(each => !each.startsWith('file:')))
     assert.doesNotMatch(text(file), writers, file);
 });

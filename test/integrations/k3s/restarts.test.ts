@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { restartFirstMs, restartMaxMs, soundAfterMs } from '../../../src/integrations/k3s/limits.ts';
+import { healthyAfterMs, restartFirstMs, restartMaxMs } from '../../../src/integrations/k3s/limits.ts';
 import { Restarts } from '../../../src/integrations/k3s/node/restarts.ts';
 import { type K3sBench, readyBench } from './bench.ts';
 
@@ -156,7 +156,7 @@ test('the delays between starts double up to a maximum, unless the settings chan
   assert.equal(restarts.waitMs({ key: 'key', nowMs }), 0);
   restarts.started({ key: 'key', nowMs });
   assert.equal(restarts.waitMs({ key: 'key', nowMs }), restartMaxMs, 'the fix did not help');
-  nowMs += soundAfterMs + 1;
+  nowMs += healthyAfterMs + 1;
   restarts.started({ key: 'key', nowMs });
   assert.equal(restarts.waitMs({ key: 'key', nowMs }), restartFirstMs);
 });

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { z } from 'zod';
-import type { Status, statusShape } from '../../../src/integrations/tailscale/shapes.ts';
+import type { Status, statusShape } from '../../../src/integrations/tailscale/schemas.ts';
 
 export type FakeDevice = NonNullable<z.input<typeof statusShape>['Self']>;
 

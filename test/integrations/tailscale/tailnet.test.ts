@@ -7,7 +7,7 @@ import {
   readEnrolment,
   writeEnrolment,
 } from '../../../src/integrations/tailscale/enrolment.ts';
-import { membersIn, nameOf, type Status, statusShape } from '../../../src/integrations/tailscale/shapes.ts';
+import { membersIn, nameOf, type Status, statusShape } from '../../../src/integrations/tailscale/schemas.ts';
 import { tailnetWarnings, type WarningInputs } from '../../../src/integrations/tailscale/warnings.ts';
 import { MemoryHost } from '../memory-host.ts';
 import { device, type FakeDevice } from './fake-tailscaled.ts';

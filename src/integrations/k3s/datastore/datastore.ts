@@ -6,7 +6,7 @@ import { ServiceError } from '../../service-error.ts';
 import { copyTimeoutMs, resetTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { errorFrom } from '../node/failures.ts';
-import { forgetKubelet, writeConfig } from '../node/own-k3s.ts';
+import { forgetKubelet, writeConfig } from '../node/local-k3s.ts';
 import { runFreely } from '../node/service-unit.ts';
 import { commitWholeLog } from './etcd-log.ts';
 

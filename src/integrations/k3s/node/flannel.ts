@@ -3,7 +3,7 @@
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import { settingsIn } from '../config/settings.ts';
-import { flannelTurnMs, startDeadlineMs } from '../limits.ts';
+import { flannelStaggerMs, startDeadlineMs } from '../limits.ts';
 import { roles } from '../names.ts';
 import { losesFlannel, versionOf } from '../versions.ts';
 import { holdersOf, isHere, isServing, nodeOf } from '../view.ts';
@@ -46,6 +46,7 @@ function isOwnTurn(view: ClusterView, lostMs: number): boolean {
   if (others.length === servers.length) return true;
   const before = others.filter(({ node }) => node < view.self.id);
   return (
-    lostMs >= before.length * flannelTurnMs && others.every(each => !isHere(each.member) || isServing(each))
+    lostMs >= before.length * flannelStaggerMs &&
+    others.every(each => !isHere(each.member) || isServing(each))
   );
 }

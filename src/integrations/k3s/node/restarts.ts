@@ -1,7 +1,7 @@
 // Decides from the k3s log and from earlier starts when k3s may start again. While a restart can help, k3s restarts after increasing delays.
 // Otherwise, k3s stays stopped until something changes. The state is only in memory, so a restarted agent always makes one attempt.
 import { action, failure, type Step } from '../../step.ts';
-import { restartFirstMs, restartMaxMs, settleMs, soundAfterMs, startDeadlineMs } from '../limits.ts';
+import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
 
 /** k3s on this machine, as a pass finds it. */
@@ -80,7 +80,7 @@ export class Restarts {
 
   /** Records a start. */
   started({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): void {
-    const wasSound = nowMs - this.#startedAtMs > soundAfterMs;
+    const wasSound = nowMs - this.#startedAtMs > healthyAfterMs;
     this.#count = key === this.#key && !wasSound ? this.#count + 1 : 1;
     this.#key = key;
     this.#startedAtMs = nowMs;

@@ -11,7 +11,7 @@ import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { serverConfig } from '../node/config-file.ts';
 import { foreignK3s, isForeign, isOf, type Mark, tracesOf, writeMark } from '../node/installation-record.ts';
-import { type Means, placeOf, writeSecret } from '../node/own-k3s.ts';
+import { type Means, placeOf, writeSecret } from '../node/local-k3s.ts';
 import { isRunning, stopK3s } from '../node/service-unit.ts';
 import { evidence } from '../reports.ts';
 import { formerTokens, secretIn, sha256, tokenFrom, writeServerFiles } from './server-files.ts';

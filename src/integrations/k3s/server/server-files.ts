@@ -6,7 +6,7 @@ import type { Host } from '../../host.ts';
 import { formerTokensMax } from '../limits.ts';
 import { caSecret, files, serverToken } from '../names.ts';
 import { essenceOf } from '../node/config-file.ts';
-import { writeConfig, writeSecret } from '../node/own-k3s.ts';
+import { writeConfig, writeSecret } from '../node/local-k3s.ts';
 
 export const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
 

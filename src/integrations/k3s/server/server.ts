@@ -16,7 +16,7 @@ import { essenceOf, joinLineOf, serverConfig, urlOf } from '../node/config-file.
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';
 import { writeMark } from '../node/installation-record.ts';
-import { inspect, letIn, type Means, type OwnK3s } from '../node/own-k3s.ts';
+import { inspect, letIn, type Means, type OwnK3s } from '../node/local-k3s.ts';
 import type { Life } from '../node/restarts.ts';
 import { logOf, startK3s, stopK3s } from '../node/service-unit.ts';
 import { evidence } from '../reports.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devicesFrom } from '../../../src/boot/disks/devices.ts';
 import { loaderName } from '../../../src/boot/loader/grub.ts';
-import { type LoaderFacts, renewalFrom } from '../../../src/boot/loader/renewal.ts';
+import { type LoaderFacts, renewalFrom } from '../../../src/boot/loader/reinstall-plan.ts';
 import { MemoryHost } from '../../integrations/memory-host.ts';
 import { raidServer, stickAndDisks } from '../install/machines.ts';
 

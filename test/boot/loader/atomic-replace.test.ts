@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { replaceWhole } from '../../../src/boot/loader/placing.ts';
+import { replaceWhole } from '../../../src/boot/loader/atomic-replace.ts';
 
 function onEsp(title: string, work: (esp: string, read: () => Record<string, string>) => Promise<void>) {
   test(title, async () => {

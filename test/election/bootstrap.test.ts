@@ -1,9 +1,9 @@
 // Tests when a node leaves its cluster: to join another cluster, or because the cluster can no longer elect a leader.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Discovery, type FoundingPolicy } from '../../src/election/bootstrap.ts';
 import type { Entry, Payload } from '../../src/election/command.ts';
 import { Election } from '../../src/election/election.ts';
-import { Discovery, type FoundingPolicy } from '../../src/election/founding.ts';
 import { discoveryWindowMs, leaderlessBeforeYieldMs } from '../../src/election/limits.ts';
 import type { ElectionEffect, MemberAdvice } from '../../src/election/messages.ts';
 import { nothingSaved } from '../../src/election/replica.ts';

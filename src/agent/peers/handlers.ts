@@ -19,7 +19,7 @@ export const requestKinds = [
  * The handler for each kind of request. `asker` is the id of the calling node. A handler rejects with an Error that can be shown to an
  * operator.
  */
-export type PeerAnswers = {
+export type PeerHandlers = {
   [Kind in (typeof requestKinds)[number]]: PeerServiceHandlers[Capitalize<Kind>] extends handleUnaryCall<
     infer Request,
     infer Reply

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { copyFilters, fstabText } from '../../../src/boot/install/copied.ts';
+import { copyFilters, fstabText } from '../../../src/boot/install/copy-rules.ts';
 import { isInstalled } from '../../lab/requirements.ts';
 
 /** Returns the paths that rsync would copy. */

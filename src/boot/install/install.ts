@@ -19,7 +19,7 @@ import {
 } from '../loader/grub.ts';
 import { nodeSettings } from '../tailnet/node-settings.ts';
 import { unfinishedName } from './content.ts';
-import { copyFilters, fstabText, identities, keptFolders, vitalGlobs } from './copied.ts';
+import { copyFilters, fstabText, identities, keptFolders, vitalGlobs } from './copy-rules.ts';
 import { Journal, startOver } from './journal.ts';
 import { biosBootMib, comparedFilesMax, espMib } from './limits.ts';
 import { type Disk, installSteps, type Machine } from './plan.ts';

@@ -2,7 +2,7 @@
 // after the network connection is lost, so only a successful connection counts.
 import type { Host } from '../../integrations/host.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
-import { membersIn, nameOf } from '../../integrations/tailscale/shapes.ts';
+import { membersIn, nameOf } from '../../integrations/tailscale/schemas.ts';
 import { stageOf } from '../../integrations/tailscale/stage.ts';
 import { reachPeersMax, reachTimeoutMs } from '../limits.ts';
 import { ownAddresses } from './wait.ts';

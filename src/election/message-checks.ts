@@ -1,7 +1,7 @@
 // Decides whether to accept a message from another node. Raft trusts its members, but any machine with the cluster key can connect. A
 // message is therefore accepted only if its sender is a member, and if an honest member could have sent it.
 import type { ClusterState } from './cluster-state.ts';
-import { strangerTrustMs, termLeapMax } from './limits.ts';
+import { strangerTrustMs, termJumpMax } from './limits.ts';
 import type { ElectionMessage } from './messages.ts';
 import { isMember, isQuorum } from './quorum.ts';
 import type { Raft } from './raft.ts';
@@ -13,7 +13,7 @@ export function isKnown(id: string, { configuration }: Raft, { nodes }: ClusterS
 
 /** True if the term of `message` is implausibly far ahead of this node's term. Each election raises the term by only one. */
 export function leaps(message: ElectionMessage, { clusterId, term }: Raft): boolean {
-  return clusterId !== '' && 'term' in message && message.term > term + termLeapMax;
+  return clusterId !== '' && 'term' in message && message.term > term + termJumpMax;
 }
 
 /**
