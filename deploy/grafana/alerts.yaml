@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.node }} is down'
-          description: 'If the machine is off, switch it on. If it is on, run "node-agent doctor" there. If it is gone for good, run "clusterctl member remove {{ $labels.node }}".'
+          description: 'If the machine is off, switch it on. If it is on, run "node-agent doctor" there. If it is permanently lost, run "clusterctl member remove {{ $labels.node }}".'
       - alert: NoLeader
         expr: (sum(clusteros_is_leader) or vector(0)) == 0
         for: 1m

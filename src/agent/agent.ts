@@ -11,7 +11,7 @@ import { isReachable, type MemberDescription, type MemberRecord } from '../membe
 import { type Contact, Membership } from '../membership/membership.ts';
 import { clusterDescription, ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
-import { handOverRestMs, leaveGraceMs } from './limits.ts';
+import { handOverPauseMs, leaveGraceMs } from './limits.ts';
 import { ServiceReconciler } from './reconcile/service-reconciler.ts';
 import { Changes } from './runtime/changes.ts';
 import { nameOf } from './runtime/cluster-view.ts';
@@ -113,7 +113,7 @@ export class Agent {
     // Without a handover, the cluster would wait for an election timeout.
     if (this.leadership.role === 'leader') {
       await this.consensus.handOver('');
-      await this.until(() => false, handOverRestMs);
+      await this.until(() => false, handOverPauseMs);
     }
     await this.#reconciler.stop();
     this.events.report('agent.stopping', 'stopping; notifying the other members');
@@ -161,7 +161,7 @@ export class Agent {
     return this.options.sealer.seal(this.secretBytes(bytes));
   }
 
-  /** Returns all member records. Includes a removed member only while its agent still answers. */
+  /** Returns all member records. Includes a removed member only while its agent still responds. */
   records(): readonly MemberRecord[] {
     const records = this.#context.membership.records();
     return records.filter(({ id, state }) => !this.isRemoved(id) || isReachable(state));
@@ -196,7 +196,7 @@ export class Agent {
     return this.#election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns the number of changes that the leader still has to propose for the integrations, as far as this node knows. */
+  /** Returns the number of changes that the leader has yet to propose for the integrations, as far as this node knows. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }
@@ -299,6 +299,6 @@ function checkName({ id, name, nameIsSet = false }: AgentOptions, { nodes }: Clu
   // The leader appends a number to a name that is already taken.
   if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
   throw usageError(
-    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move the data folder of this node aside, and start the agent again`,
+    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
   );
 }

@@ -50,9 +50,7 @@ const settings = {
     .describe('Name of the cluster, if this node creates one.'),
   bind: hostPort
     .default(() => `${ownAddress()}:${peerPort}`)
-    .describe(
-      'Address on which the agent listens for other agents. If it is not set, the agent uses the current tailnet address.',
-    ),
+    .describe('Address to listen on for other agents. Defaults to the current tailnet address.'),
   peers: z
     .array(hostPort)
     .default([])
@@ -62,10 +60,10 @@ const settings = {
     .describe(
       'Labels of this member, such as `{site: north}`. As an environment variable: `site=north,rack=3`.',
     ),
-  dataDir: path
-    .default('/var/lib/clusteros')
-    .describe('Folder with the identity, the log and the member table.'),
-  clusterKey: path.default('/etc/clusteros/cluster.key').describe('File with the cluster key, mode 0600.'),
+  dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
+  clusterKey: path
+    .default('/etc/clusteros/cluster.key')
+    .describe('Path to the cluster key file (mode 0600).'),
   bootstrap: z
     .string()
     .regex(/^(auto|join|expect:[1-9]\d{0,2})$/, 'must be auto, join or expect:N')
@@ -83,12 +81,12 @@ const settings = {
   'integrations.tailscale.enabled': toggle.describe(
     '`auto` uses Tailscale if it is installed, unless `bind` is outside the tailnet.',
   ),
-  'integrations.tailscale.socket': path.default(defaultSocket).describe('Socket of tailscaled.'),
+  'integrations.tailscale.socket': path.default(defaultSocket).describe('Path to the tailscaled socket.'),
   'integrations.tailscale.tag': z
     .string()
     .regex(/^tag:[a-zA-Z][a-zA-Z0-9-]*$/, 'must be a tag, for example tag:cluster')
     .default('tag:cluster')
-    .describe('Tag of the devices that belong to the cluster.'),
+    .describe('Tailscale tag that identifies cluster devices.'),
   'integrations.tailscale.requireTag': trueOrFalse
     .default(true)
     .describe('Accept only devices that have the tag in `integrations.tailscale.tag`.'),
@@ -96,7 +94,7 @@ const settings = {
   'integrations.slurm.accounting': trueOrFalse
     .default(false)
     .describe(
-      'Turns on job accounting when SLURM starts for the first time, if `slurmdbd` and MariaDB are installed.',
+      'Enable job accounting when SLURM starts for the first time, if `slurmdbd` and MariaDB are installed.',
     ),
   'integrations.k3s.enabled': toggle.describe('`auto` uses `/usr/local/bin/k3s` if it exists.'),
 };

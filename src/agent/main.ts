@@ -1,4 +1,4 @@
-// The command line of `node-agent`. Runs one command and turns a failure into one error line and an exit code.
+// The `node-agent` command line. Runs one command and turns a failure into one error line and an exit code.
 
 import { Command, CommanderError } from 'commander';
 import { endProcess } from '../api/end-process.ts';

@@ -27,11 +27,11 @@ export const reasonKey = 'clusteros-reason';
 export const userKey = 'clusteros-user';
 
 export type AdminErrorReason =
-  /** No agent answers at the endpoint, or the connection was lost. */
+  /** No agent is listening at the endpoint, or the connection was lost. */
   | 'no-agent'
-  /** No permission for the socket or the call. */
+  /** Permission denied for the socket or the call. */
   | 'denied'
-  /** No answer within the timeout. */
+  /** No response within the timeout. */
   | 'timed-out'
   /** The agent cannot do this at the moment; `code` has the reason, such as `no-leader`. */
   | 'unavailable'
@@ -102,7 +102,7 @@ type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>
  * Creates a client for the agent at `endpoint`. The client connects at the first call, and reconnects after a lost connection.
  * @param endpoint `unix:PATH`, or `tcp:MEMBER,MEMBER,...` for any of these members on the tailnet
  * @param timeoutMs timeout of each call; for a watch, it limits only the time to connect
- * @param user name of the local user, for the history of the cluster
+ * @param user name of the local user, for the cluster history
  * @param onDelay called if connecting takes a while
  */
 export function openAdminClient(
@@ -138,7 +138,7 @@ export function openAdminClient(
     request: { readonly follow?: boolean },
   ): AsyncGenerator<unknown, void> {
     const isEndless = name.startsWith('watch') || request.follow === true;
-    // The stream may be silent for hours, so a call with a timeout first proves that the agent answers.
+    // The stream may be silent for hours, so a call with a timeout first proves that the agent is responding.
     if (isEndless) await ask('version', {});
     const { client, metadata, errorFrom } = await connected();
     const options = isEndless ? {} : deadline();
@@ -160,7 +160,7 @@ export function openAdminClient(
   }
 
   const close = () => void connection?.then(({ client }) => client.close());
-  // The names of the methods are not known yet, because gRPC and the definitions are loaded only at the first call.
+  // The method names are not known yet, because gRPC and the definitions are loaded only at the first call.
   return new Proxy({} as AdminClient, {
     get(_target, name) {
       if (name === 'close') return close;

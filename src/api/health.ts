@@ -1,4 +1,4 @@
-// The health checks of the web page, `status` and `wait --for healthy`. All data comes from one agent.
+// The health checks used by the web page, `status` and `wait --for healthy`. All data comes from one agent.
 import { type AdminClient, AdminError } from './admin-client.ts';
 import type { LeaderReply__Output } from './gen/clusteros/v1/LeaderReply.ts';
 import type { Member__Output } from './gen/clusteros/v1/Member.ts';
@@ -65,13 +65,13 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 }
 
 /**
- * Describes the problem if no majority has confirmed the leader; empty if there is no problem. If the leader itself sends a reply without a
- * confirmation, it may have lost its majority. If another node sends such a reply, the confirmation may just be late.
+ * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. If the leader itself sends a reply
+ * without a confirmation, it may have lost its majority. If another node sends such a reply, the confirmation may just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
     ? ''
-    : `${reply.name} is the leader, but no majority has confirmed it`;
+    : `${reply.name} is the leader, but a majority has not confirmed it`;
 }
 
 const startVoters = 'Start machines until a majority of the voters is online.';
@@ -92,14 +92,14 @@ function membersCheck(members: readonly Member__Output[]): Check {
     const missing = here.filter(({ state }) => state !== 'alive');
     const name = missing.find(({ state }) => state === worst)?.name;
     const fix = {
-      dead: `If ${name} is off, switch it on. If it is on, run "node-agent doctor" there. If it is gone for good, run "clusterctl member remove ${name}".`,
+      dead: `If ${name} is off, switch it on. If it is on, run "node-agent doctor" there. If it is permanently lost, run "clusterctl member remove ${name}".`,
       suspect: 'Check the machine and its network.',
       degraded: `Run "clusterctl member show ${name}".`,
     }[worst];
     return check('members', worst, someOf(missing.map(silenceOf)), fix);
   }
   const drained = here.filter(({ drain }) => drain !== '');
-  const fix = `After the maintenance, run "clusterctl member resume ${drained[0]?.name}".`;
+  const fix = `After maintenance, run "clusterctl member resume ${drained[0]?.name}".`;
   if (drained.length > 0)
     return check(
       'members',
@@ -128,7 +128,7 @@ function conflictChecks({ otherClusters, clusterId }: StatusReply__Output): Chec
   if (otherClusters.length === 0 || clusterId === '') return [];
   const detail = `another cluster has the same key: ${someOf(otherClusters)}`;
   const fix =
-    'Stop the agents of one of the two clusters, move their data folders aside, and start the agents again.';
+    'Stop the agents in one of the two clusters, move their data folders aside, and start the agents again.';
   return [check('cluster', 'conflict', detail, fix)];
 }
 

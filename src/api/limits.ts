@@ -1,8 +1,8 @@
-// Limits of clusterctl's connections, and of the texts that clusterctl and the web page show.
+// Limits for clusterctl connections, and for text shown by clusterctl and the web page.
 
-/** Maximum number of names in one line, so that the line fits in a terminal. If there are more, the line shows how many. */
+/** Maximum number of names per line, so that the line fits in a terminal. Any further names are shown as a count. */
 export const namesShownMax = 3;
-/** Port on which the agent accepts browsers and clusterctl from other computers on the tailnet. Only root can use ports below 1024, so no user of a cluster machine can pretend to be the agent. */
+/** Port on which the agent accepts browser and clusterctl connections from other computers on the tailnet. Only root can bind ports below 1024, so other users of a cluster machine cannot impersonate the agent. */
 export const remotePort = 745;
-/** How long clusterctl waits until a member on the tailnet accepts a connection. A new connection through a relay can take two seconds. */
+/** How long clusterctl waits for a member on the tailnet to accept a connection. A new relayed connection can take two seconds. */
 export const memberConnectMs = 5000;

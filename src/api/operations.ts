@@ -1,13 +1,18 @@
 // Formats operations, and finds those that need attention.
 import type { Operation__Output } from './gen/clusteros/v1/Operation.ts';
 
-/** `munged is not installed (join slurm worker on borea, start-slurmd 2/3)`. */
+/** Describes a running or failed operation: `slurm worker setup on borea failed in step start-slurmd 2/3: munged is not installed`. */
 export function operationText(operation: Operation__Output): string {
-  const { kind, service, role, member, reason } = operation;
-  const what = `${kind} ${service} ${role} on ${member}`;
-  const place = [stepText(operation), reason].filter(Boolean).join(', ');
-  const detail = detailOf(operation);
-  return detail === '' ? `${what} (${place})` : `${detail} (${what}, ${place})`;
+  const { kind, service, role, member, outcome } = operation;
+  const subjects: Readonly<Record<string, string>> = {
+    join: `${service} ${role} setup on ${member}`,
+    leave: `${service} ${role} removal from ${member}`,
+    recover: `${service} recovery from ${member}`,
+  };
+  const subject = subjects[kind] ?? `${service} ${kind} on ${member}`;
+  const text = `${subject} ${outcome === 'failed' ? 'failed in' : 'is at'} step ${stepText(operation)}`;
+  const why = whyText(operation);
+  return why === '' ? text : `${text}: ${why}`;
 }
 
 /** The running or failed step and its position, such as `start-slurmd 2/3`; only `3/3` if all steps are done. */

@@ -23,7 +23,7 @@ export interface OverviewMember {
   readonly cores: number;
   readonly memoryMib: number;
   readonly gpus: number;
-  /** Load average of the last minute; 0 if unknown. */
+  /** One-minute load average; 0 if unknown. */
   readonly load: number;
   readonly memoryAvailableMib: number;
   readonly coresAllocated: number;
@@ -129,7 +129,7 @@ function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix'
     };
   const [worst, ...others] = checks.filter(({ ok }) => !ok);
   if (!worst) return { summary: 'No problems found.', fix: '', others: [] };
-  // Problems of members begin with the name of the member.
+  // Member problems already begin with the member's name.
   const textOf = ({ name, detail }: Check) => (name === 'members' ? detail : `${name}: ${detail}`);
   return { summary: textOf(worst), fix: worst.fix, others: others.map(textOf) };
 }

@@ -10,7 +10,7 @@ const unknownName = 'your tailnet has no machine with this name';
 const reasons: Readonly<Record<string, string>> = {
   ENOTFOUND: unknownName,
   EAI_AGAIN: unknownName,
-  ABORT_ERR: 'no answer',
+  ABORT_ERR: 'no response',
   ECONNREFUSED:
     'it does not accept connections from other computers: run "clusterctl access grant" on a member first',
 };

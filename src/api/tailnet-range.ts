@@ -1,4 +1,4 @@
-// The address ranges of Tailscale.
+// Tailscale's address ranges.
 import { BlockList, isIPv6 } from 'node:net';
 
 /** Tailscale's IPv4 range (CGNAT) and IPv6 range (ULA). */

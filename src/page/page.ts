@@ -1,4 +1,4 @@
-// The web page. The agent sends the state of the cluster every two seconds, and this program shows it.
+// The web page. Renders the cluster state that the agent sends every two seconds.
 import type { Link } from '../api/gen/clusteros/v1/Link.ts';
 import type { ShowMemberReply } from '../api/gen/clusteros/v1/ShowMemberReply.ts';
 import type { Overview, OverviewMember } from '../api/overview.ts';
@@ -8,7 +8,7 @@ import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
 type View = ReturnType<typeof html>;
 type Job = Overview['jobs'][number];
 
-/** Time without data after which the page says that its data is old. The agent sends data every two seconds. */
+/** Time without data after which the page shows a stale data warning. The agent sends data every two seconds. */
 const staleMs = 8000;
 
 const find = (id: string) => document.getElementById(id) as HTMLElement;
@@ -206,7 +206,7 @@ function showMember(name: string): void {
   const { state, role, address, version, services, pods, drain } = member;
   const drainForm = html`
     <h3>Drain</h3>
-    <p>No new jobs or pods start on ${name}. Running jobs continue.</p>
+    <p>No new jobs or pods will start on ${name}. Running jobs will continue.</p>
     <label for="reason">Reason</label>
     <input id="reason" required maxlength="120">
     <button data-drain="${name}">Drain ${name}</button>`;
@@ -263,7 +263,7 @@ const actions: Readonly<Record<string, (argument: string) => void>> = {
     open(
       `Cancel job ${id}?`,
       html`
-        <p>This cancels ${job?.user}'s job "${job?.name}".</p>
+        <p>This will cancel ${job?.user}'s job "${job?.name}".</p>
         <button data-confirm="${id}">Cancel job ${id}</button>`,
     );
   },
@@ -293,7 +293,7 @@ function showAge(): void {
   const stale = find('stale');
   stale.hidden = Date.now() - heardAtMs <= staleMs;
   if (!stale.hidden)
-    stale.textContent = `No data from the agent for ${ago(heardAtMs)}. This page is out of date. Try the page of another member.`;
+    stale.textContent = `No data from the agent for ${ago(heardAtMs)}. This page is out of date. Try opening it on another member.`;
 }
 
 ask('/api/me').then(answer => {

@@ -35,11 +35,11 @@ export const toneOf = (word: string) => tones[word] ?? 'quiet';
 
 /** Explains why SLURM does not start a job (squeue(1), JOB REASON CODES). */
 const reasons: Readonly<Record<string, string>> = {
-  Priority: 'waiting for jobs with a higher priority',
+  Priority: 'waiting for higher-priority jobs',
   Resources: 'waiting for free cores, memory or GPUs',
   Dependency: 'waiting for another job',
   BeginTime: 'waiting for its start time',
-  JobHeldUser: 'held by its user',
+  JobHeldUser: 'held by its owner',
   JobHeldAdmin: 'held by an administrator',
   ReqNodeNotAvail: 'waiting for an unavailable node',
   PartitionTimeLimit: 'requests more time than the partition allows',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { AgentLooks } from '../../src/agent/doctor/cluster-checks.ts';
+import type { AgentInputs } from '../../src/agent/doctor/cluster-checks.ts';
 import { diagnose } from '../../src/agent/doctor/doctor.ts';
 import { broken, type Finding, note, ok, skipped } from '../../src/agent/doctor/finding.ts';
 import { AdminError } from '../../src/api/admin-client.ts';
@@ -68,7 +68,7 @@ async function findingsOf(machine: Machine): Promise<readonly Finding[]> {
       if (!leads) throw new AdminError('unavailable', 'the cluster has no leader', 'no-quorum');
       return { name: 'atlas', term: 3 };
     },
-  } as unknown as AgentLooks;
+  } as unknown as AgentInputs;
   const looks = {
     host,
     clusterKeyFile: keyFile,
@@ -131,7 +131,7 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
   [
     'an agent that hangs',
     { error: new AdminError('timed-out', 'no answer within 5 s') },
-    /^agent: the agent is running but does not respond .*: run "systemctl restart node-agent"/,
+    /^agent: the agent is running but not responding .*: run "systemctl restart node-agent"/,
   ],
   [
     'no tailscaled',
@@ -162,7 +162,7 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
   [
     'another program on the port',
     { error: noSocket },
-    /^port: .*another program listens on 100\.64\.0\.1:7443: find the program with "ss -ltnp/,
+    /^port: .*another program is listening on 100\.64\.0\.1:7443: find the program with "ss -ltnp/,
   ],
   [
     'no agent',
@@ -231,8 +231,8 @@ const archive = `${images}/k3s-airgap-images-amd64.tar.zst`;
 const noImages = (text: string) =>
   note(
     'k3s',
-    `${text}; no container images in ${images}, so k3s downloads them`,
-    `without internet access, copy k3s-airgap-images-*.tar.zst of the same k3s release to ${images}`,
+    `${text}; no container images in ${images}, so k3s will download them`,
+    `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${images}`,
   );
 const noRoute = note(
   'k3s',

@@ -91,7 +91,7 @@ test('old keys and keys with a wrong length are rejected', async () => {
   const keys = keysFrom('old');
   const former = keys.current;
   await keys.replace(keysFrom('new').current);
-  await assert.rejects(keys.expect(former), /was replaced/);
+  await assert.rejects(keys.expect(former), /cannot reuse an old cluster key/);
   assert.equal(keys.find(keyIdOf(former))?.isFull, false);
   for (const length of [0, 5, 33]) {
     await assert.rejects(keys.replace(new Uint8Array(length)), /32 bytes/);

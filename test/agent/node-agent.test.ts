@@ -73,14 +73,14 @@ test('a data folder that cannot be used causes an error', async t => {
   const { folder, flags } = await bench(t);
   const file = join(folder, 'file');
   await writeFile(file, '');
-  await refused(1, /data folder .*file cannot be written \((EEXIST|ENOTDIR)\)/, [
+  await refused(1, /cannot write to data folder .*file \((EEXIST|ENOTDIR)\)/, [
     ...flags,
     `--data-dir=${file}`,
   ]);
-  const noFolder = /data folder \/proc\/clusteros cannot be written/;
+  const noFolder = /cannot write to data folder \/proc\/clusteros /;
   await refused(1, noFolder, [...flags, '--data-dir=/proc/clusteros']);
   await mkdir(join(folder, 'data'), { mode: 0o500 });
-  const readOnly = /data folder .* cannot be written \(EACCES\): start the agent as root/;
+  const readOnly = /cannot write to data folder .* \(EACCES\): start the agent as root/;
   await refused(4, readOnly, flags, { before: unprivileged });
 });
 

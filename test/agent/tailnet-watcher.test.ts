@@ -170,5 +170,5 @@ test('information about a device is cached for a limited time', async t => {
 test('if tailscaled does not answer, every address is rejected with the reason', async t => {
   const { fake, link } = await linked(t);
   await fake.stop();
-  assert.match(await link.refusalOf('100.64.0.2'), /tailscaled did not identify/);
+  assert.match(await link.refusalOf('100.64.0.2'), /tailscaled could not identify/);
 });

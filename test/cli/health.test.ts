@@ -31,7 +31,7 @@ const cases: readonly (readonly [
       cluster.members.members[1] = runs('borea', report('slurm', 'worker', 'starting'));
     },
     'SETTLING',
-    'operations    running    join slurm worker on borea (start-slurmd 2/2)',
+    'operations    running    slurm worker setup on borea is at step start-slurmd 2/2',
     'slurm         starting   borea: starting',
   ],
   [
@@ -84,7 +84,7 @@ const cases: readonly (readonly [
       status.operationsFailed = 1;
     },
     'DEGRADED',
-    'operations    failed     join slurm worker on borea (0/0, munge-missing)',
+    'operations    failed     slurm worker setup on borea failed in step 0/0: munge-missing',
   ],
   [
     'a leader without a majority needs attention',

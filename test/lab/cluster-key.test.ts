@@ -95,7 +95,7 @@ test('a new machine with the old cluster key is rejected, and its agent reports 
   const agent = await startAgent(node('f'), { peers: peers(), clusterKey: formerKey });
   const { exitCode } = await agent.child.exited;
   assert.equal(exitCode, 4);
-  assert.match(agent.logTail(), /the cluster has a new key: copy the cluster key file of a member/);
+  assert.match(agent.logTail(), /the cluster has a new key: copy the cluster key file from a member/);
 });
 
 test('a ticket admits one machine, which gets the cluster key', async () => {
@@ -109,7 +109,7 @@ test('a ticket admits one machine, which gets the cluster key', async () => {
   });
   const second = await startAgent(node('g'), { peers: peers(), clusterKey: ticket });
   assert.equal((await second.child.exited).exitCode, 4);
-  assert.match(second.logTail(), /another machine has used the ticket: create a new ticket/);
+  assert.match(second.logTail(), /another machine has already used the ticket: create a new ticket/);
 });
 
 test('a new machine waits for approval if the cluster requires it', async () => {

@@ -84,7 +84,10 @@ test('a person without a role sees nothing', async () => {
   await waitFor(async () => (await pageStatus()) === '403', { what: 'the page to refuse the laptop' });
   const refused = await fromLaptop('cluster', 'add', 'lab', memberIp);
   assert.equal(refused.exitCode, 4, refused.stderr);
-  assert.match(refused.stderr, /lab has no access to this cluster: .*"clusterctl access grant lab viewer"/);
+  assert.match(
+    refused.stderr,
+    /lab does not have access to this cluster: .*"clusterctl access grant lab viewer"/,
+  );
 });
 
 test('a viewer can look, but not drain a member', async () => {
@@ -96,7 +99,7 @@ test('a viewer can look, but not drain a member', async () => {
   assert.equal(await pageStatus(), '200');
   const refused = await fromLaptop('member', 'drain', 'node-b', '--reason', 'test');
   assert.equal(refused.exitCode, 4, refused.stderr);
-  assert.match(refused.stderr, /lab has the role viewer, but this needs the role operator/);
+  assert.match(refused.stderr, /lab has the viewer role, but this action requires the operator role/);
   assert.doesNotMatch(await onMember('members', '-o', 'wide'), /drained/);
 });
 

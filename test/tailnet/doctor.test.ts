@@ -122,7 +122,7 @@ test('a stopped agent fails the agent check, and another program on its port fai
   const squatter: Child = await a.host.spawn([process.execPath, '-e', script], {
     logFile: '/var/log/squatter.log',
   });
-  await untilBroken(a, /^1 port: .*another program listens on .*:7443.*ss -ltnp/);
+  await untilBroken(a, /^1 port: .*another program is listening on .*:7443.*ss -ltnp/);
   squatter.kill('SIGKILL');
   await squatter.exited;
 });

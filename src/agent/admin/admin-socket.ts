@@ -48,7 +48,7 @@ export async function serveAdmin(admin: AdminContext, path: string): Promise<() 
       return { name: `${user} on ${name}`, grantee: '', role: 'administrator', account: '' };
     }),
   );
-  // The umask decides who can open the new socket.
+  // The umask determines who can open the new socket.
   const umask = process.umask(0o077);
   try {
     await promisify(server.bindAsync).call(server, `unix:${path}`, ServerCredentials.createInsecure());

@@ -85,8 +85,8 @@ export function restoreOf(
   );
   for (const [service, why] of Object.entries(refused))
     changes.push(`${service} settings: not restored, because ${why}`);
-  for (const [service, wished] of Object.entries(settings))
-    if (JSON.stringify(wished) !== JSON.stringify(present.settings[service]?.settings))
+  for (const [service, backedUp] of Object.entries(settings))
+    if (JSON.stringify(backedUp) !== JSON.stringify(present.settings[service]?.settings))
       changes.push(`${service} settings: restored`);
   // The backup may be older than the current cluster key, so re-encrypt its secrets.
   const renewed = secrets.map(([name, sealed]) => [name, sealer.renew(sealed)] as const);
@@ -105,7 +105,7 @@ export const backup: Handler<'Backup'> = async admin => {
   if (refused !== undefined || applied < index)
     throw unavailable(
       'no-quorum',
-      `cannot create a backup, because no majority of the voters has confirmed that this node is up to date (${refused ?? 'timed-out'}): try again`,
+      `cannot create a backup, because a majority of the voters did not confirm that this node is up to date (${refused ?? 'timed-out'}): try again`,
     );
   const text = backupText({ atMs: Math.round(agent.wallMs), index: applied, state: agent.state });
   return { content: Buffer.from(text), index: applied };
@@ -125,11 +125,11 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
   const { integrations, sealer } = agent.options;
   const refused: Record<string, string> = {};
   for (const { name, settings: book } of integrations) {
-    const wished = kept.state.settings[name]?.settings;
-    const isNews = JSON.stringify(wished) !== JSON.stringify(agent.state.settings[name]?.settings);
-    if (!wished || !isNews) continue;
+    const backedUp = kept.state.settings[name]?.settings;
+    const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
+    if (!backedUp || !isChanged) continue;
     // Some settings, such as the pod address range, cannot change in a running cluster.
-    const judged = await book.judge(host, agent.view(), wished);
+    const judged = await book.judge(host, agent.view(), backedUp);
     if ('refused' in judged) refused[name] = judged.refused;
   }
   const bound = integrations.flatMap(each => each.boundSecrets ?? []);

@@ -3,7 +3,7 @@ import { type AccessRole, accessRoles } from '../../integrations/access/settings
 import { denied } from './refusal.ts';
 
 export interface Caller {
-  /** For the history, such as `ada@example.com`; empty for ClusterOS itself. */
+  /** Name shown in the history, such as `ada@example.com`; empty for ClusterOS itself. */
   readonly name: string;
   /** The WHO argument for `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot get another role. */
   readonly grantee: string;
@@ -15,19 +15,19 @@ export interface Caller {
 /** ClusterOS itself, when it changes the cluster state without an operator. */
 export const noCaller: Caller = { name: '', grantee: '', role: 'administrator', account: '' };
 
-/** @throws Refusal if the caller does not have the role `needed` or a higher one */
+/** @throws Refusal if the caller does not have at least the role `needed` */
 export function authorise({ name, grantee, role }: Caller, needed: AccessRole): void {
   if (accessRoles.indexOf(role) >= accessRoles.indexOf(needed)) return;
   const fix =
     grantee === ''
       ? 'use your own computer, or run clusterctl as root on a member'
       : `ask an administrator to run "clusterctl access grant ${grantee} ${needed}"`;
-  throw denied(`${name} has the role ${role}, but this needs the role ${needed}: ${fix}`);
+  throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }
 
-/** An unknown user of a member's machine. Every user of that machine can connect from its address, so the caller is only a viewer. */
-export const somebodyOn = (member: string): Caller => ({
-  name: `somebody on ${member}`,
+/** An unidentified user on a member's machine. Any user on that machine can connect from its address, so the caller is only a viewer. */
+export const anonymousUserOn = (member: string): Caller => ({
+  name: `a user on ${member}`,
   grantee: '',
   role: 'viewer',
   account: '',

@@ -1,5 +1,5 @@
 // Replaces the cluster key in a running cluster, and creates tickets. With a ticket, a machine can join without the cluster key. All
-// reachable members store the new key before the leader commits the change, so that they can switch immediately. A member that was off
+// reachable members store the new key before the leader commits the change, so that they can switch immediately. A member that was offline
 // receives the new key when it reconnects.
 import type { ExpectKeyReply } from '../../api/gen/clusteros/v1/ExpectKeyReply.ts';
 import { ticketLifeMaxMs } from '../../election/limits.ts';
@@ -8,7 +8,7 @@ import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { clusterKeyBytes, ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterKeys, keyIdOf, proofOf } from '../identity/cluster-keys.ts';
 import { resealed, sealerFrom } from '../identity/sealing.ts';
-import { formerKeysMax, keyPollMs, keyTakenMs } from '../limits.ts';
+import { formerKeysMax, keyPollMs, keySwitchTimeoutMs } from '../limits.ts';
 import { type KeyCheck, KeyRefusal } from '../peers/key-exchange.ts';
 import { decide, refusalTexts } from './decide.ts';
 import { invalid, Refusal, unavailable } from './refusal.ts';
@@ -31,12 +31,12 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
   const ask = (sent: Uint8Array) =>
     Promise.all(present.map(each => peers.expectKey(each, sent).catch(() => undefined)));
   const stored = await ask(key);
-  const having = present.filter(({ id }, at) => stored[at]?.proof === proofOf(key, id));
-  const ids = having.map(({ id }) => id);
+  const holders = present.filter(({ id }, at) => stored[at]?.proof === proofOf(key, id));
+  const ids = holders.map(({ id }) => id);
   if (!isQuorum(agent.configuration, new Set(ids)))
     throw unavailable(
       'not-stored',
-      `${namesOf(present.filter(each => !having.includes(each))).join(', ')} could not store the new key. Nothing was changed, because a majority of the voters must first store the key. Check these members with "clusterctl members", and try again`,
+      `${namesOf(present.filter(each => !holders.includes(each))).join(', ')} could not store the new key. Nothing was changed, because a majority of the voters must first store the key. Check these members with "clusterctl members", and try again`,
     );
   const former = Buffer.concat([keys.current, ...keys.former()].slice(0, formerKeysMax));
   await decide(admin, {
@@ -51,7 +51,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
     having: ids,
   });
 
-  const untilMs = agent.nowMs + keyTakenMs;
+  const untilMs = agent.nowMs + keySwitchTimeoutMs;
   for (;;) {
     const used = await ask(new Uint8Array());
     const using = present.filter((_member, at) => used[at]?.using === agent.state.clusterKey?.id);
@@ -76,7 +76,7 @@ export async function expectKey(
   return { proof: proofOf(key, self), using: keys.id };
 }
 
-/** Creates a ticket. The key file of a new machine can contain the ticket instead of the cluster key. */
+/** Creates a ticket. A new machine's key file can contain the ticket instead of the cluster key. */
 export const createTicket: Handler<'CreateTicket'> = async (admin, { lifeMs }) => {
   const { agent, keys } = admin;
   if (lifeMs < 1000 || lifeMs > ticketLifeMaxMs)
@@ -104,7 +104,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
     const ticket = Object.hasOwn(tickets, keyId) ? tickets[keyId] : undefined;
     if (!ticket)
       throw new KeyRefusal(
-        'the cluster has a new key: copy the cluster key file of a member to this node, and start the agent again',
+        'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
       );
     // Reject an invalid ticket here, so that it does not cause a log entry.
     if (ticket.untilMs <= agent.wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);

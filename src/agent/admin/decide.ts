@@ -22,8 +22,9 @@ export const refusalTexts = {
     'the cluster key has been replaced in the meantime: check "clusterctl events", and try again if necessary',
   'member-removed-meanwhile': 'a member that has the new key was removed in the meantime: try again',
   'ticket-expired': 'the ticket has expired: create a new ticket with "clusterctl ticket create"',
-  'ticket-used': 'another machine has used the ticket: create a new ticket with "clusterctl ticket create"',
-  'too-many-tickets': 'there are too many valid tickets: wait until some have expired',
+  'ticket-used':
+    'another machine has already used the ticket: create a new ticket with "clusterctl ticket create"',
+  'too-many-tickets': 'there are too many valid tickets: wait for some to expire',
   removed: 'the node was removed from the cluster, and its ID cannot join again',
 } as const;
 
@@ -71,7 +72,7 @@ export async function decide(
   }
 }
 
-/** Checks a command that contains the input of an operator. @throws Refusal with `rule` if the input is invalid */
+/** Checks a command that contains operator input. @throws Refusal with `rule` if the input is invalid */
 export function checked(command: object, rule: string): OperatorCommand {
   const valid = operatorCommandFrom(Buffer.from(JSON.stringify(command)));
   if (valid) return valid;

@@ -1,4 +1,4 @@
-// Sends the state of the cluster and its events to clients that watch them.
+// Streams the cluster state and events to watching clients.
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { Event } from '../../api/gen/clusteros/v1/Event.ts';
 import type { HistoryEntry } from '../../election/cluster-state.ts';
@@ -36,7 +36,7 @@ export function watch<Request, Reply>(
   });
 }
 
-/** Sends the history of the cluster, or the events that this agent has recorded. */
+/** Sends the cluster history, or the events that this agent has recorded. */
 export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
   const { request } = call;
   let last: ClusterEvent | HistoryEntry | undefined;

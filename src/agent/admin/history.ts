@@ -1,5 +1,5 @@
-// Adds events to the history of the cluster, so that they survive restarts. Only the leader does this, because otherwise each event would
-// be recorded several times. Operators' commands are not recorded here: the cluster state adds them itself (election/history.ts).
+// Adds events to the cluster history, so that they survive restarts. Only the leader does this, because otherwise each event would be
+// recorded several times. Operators' commands are not recorded here: the cluster state adds them itself (election/history.ts).
 import { randomUUID } from 'node:crypto';
 import type { RecordedEvent } from '../../election/command.ts';
 import { recordedEventsMax } from '../../election/limits.ts';
@@ -37,7 +37,7 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
 ]);
 
 /**
- * Starts to record the events that this node reports while it is the leader. Waits a moment before each command, so that one command
+ * Starts recording the events that this node reports while it is the leader. Waits a moment before each command, so that one command
  * contains all events of a failure.
  */
 export function recordHistory(agent: Agent): void {

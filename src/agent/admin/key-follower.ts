@@ -1,5 +1,5 @@
-// Switches this node to the current cluster key. A machine that was off, or that has only a ticket, first fetches the key from a peer. The
-// machine keeps its old key or ticket until the cluster state confirms the new key, because the peer may have sent a wrong key.
+// Switches this node to the current cluster key. A machine that was offline, or that has only a ticket, first fetches the key from a peer.
+// The machine keeps its old key or ticket until the cluster state confirms the new key, because the peer may have sent a wrong key.
 import { isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { type ClusterKeys, keyIdOf } from '../identity/cluster-keys.ts';
@@ -43,7 +43,7 @@ export class KeyFollower {
       throw new Error('two peers offered different cluster keys');
     }
     if (agent.leadership.leader !== '' && !keys.hasTicket)
-      throw new Error('the peer offers a different cluster key, but the cluster uses the key of this node');
+      throw new Error('the peer offered a different cluster key, but this node already has the current key');
     keys.try(key);
     this.#endTrial = setTimer(keyTrialMs, () => this.#revert());
   }

@@ -30,7 +30,7 @@ export const showLeader: Handler<'Leader'> = async admin => {
 export async function confirmed({ agent, peers }: AdminContext): Promise<Answer> {
   const { leader } = agent.leadership;
   if (leader === '') throw noLeader(agent);
-  // A leader that does not answer is reported as unconfirmed.
+  // A leader that does not respond is reported as unconfirmed.
   return peers.confirm(peerNamed(agent, leader)).catch(() => ({ index: 0, refused: 'no-answer' }));
 }
 
@@ -46,10 +46,15 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
   if (refused === 'no-such-voter')
     throw rejected(
       'no-voter',
-      member === '' ? 'no other voter is reachable' : `${member} is not a voter, and only a voter can lead`,
+      member === ''
+        ? 'no other voter is reachable'
+        : `${member} is not a voter, so it cannot become the leader`,
     );
   if (refused !== '')
-    throw unavailable('not-transferred', `${agent.nameOf(leader)} still leads (${refused}): try again`);
+    throw unavailable(
+      'not-transferred',
+      `${agent.nameOf(leader)} is still the leader (${refused}): try again`,
+    );
   await agent.until(() => !['', leader].includes(agent.leadership.leader), handOverSeenMs);
   return showLeader(admin, {});
 };

@@ -39,7 +39,7 @@ export const showMember: Handler<'ShowMember'> = async (admin, request) => {
   };
 };
 
-/** Returns the link to `member`, with the state `unknown` if the measuring node did not answer. */
+/** Returns the link to `member`, with the state `unknown` if the measuring node did not respond. */
 const linkIn = (links: readonly Link__Output[] | undefined, member: string): Link =>
   links?.find(each => each.member === member) ?? { member, state: 'unknown' };
 
@@ -106,7 +106,7 @@ async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> 
   await decide(admin, { kind: 'override-voter', node: id, override: 'none' });
   throw rejected(
     'only-voter',
-    `${agent.nameOf(id)} is the only voter, and no other member can replace it: start another member, or add one, and try again`,
+    `${agent.nameOf(id)} is the only voter, and no other member can replace it: start or add another member and try again`,
   );
 }
 

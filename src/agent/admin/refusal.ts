@@ -1,8 +1,8 @@
-// Errors of the admin API. Each error has a gRPC code, a reason code for programs and one line of text.
+// Admin API errors. Each error has a gRPC code, a reason code for programs and one line of text.
 import { Metadata, status } from '@grpc/grpc-js';
 import { reasonKey } from '../../api/admin-client.ts';
 
-/** gRPC sends the code, the message and the metadata of this error to the caller. */
+/** gRPC sends this error's code, message and metadata to the caller. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
   readonly code: status;

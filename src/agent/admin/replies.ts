@@ -1,4 +1,4 @@
-// Converts the agent's state to the replies of the admin API.
+// Converts the agent's state to admin API replies.
 import type { Member } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MembersReply } from '../../api/gen/clusteros/v1/MembersReply.ts';
 import type { OperationsReply } from '../../api/gen/clusteros/v1/OperationsReply.ts';

@@ -1,4 +1,4 @@
-// Answers the requests of the admin API (admin.proto), if the caller has the necessary role.
+// Handles admin API requests (admin.proto) if the caller has the required role.
 import {
   type handleUnaryCall,
   type ServerWritableStream,
@@ -56,7 +56,7 @@ export type AdminMethod = keyof {
 };
 
 /**
- * Answers one kind of request. A stream of replies is written to `call`.
+ * Handles one kind of request. A stream of replies is written to `call`.
  * @throws Refusal
  */
 export type Handler<Method extends AdminMethod> =
@@ -65,7 +65,7 @@ export type Handler<Method extends AdminMethod> =
     : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
 
 /**
- * The role that each request needs, and its answer. A viewer can only look, and cancel their own jobs. An operator can also move work
+ * The required role and the handler for each request. A viewer can only read, and cancel their own jobs. An operator can also move work
  * between machines. Everything that changes members, settings or keys, or that returns a secret, needs an administrator.
  */
 export const requests: {
@@ -120,7 +120,7 @@ export const requests: {
   CreateTailnetKey: ['administrator', createTailnetKey],
 };
 
-/** Answers a request if its caller has the necessary role. @throws Refusal */
+/** Handles a request if the caller has the required role. @throws Refusal */
 export function answerTo(admin: AdminContext, method: AdminMethod, ...request: unknown[]): unknown {
   const [needed, answer] = requests[method];
   authorise(admin.caller, needed);
@@ -133,7 +133,7 @@ type AdminCall = Pick<
 >;
 
 /**
- * Returns the handlers of the admin API for a gRPC server.
+ * Returns the admin API handlers for a gRPC server.
  * @param callerOf rejects with a Refusal if the caller has no access at all
  */
 export function adminHandlers(

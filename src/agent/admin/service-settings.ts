@@ -3,7 +3,7 @@ import type { SettingsReply } from '../../api/gen/clusteros/v1/SettingsReply.ts'
 import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
-import { answerReserveMs, historyMessageMax, settingsFollowedMsMax } from '../limits.ts';
+import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
 import { decide } from './decide.ts';
 import { invalid, rejected } from './refusal.ts';
 import type { Handler } from './requests.ts';
@@ -34,7 +34,7 @@ export const configure: Handler<'Configure'> = async (
       );
     const summary = changes.join('; ').slice(0, historyMessageMax);
     await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });
-    const leftMs = deadlineMs - agent.wallMs - answerReserveMs;
+    const leftMs = deadlineMs - agent.wallMs - responseMarginMs;
     await agent.until(() => progressOf(agent, service).followed, Math.min(leftMs, settingsFollowedMsMax));
   }
   return { settings: jsonOf(judged.settings), changes, harms, ...progressOf(agent, service) };

@@ -9,7 +9,7 @@ import type { Integration, SecretKey } from '../../integrations/integration.ts';
 import { isNewer } from '../../integrations/state-copy/manifest.ts';
 import { isReachable, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
-import { keyTakenMs, serviceMovedMs } from '../limits.ts';
+import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
 import { decide, memberNamed, peerNamed } from './decide.ts';
@@ -60,7 +60,7 @@ export const showService: Handler<'ShowService'> = async (admin, { service }) =>
   };
   const parts = agent
     .records()
-    // The record of a removed member still contains its last report.
+    // A removed member's record still contains its last report.
     .filter(({ id }) => !agent.isRemoved(id))
     .flatMap(record =>
       record.services
@@ -89,7 +89,7 @@ function nearness(
 export const moveService: Handler<'MoveService'> = async (admin, { service, member }) => {
   const { agent } = admin;
   const exclusive = exclusiveOf(agent, service);
-  if (!exclusive) throw notFound('no-such-service', `service ${service} has no exclusive role that can move`);
+  if (!exclusive) throw notFound('no-such-service', `service ${service} has no exclusive role to move`);
   const { role, node, token } = exclusive;
   const standbys = agent
     .records()
@@ -124,11 +124,12 @@ export const rotateKey: Handler<'RotateKey'> = async (admin, { service, dryRun, 
   const { agent } = admin;
   const integration = agent.options.integrations.find(({ name }) => name === service);
   const key = integration?.keys.find(({ name }) => Object.hasOwn(agent.state.secrets, name));
-  if (!key) throw notFound('no-such-service', `service ${service} has no key that can be replaced`);
+  if (!key) throw notFound('no-such-service', `service ${service} has no key to replace`);
   if (!dryRun) {
     const sealed = agent.newSecret(key.bytes);
     await decide(admin, { kind: 'replace-secret', name: key.name, sealed });
-    if (!noWait) await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keyTakenMs);
+    if (!noWait)
+      await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keySwitchTimeoutMs);
   }
   return { key: key.name, ...usersOf(agent, service, key) };
 };
@@ -195,7 +196,7 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
   if (!found)
     throw rejected(
       'no-server',
-      `${agent.nameOf(node)} has no data from which ${service} can be recovered: see "clusterctl service show ${service}"`,
+      `${agent.nameOf(node)} has no data to recover ${service} from: see "clusterctl service show ${service}"`,
     );
   const { role, token } = found.assignment;
   const former = agent.state.operations.at(-1)?.id ?? 0;
@@ -221,7 +222,7 @@ export const forgetService: Handler<'ForgetService'> = async (admin, { service }
   const { agent } = admin;
   const harm =
     integrationNamed(agent, service).commands?.forgetHarm(agent.view()) ??
-    `${service} has no stored state that can be discarded`;
+    `${service} has no stored state to discard`;
   if (harm !== '') throw rejected('needed', harm);
   await decide(admin, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });
   return {};

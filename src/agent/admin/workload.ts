@@ -1,5 +1,5 @@
-// Collects what runs on the cluster, and how busy each member is. The members with the exclusive roles of SLURM and Kubernetes know the
-// jobs and pods, and each member knows its own load.
+// Collects what runs on the cluster, and how busy each member is. The holders of the exclusive SLURM and Kubernetes roles know the jobs and
+// pods, and each member knows its own load.
 import { freemem, loadavg } from 'node:os';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -76,19 +76,19 @@ async function askHolder({ agent, peers }: Asking, service: string, question: st
   const holder = exclusiveOf(agent, service)?.node;
   if (holder === undefined) throw unavailable('no-role', `${service} is not running`);
   const answer = await peers.ask(peerNamed(agent, holder), service, question);
-  if (answer === undefined) throw unavailable('unreachable', `${agent.nameOf(holder)} does not respond`);
+  if (answer === undefined) throw unavailable('unreachable', `${agent.nameOf(holder)} is not responding`);
   return answer;
 }
 
-/** Cancels a SLURM job. A viewer can cancel only the jobs of their own account. */
+/** Cancels a SLURM job. A viewer can cancel only their own jobs. */
 export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
   const { name, grantee, role, account } = admin.caller;
   const isLimited = role === 'viewer';
   if (isLimited && account === '')
     throw denied(
       grantee === ''
-        ? `${name} cannot cancel jobs: run "scancel ${id}" as the owner of the job`
-        : `the account of ${name} is unknown: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
+        ? `${name} cannot cancel jobs: run "scancel ${id}" as the job's owner`
+        : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
     );
   await askHolder(admin, 'slurm', cancelQuestion(id, isLimited ? account : '')).catch(
     ({ message }: Error) => {

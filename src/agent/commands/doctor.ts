@@ -7,7 +7,7 @@ import type { Config } from '../config.ts';
 import { diagnose } from '../doctor/doctor.ts';
 import type { Finding } from '../doctor/finding.ts';
 import { doctorTimeoutMs } from '../limits.ts';
-import { livesOnTailnet } from '../tailnet/detect.ts';
+import { usesTailnet } from '../tailnet/detect.ts';
 
 /** Runs the checks in order, and stops after the first failed check. */
 export async function* findings(config: Config, host: Host = realHost()): AsyncGenerator<Finding> {
@@ -27,7 +27,7 @@ export async function* findings(config: Config, host: Host = realHost()): AsyncG
           ),
         tag: values['integrations.tailscale.requireTag'] ? values['integrations.tailscale.tag'] : undefined,
         bindIsSet: config.sources.bind !== 'default',
-        tailscaled: (await livesOnTailnet(config, host))
+        tailscaled: (await usesTailnet(config, host))
           ? tailscaleLocalApi(values['integrations.tailscale.socket'])
           : undefined,
         bind: values.bind,

@@ -62,12 +62,12 @@ function allIntegrations({ values }: Config, { calls, copies, wallMs, admin }: A
   ];
 }
 
-/** Returns the integrations that the settings do not disable. @throws StartError if the programs of a required one are missing */
+/** Returns the integrations that the settings do not disable. @throws StartError if a required one is not installed */
 export async function enabledIntegrations(config: Config, parts: AgentParts): Promise<Integration[]> {
   const integrations: Integration[] = [];
   for (const integration of allIntegrations(config, parts)) {
     const enabled = config.values[`integrations.${integration.name as 'slurm' | 'k3s'}.enabled`];
-    if (enabled === true) await refuseWithout(integration);
+    if (enabled === true) await requireInstalled(integration);
     if (enabled !== false) integrations.push(integration);
   }
   return integrations;
@@ -78,12 +78,12 @@ const missingTexts: Readonly<Record<string, string>> = {
     'setting integrations.slurm.enabled is true, but slurmctld and slurmd are not installed: ' +
     'run "apt-get install slurm-wlm munge", or change the setting to auto',
   k3s:
-    'setting integrations.k3s.enabled is true, but this machine has no k3s that ClusterOS can use: ' +
+    'setting integrations.k3s.enabled is true, but no usable k3s binary was found: ' +
     'copy the k3s binary to /usr/local/bin, or change the setting to auto',
 };
 
 /** @throws StartError if the settings require an integration whose programs are not installed */
-async function refuseWithout({ name, capabilities }: Integration): Promise<void> {
+async function requireInstalled({ name, capabilities }: Integration): Promise<void> {
   const found = await capabilities(realHost());
   if (!found.some(capability => capability.startsWith(`${name}-`)))
     throw usageError(missingTexts[name] ?? `${name} is not installed`);
@@ -108,6 +108,6 @@ export function openCopies(
     link: peer => new StateLink(transport, peer, clocks.setTimer),
     describe: peer => calls.describeCopy(peer),
     onProblem: why =>
-      log.warn({ event: 'copy.failed' }, `the copy of the SLURM queue is not up to date: ${why}`),
+      log.warn({ event: 'copy.failed' }, `the local copy of the SLURM queue is out of date: ${why}`),
   });
 }

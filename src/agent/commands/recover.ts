@@ -12,33 +12,33 @@ import { peekIdentity } from '../identity/identity.ts';
 import { StartError, usageError } from '../start-error.ts';
 import { openLogIn } from '../storage/data-folder.ts';
 
-/** @param say prints one line of output */
+/** @param print prints one line of output */
 export async function recover(
   { values: { dataDir } }: Config,
   { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<void> {
   const identity = await peekIdentity(dataDir);
   if (!identity)
     throw usageError(`data folder ${dataDir} has no node identity: choose the right folder with --data-dir`);
   const saved = await withLog(dataDir, log => log.load());
   const planned = planFrom(saved, identity.id);
-  for (const line of textOf(planned, identity.id)) say(line);
+  for (const line of textOf(planned, identity.id)) print(line);
   if (dryRun) {
-    say('Nothing was changed.');
+    print('Nothing was changed.');
     return;
   }
   const { clusterName, clusterId } = planned.state;
   await confirm(clusterName, yes);
-  say(`The old log is saved in ${await copyLog(dataDir)}.`);
+  print(`The old log is saved in ${await copyLog(dataDir)}.`);
   await withLog(dataDir, async log => {
     await log.load();
     await log.save(planned.save);
   });
-  say(
+  print(
     `Cluster ${clusterName} now has the ID ${clusterId}. Start the agent on this node first, then on the other nodes.`,
   );
-  say('The other nodes leave the old cluster and join the new one automatically.');
+  print('The other nodes will leave the old cluster and join the new one automatically.');
 }
 
 async function withLog<Result>(dataDir: string, use: (log: LogStore) => Promise<Result>): Promise<Result> {
@@ -68,11 +68,11 @@ function textOf({ state, undecided, lastIndex }: RecoveryPlan, id: string): stri
     .join(', ');
   return [
     `Cluster ${state.clusterName} (${former}) in the log of ${state.nodes[id]?.name ?? id}:`,
-    `  ${lastIndex} log entries, ${undecided} of which may be uncommitted. The new cluster keeps all entries.`,
+    `  ${lastIndex} log entries, ${undecided} of which may be uncommitted. The new cluster will keep all entries.`,
     `  Nodes: this node${names === '' ? '' : ` and ${names}`}.`,
     `  Role assignments: ${state.assignments.length}. Running operations: ${running}. Secrets: ${Object.keys(state.secrets).length}.`,
-    'This creates a new cluster from that log, with this node as the only voter. Changes that are missing from',
-    'this log are lost. Do this only if a majority of the voters is permanently lost, and only on one node.',
+    'This will create a new cluster from that log, with this node as the only voter. Changes missing from',
+    'the log will be lost. Do this only if a majority of the voters is permanently lost, and only on one node.',
   ];
 }
 
@@ -83,7 +83,7 @@ async function confirm(clusterName: string, yes: boolean): Promise<void> {
       'cannot ask for confirmation without a terminal, so nothing was changed: use --yes, or --dry-run to see the effect',
     );
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`Type the name of the cluster (${clusterName}) to continue: `);
+  const answer = await terminal.question(`Type the cluster name (${clusterName}) to continue: `);
   terminal.close();
   if (answer.trim() !== clusterName) throw new StartError('cancelled; nothing was changed');
 }

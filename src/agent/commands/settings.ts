@@ -25,18 +25,18 @@ export function withSettings(command: Command): Command {
     .option('--config <FILE>', 'settings file (default: /etc/clusteros/node.yaml, if it exists)')
     .option(
       '--data-dir <DIR>',
-      'folder for the identity, member table and log of this node (default: /var/lib/clusteros)',
+      "folder for this node's identity, member table and log (default: /var/lib/clusteros)",
     )
     .option(
       '--bind <HOST:PORT>',
-      'address on which this node listens for peers (default: its Tailscale address, port 7443)',
+      'address to listen on for peers (default: the Tailscale address, port 7443)',
     )
     .option(
       '--peer <HOST:PORT>',
       'address of a peer; repeatable',
       (value, former: readonly string[] = []) => [...former, value],
     )
-    .option('--cluster-key <FILE>', 'file with the cluster key (default: /etc/clusteros/cluster.key)')
+    .option('--cluster-key <FILE>', 'cluster key file (default: /etc/clusteros/cluster.key)')
     .option('--name <NAME>', 'name of this node (default: its host name)')
     .option(
       '--set <NAME=VALUE>',

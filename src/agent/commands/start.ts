@@ -123,7 +123,7 @@ export async function start(config: Config): Promise<number> {
   return exitCode.done;
 }
 
-/** The options of the agent that come from the configuration and the data folder. */
+/** The agent options that come from the configuration and the data folder. */
 function ownOptions({ values, sources }: Config, node: Node) {
   // A machine with a ticket never creates a cluster, because it must join the cluster that issued the ticket.
   const policy = foundingPolicyFrom(node.keys.isTicket ? 'join' : values.bootstrap);
@@ -177,7 +177,7 @@ async function openNode({ values }: Config) {
 
 const secretBytes = (count: number) => new Uint8Array(randomBytes(count));
 
-/** Waits for the address of this node and prepares its transport. The transport does not listen or send yet. */
+/** Waits for the address of this node and prepares its transport. The transport is not listening or sending yet. */
 async function openNetwork(
   config: Config,
   { identity, keys, log, logDisk, logStore, tableStore }: Node,
@@ -224,7 +224,7 @@ function openLog(node: string): Logger {
   });
 }
 
-/** Writes the agent's events to the log, and deletes the marker of `node-agent init --found` once this node is a member. */
+/** Writes the agent's events to the log, and deletes the `node-agent init --found` marker once this node is a member. */
 function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) => void): void {
   const write = ({ event, level, member, message, fields }: ClusterEvent) => {
     log[level]({ event, ...(member === '' ? {} : { member }), ...fields }, message);
@@ -234,7 +234,7 @@ function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) =
   agent.events.listen(write);
 }
 
-/** Answers the requests of other members, and those of this node to itself. */
+/** Handles peer RPCs, including those this node sends to itself. */
 function peerHandlers({ agent, host, keys, copies }: AdminContext, tagStore: TagStore): PeerHandlers {
   const { id, integrations } = agent.options;
   return {

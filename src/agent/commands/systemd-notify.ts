@@ -1,7 +1,7 @@
 // Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so
 // systemd-notify(1) sends them. The unit therefore needs NotifyAccess=all.
 import { execFile } from 'node:child_process';
-import { notifyRetryMs, notifyTimeoutMs, watchdogShare } from '../limits.ts';
+import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {
   /** Lets systemd start the units that wait for the agent. */
@@ -31,7 +31,9 @@ export function systemdNotifierFrom(
   const watchdogMs = Number(WATCHDOG_USEC ?? 0) / 1000;
   // If the event loop is blocked, this timer does not run, and systemd restarts the service.
   const timer =
-    watchdogMs > 0 ? setInterval(() => notify('WATCHDOG=1'), watchdogMs / watchdogShare).unref() : undefined;
+    watchdogMs > 0
+      ? setInterval(() => notify('WATCHDOG=1'), watchdogMs / watchdogPingsPerPeriod).unref()
+      : undefined;
   return {
     ready: () => notify('--ready', true),
     status: text => notify(`--status=${text}`),

@@ -16,7 +16,7 @@ const besideUs = fileURLToPath(new URL('../../../bin/wifi-setup', import.meta.ur
 /** Runs wifi-setup on this terminal. Resolves with its exit code. @throws StartError if wifi-setup is not installed */
 export async function wifi({ values }: Config, verb: string, args: readonly string[]): Promise<number> {
   const program = existsSync(besideUs) ? besideUs : await realHost().which('wifi-setup');
-  if (program === undefined) throw usageError('wifi-setup is not installed: install the package clusteros');
+  if (program === undefined) throw usageError('wifi-setup is not installed: install the clusteros package');
   // Only `set` needs the tailnet settings, because it checks the tailnet after the change.
   const tailnet = [
     `--socket=${values['integrations.tailscale.socket']}`,

@@ -1,4 +1,4 @@
-// The doctor's checks that need the running agent: port, peers, leader and services.
+// Doctor checks that need a running agent: port, peers, leader and services.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { StatusReply__Output } from '../../api/gen/clusteros/v1/StatusReply.ts';
@@ -8,15 +8,15 @@ import { hostOf, portOf } from '../address.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
-export type AgentLooks = Pick<AdminClient, 'status' | 'members' | 'leader'>;
+export type AgentInputs = Pick<AdminClient, 'status' | 'members' | 'leader'>;
 
-/** @param status the answer of the agent, or the error */
+/** @param status the agent's response, or the error */
 export function agentFinding(status: StatusReply__Output | AdminError): Finding {
   if (!(status instanceof AdminError))
     return ok('agent', `${status.name} is running version ${status.version}`);
   const { reason, detail } = status;
   if (reason === 'denied')
-    return broken('agent', 'no permission to connect to the agent', 'run this command as root');
+    return broken('agent', 'cannot connect to the agent: permission denied', 'run this command as root');
   const log = 'see "journalctl -u node-agent -n 30"';
   return reason === 'no-agent'
     ? broken(
@@ -26,7 +26,7 @@ export function agentFinding(status: StatusReply__Output | AdminError): Finding 
       )
     : broken(
         'agent',
-        `the agent is running but does not respond (${detail})`,
+        `the agent is running but not responding (${detail})`,
         `run "systemctl restart node-agent" if this persists; ${log}`,
       );
 }
@@ -36,16 +36,16 @@ export async function portFinding(host: Host, address: string, isRunning: boolea
   const isOpen = await host.accepts(hostOf(address), portOf(address), doctorTimeoutMs);
   if (isRunning)
     return isOpen
-      ? ok('port', `the agent listens on ${address}`)
+      ? ok('port', `the agent is listening on ${address}`)
       : broken(
           'port',
-          `the agent listens on ${address}, but connections fail`,
+          `the agent is listening on ${address}, but connections fail`,
           'check "nft list ruleset" for a rule that blocks the port; if there is none, run "systemctl restart node-agent"',
         );
   return isOpen
     ? broken(
         'port',
-        `the agent's port is in use: another program listens on ${address}`,
+        `the agent's port is in use: another program is listening on ${address}`,
         `find the program with "ss -ltnp sport = :${portOf(address)}" and stop it`,
       )
     : ok('port', `${address} is free`);
@@ -75,7 +75,7 @@ export function peersFinding(
     : note('peers', `${reachable}; unreachable: ${lost.join(', ')}`, fix);
 }
 
-export async function leaderFinding(agent: AgentLooks, waitingFor: string): Promise<Finding> {
+export async function leaderFinding(agent: AgentInputs, waitingFor: string): Promise<Finding> {
   if (waitingFor !== '')
     return broken(
       'leader',
@@ -139,12 +139,12 @@ export async function kubernetesFinding(host: Host, own: Member__Output | undefi
       'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
     ]);
   const images = await host.listFolder(folders.images).catch(() => []);
-  // k3s imports image archives automatically, and the settings of registries may name a private registry.
+  // k3s imports image archives automatically, and registries.yaml may name a private registry.
   const registries = await host.readFile(`${folders.etc}/registries.yaml`).catch(() => undefined);
   if (!images.some(isImageArchive) && registries === undefined)
     lacks.push([
-      `no container images in ${folders.images}, so k3s downloads them`,
-      `without internet access, copy k3s-airgap-images-*.tar.zst of the same k3s release to ${folders.images}`,
+      `no container images in ${folders.images}, so k3s will download them`,
+      `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${folders.images}`,
     ]);
   if (lacks.length === 0) return finding;
   const text = [finding.text, ...lacks.map(([lack]) => lack)].join('; ');

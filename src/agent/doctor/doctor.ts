@@ -5,7 +5,7 @@ import { AdminError } from '../../api/admin-client.ts';
 import { addressOf } from '../address.ts';
 import { peerPort } from '../limits.ts';
 import {
-  type AgentLooks,
+  type AgentInputs,
   agentFinding,
   kubernetesFinding,
   leaderFinding,
@@ -19,20 +19,20 @@ import {
   dnsFinding,
   keyFinding,
   linkFinding,
-  type MachineLooks,
+  type MachineInputs,
   tailnetFindings,
   tailnetStage,
 } from './machine-checks.ts';
 
 /** Yields a finding for each check, and stops after the first failed check. */
-export async function* diagnose(machine: MachineLooks, agent: AgentLooks): AsyncGenerator<Finding> {
+export async function* diagnose(machine: MachineInputs, agent: AgentInputs): AsyncGenerator<Finding> {
   for await (const finding of walk(machine, agent)) {
     yield finding;
     if (finding.state === 'broken') return;
   }
 }
 
-async function* walk(machine: MachineLooks, agent: AgentLooks): AsyncGenerator<Finding> {
+async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator<Finding> {
   yield await clockFinding(machine);
   yield await linkFinding(machine);
   const stage = await tailnetStage(machine);

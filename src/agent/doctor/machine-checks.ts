@@ -1,4 +1,4 @@
-// The doctor's checks that need no running agent: clock, network, tailnet and cluster key.
+// Doctor checks that do not need a running agent: clock, network, tailnet and cluster key.
 import type { Host } from '../../integrations/host.ts';
 import { clockEarliestMs } from '../../integrations/limits.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
@@ -10,7 +10,7 @@ import { doctorTimeoutMs } from '../limits.ts';
 import { StartError } from '../start-error.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
-export interface MachineLooks {
+export interface MachineInputs {
   readonly host: Host;
   readonly wallMs: () => number;
   /** IP addresses on this machine, by interface. */
@@ -25,7 +25,7 @@ export interface MachineLooks {
 }
 
 /** With a wrong clock, this machine and its peers reject each other's certificates. */
-export async function clockFinding({ host, wallMs }: MachineLooks): Promise<Finding> {
+export async function clockFinding({ host, wallMs }: MachineInputs): Promise<Finding> {
   const now = `${new Date(wallMs()).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
   const fix = 'run "timedatectl set-ntp true", or set the time with "date -s" if there is no network';
   if (wallMs() < clockEarliestMs)
@@ -41,14 +41,14 @@ export async function clockFinding({ host, wallMs }: MachineLooks): Promise<Find
     ? ok('clock', `${now}, synchronised`)
     : note(
         'clock',
-        `${now}, not synchronised; SLURM rejects this node if the clock is off by several minutes`,
+        `${now}, not synchronised; SLURM will reject this node if the clock is off by several minutes`,
         fix,
       );
 }
 
-export async function linkFinding({ host, interfaces, bind, tailscaled }: MachineLooks): Promise<Finding> {
+export async function linkFinding({ host, interfaces, bind, tailscaled }: MachineInputs): Promise<Finding> {
   if (!tailscaled && isLoopback(hostOf(bind)))
-    return skipped('link', 'the agent only listens on the loopback interface');
+    return skipped('link', 'the agent listens only on the loopback interface');
   const ips = [...interfaces()]
     .filter(([name]) => !isVirtual.test(name))
     .flatMap(([name, all]) =>
@@ -70,11 +70,11 @@ export async function linkFinding({ host, interfaces, bind, tailscaled }: Machin
 /** Virtual interfaces, which exist without a physical network. */
 const isVirtual = /^(lo$|tailscale|docker|veth|cni|flannel|cali|kube|br-|virbr|dummy|tun)/;
 
-const boundIps = ({ interfaces }: MachineLooks): ReadonlySet<string> =>
+const boundIps = ({ interfaces }: MachineInputs): ReadonlySet<string> =>
   new Set([...interfaces().values()].flat());
 
 /** Asks tailscaled once, for all checks that need its status. */
-export async function tailnetStage(machine: MachineLooks): Promise<Stage | undefined> {
+export async function tailnetStage(machine: MachineInputs): Promise<Stage | undefined> {
   const { tailscaled, tag } = machine;
   if (!tailscaled) return undefined;
   try {
@@ -86,19 +86,19 @@ export async function tailnetStage(machine: MachineLooks): Promise<Stage | undef
 }
 
 export async function dnsFinding(
-  { host, tailscaled }: MachineLooks,
+  { host, tailscaled }: MachineInputs,
   stage: Stage | undefined,
 ): Promise<Finding> {
   if (!tailscaled) return skipped('dns', 'the agent does not use a tailnet');
   const url = await controlServer(host, tailscaled);
-  if (!url) return skipped('dns', 'the control server of this machine is unknown');
+  if (!url) return skipped('dns', "this machine's control server is unknown");
   const { hostname } = url;
   if (/^[\d.]+$|:/.test(hostname))
     return skipped('dns', `the control server is configured by its IP address (${hostname})`);
   const { exitCode } = await host.run('getent', ['ahosts', hostname], { timeoutMs: doctorTimeoutMs });
   if (exitCode === 0) return ok('dns', `${hostname} resolves`);
   const fix = 'check "resolvectl status" and /etc/resolv.conf';
-  const text = `cannot resolve ${hostname}, the control server of the tailnet`;
+  const text = `cannot resolve ${hostname}, the tailnet's control server`;
   return stage?.name === 'ready'
     ? note('dns', `${text}; this machine signed in earlier and is still connected`, fix)
     : broken('dns', text, fix);
@@ -119,8 +119,8 @@ function failedCheck({ name }: Stage): string {
   return ['no-address', 'ready'].includes(name) ? '' : 'login';
 }
 
-/** Checks whether tailscaled is running, whether this machine is signed in, and whether it has the address of the agent. */
-export function* tailnetFindings(machine: MachineLooks, stage: Stage | undefined): Generator<Finding> {
+/** Checks whether tailscaled is running, whether this machine is signed in, and whether it has the agent's address. */
+export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefined): Generator<Finding> {
   for (const [check, text] of [
     ['tailscaled', 'tailscaled is running'],
     ['login', 'signed in'],
@@ -149,7 +149,7 @@ export function* tailnetFindings(machine: MachineLooks, stage: Stage | undefined
     );
 }
 
-export async function keyFinding({ clusterKeyFile }: MachineLooks): Promise<Finding> {
+export async function keyFinding({ clusterKeyFile }: MachineInputs): Promise<Finding> {
   try {
     const { key, isTicket } = await readClusterKey(clusterKeyFile);
     const what = isTicket ? 'a ticket' : `key ${keyIdOf(key)}, which must be the same on all members`;

@@ -1,6 +1,6 @@
-// Monitors the free space and the write latency of the log disk. A node with a full or slow disk reports the problem and does not lead. A
-// reserve file is deleted when the disk is full, so that the log can still grow.
-import { diskAmpleBytes, diskCheckMs, diskDeadlineMs, diskForgivenMs, diskShortBytes } from '../limits.ts';
+// Monitors the free space and the write latency of the log disk. A node with a full or slow disk reports the problem and cannot be the
+// leader. A reserve file is deleted when the disk is full, so that the log can still grow.
+import { diskCheckMs, diskDeadlineMs, diskLowBytes, diskRecoveredBytes, diskSlowHoldMs } from '../limits.ts';
 import type { Environment } from '../runtime/environment.ts';
 
 export type DiskProblem = 'disk-full' | 'disk-slow';
@@ -24,7 +24,7 @@ export function watchDisk(
 
   const report = () => {
     const nowMs = environment.nowMs();
-    if (nowMs - writingSinceMs >= diskDeadlineMs) slowUntilMs = nowMs + diskForgivenMs;
+    if (nowMs - writingSinceMs >= diskDeadlineMs) slowUntilMs = nowMs + diskSlowHoldMs;
     const problems: DiskProblem[] = [];
     if (isFull) problems.push('disk-full');
     if (nowMs < slowUntilMs) problems.push('disk-slow');
@@ -38,10 +38,10 @@ export function watchDisk(
     const { logDisk } = environment;
     try {
       const bytes = await logDisk.freeBytes();
-      if (bytes < diskShortBytes && !isFull) {
+      if (bytes < diskLowBytes && !isFull) {
         isFull = true;
         await logDisk.release();
-      } else if (bytes >= diskAmpleBytes) {
+      } else if (bytes >= diskRecoveredBytes) {
         isFull = false;
         await logDisk.reserve();
       }

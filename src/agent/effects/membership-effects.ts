@@ -28,7 +28,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     this.#reconciler = reconciler;
     this.#problems = problems;
     this.#table = tableWriter(environment, error =>
-      log.report('table.write-failed', `cannot save the member table and will retry: ${error}`),
+      log.report('table.write-failed', `cannot save the member table (will retry): ${error}`),
     );
   }
 
@@ -116,7 +116,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     const wasDead = before?.state === 'dead';
     if (isDead && !wasDead) this.#hasFailed(after.id);
     // Reconcilers may be waiting for this change.
-    if (isDead !== wasDead || this.#isNewsOfHolder(before, after)) this.#reconciler.poke();
+    if (isDead !== wasDead || this.#hasHolderReportChanged(before, after)) this.#reconciler.poke();
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
     // For this node itself, report only changes to its services.
     else if (before)
@@ -127,7 +127,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
    * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because they come from its
    * reconcilers and reacting to them would cause a loop.
    */
-  #isNewsOfHolder(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
+  #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;
     return (
       id !== options.id &&
@@ -144,7 +144,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     environment.setTimer(failedTogetherMs, () => {
       const names = this.#failed.splice(0).map(nameOf).sort();
       if (names.length < failedTogetherMin) return;
-      const message = `${names.length} members failed together: ${names.join(', ')}; check what they share, such as a switch, power supply or host`;
+      const message = `${names.length} members failed together: ${names.join(', ')}; check for a common cause, such as a shared switch, power supply or host`;
       log.report('members.failed-together', message, { fields: { members: names.join(' ') } });
     });
   }

@@ -10,7 +10,7 @@ export interface TableWriter {
   close(): Promise<void>;
 }
 
-/** @param onFailed called with the error of the first of several consecutive failures */
+/** @param onFailed called only for the first of several consecutive failures */
 export function tableWriter(
   environment: Pick<Environment, 'tableStore' | 'setTimer'>,
   onFailed: (error: unknown) => void,

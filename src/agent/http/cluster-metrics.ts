@@ -1,6 +1,5 @@
-// The Prometheus metrics of the whole cluster. To avoid duplicate series, only one member exports each metric: the leader exports the
-// states of the nodes, and the member with the exclusive role of a service exports the metrics of this service. The label `node` is the
-// name of a machine.
+// Cluster-wide Prometheus metrics. To avoid duplicate series, only one member exports each metric: the leader exports node states, and the
+// holder of a service's exclusive role exports that service's metrics. The `node` label is the machine name.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { NodeUse__Output } from '../../api/gen/clusteros/v1/NodeUse.ts';
 import { askHealth } from '../../api/health.ts';
@@ -13,7 +12,7 @@ import type { Metric } from './metrics.ts';
 export async function clusterMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly Metric[]> {
   const { healthy, members } = await askHealth(admin);
   return [
-    ['healthy', '1 if all health checks of the cluster pass, 0 otherwise.', Number(healthy)],
+    ['healthy', '1 if all cluster health checks pass, 0 otherwise.', Number(healthy)],
     ...leaderMetrics(agent, members),
     ...(await serviceMetrics(agent, admin)),
   ];
@@ -32,13 +31,13 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
     ['node_up', '1 if the node is reachable, 0 otherwise.', each(isUp)],
     ['node_drained', '1 if an operator has drained the node.', each(({ drain }) => Number(drain !== ''))],
     ['exclusive_role_token', 'Fencing token of an exclusive role. It increases with each failover.', tokens],
-    ['node_cores', 'Number of cores of the node.', each(member => capabilityOf(member, 'cores'))],
+    ['node_cores', 'Number of cores on the node.', each(member => capabilityOf(member, 'cores'))],
     [
       'node_memory_bytes',
-      'Memory of the node.',
+      'Total memory on the node.',
       each(member => capabilityOf(member, 'memory-mib') * 2 ** 20),
     ],
-    ['node_gpus', 'Number of GPUs of the node.', each(member => capabilityOf(member, 'gpus'))],
+    ['node_gpus', 'Number of GPUs on the node.', each(member => capabilityOf(member, 'gpus'))],
   ];
 }
 
@@ -65,17 +64,17 @@ async function serviceMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly
     ],
     [
       'slurm_allocated_cores',
-      'Number of cores of the node that SLURM has allocated to jobs.',
+      'Number of cores allocated to SLURM jobs on the node.',
       allocated(use => use.coresAllocated),
     ],
     [
       'slurm_allocated_memory_bytes',
-      'Memory of the node that SLURM has allocated to jobs.',
+      'Memory allocated to SLURM jobs on the node.',
       allocated(use => use.memoryAllocatedMib * 2 ** 20),
     ],
     [
       'slurm_allocated_gpus',
-      'Number of GPUs of the node that SLURM has allocated to jobs.',
+      'Number of GPUs allocated to SLURM jobs on the node.',
       allocated(use => use.gpusAllocated),
     ],
     ['kubernetes_node_ready', '1 if Kubernetes considers the node ready, 0 otherwise.', ready],

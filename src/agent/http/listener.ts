@@ -19,17 +19,19 @@ export interface Page {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Answers a request. Resolves with undefined if the function itself sends the response, for example as a stream. */
+/** Handles a request. Resolves with undefined if the function itself sends the response, for example as a stream. */
 export type Answer = (request: IncomingMessage, response: ServerResponse) => Promise<Page | undefined>;
 
-/** The answers by path for GET and HEAD requests, such as `/metrics`, and by method and path for all others, such as `POST /api/drain`. */
+/**
+ * Handlers, keyed by path for GET and HEAD requests, such as `/metrics`, and by method and path for all others, such as `POST /api/drain`.
+ */
 export type Routes = Readonly<Record<string, Answer>>;
 
 export function linePage(status: number, line: string): Page {
   return { status, type: 'text/plain; charset=utf-8', body: `${line}\n` };
 }
 
-/** Creates a server that does not listen yet. Requests wait until the routes are known. */
+/** Creates a server that is not listening yet. Requests wait until the routes are known. */
 export function httpServer(routes: Routes | Promise<Routes>): Server {
   const server = createServer(
     {
@@ -39,7 +41,7 @@ export function httpServer(routes: Routes | Promise<Routes>): Server {
       connectionsCheckingInterval: httpRequestTimeoutMs,
     },
     async (request, response) => {
-      // The request has arrived. Allow more time for the answer, because some answers depend on other members.
+      // The request has arrived. Allow more time for the response, because some responses depend on other members.
       request.socket.setTimeout(httpAnswerTimeoutMs);
       try {
         const page = await answerTo(request, response, await routes);

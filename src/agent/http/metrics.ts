@@ -1,4 +1,4 @@
-// The Prometheus metrics of this agent. cluster-metrics.ts adds those of the whole cluster.
+// This agent's Prometheus metrics. cluster-metrics.ts adds the cluster-wide ones.
 import { version } from '../../api/version.ts';
 import { isNewer } from '../../integrations/state-copy/manifest.ts';
 import { type Counters, probeTimeBoundsMs } from '../../membership/counters.ts';
@@ -20,7 +20,7 @@ export function metricsText(metrics: readonly Metric[]): string {
 }
 
 function metricText([shortName, help, value]: Metric): string {
-  // The names of the process metrics are the same for all programs.
+  // Process metrics have standard names, without a prefix.
   const name = shortName.startsWith('process_') ? shortName : `clusteros_${shortName}`;
   const samples: readonly Sample[] = typeof value === 'number' ? [[{}, value]] : value;
   const type = name.endsWith('_total') ? 'counter' : 'gauge';
@@ -48,13 +48,13 @@ export function agentMetrics({ agent, transport, copies }: Measured): readonly M
   const { counters, probes, health } = membership;
   const { user, system } = process.cpuUsage();
   return [
-    ['member_suspicions_total', 'Number of times that a member became suspect.', counters.suspicions],
-    ['member_deaths_total', 'Number of times that a member was declared dead.', counters.deaths],
-    ['false_suspicions_total', 'Number of wrong suspicions.', counters.falseSuspicions],
-    ['false_deaths_total', 'Number of times that a member was wrongly declared dead.', counters.falseDeaths],
+    ['member_suspicions_total', 'Number of times a member became suspect.', counters.suspicions],
+    ['member_deaths_total', 'Number of times a member was declared dead.', counters.deaths],
+    ['false_suspicions_total', 'Number of false suspicions.', counters.falseSuspicions],
+    ['false_deaths_total', 'Number of times a member was wrongly declared dead.', counters.falseDeaths],
     ['refutations_total', 'Number of suspicions that this node refuted.', counters.refutations],
     ['probes_total', 'Number of probes sent.', probes.sent],
-    ['probe_failures_total', 'Number of probes that were not answered in time.', probes.late],
+    ['probe_failures_total', 'Number of probes that timed out.', probes.late],
     ['membership_messages_sent_total', 'Membership messages sent.', counters.messagesSent],
     ['membership_messages_received_total', 'Membership messages received.', counters.messagesReceived],
     ['dials_total', 'Number of attempts to open a stream to a peer.', counters.dials],
@@ -63,8 +63,8 @@ export function agentMetrics({ agent, transport, copies }: Measured): readonly M
     ['handshakes_shed_total', 'Handshakes rejected because of the rate limit.', transport.shed],
     ['stream_messages_dropped_total', 'Messages dropped because a buffer was full.', transport.dropped],
     ['inputs_dropped_total', 'Received messages dropped because a queue was full.', agent.inputsDropped],
-    ['stalls_total', 'Number of times that this process was stalled.', health.lapses],
-    ['stall_seconds_total', 'Time for which this process was stalled, in seconds.', health.lapseMs / 1000],
+    ['stalls_total', 'Number of times this process was stalled.', health.lapses],
+    ['stall_seconds_total', 'Total time this process was stalled, in seconds.', health.lapseMs / 1000],
     ['streams', 'Number of open streams to peers.', membership.connected().size],
     ['own_health_score', 'Local health score of this node. 0 means healthy.', health.score],
     ['is_leader', '1 if this node is the leader, 0 otherwise.', Number(leadership.role === 'leader')],
@@ -93,7 +93,7 @@ function copyMetrics(copies: Measured['copies']): readonly Metric[] {
   return [
     ['state_copy_followers', "Number of standbys that copy this node's service state.", standbys.length],
     ['state_copies_current', "Number of current copies of this node's service state.", current.length],
-    ['state_copy_lag_seconds', 'Age of the oldest copy, compared with the state.', lagS],
+    ['state_copy_lag_seconds', 'How far the oldest copy lags behind the state.', lagS],
   ];
 }
 

@@ -1,4 +1,4 @@
-// Sends the state of the cluster to open web pages. Collects it only while somebody watches, and once for all of them.
+// Sends the cluster state to open web pages. Collects it once for all pages, and only while a page is open.
 import type { ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -51,9 +51,9 @@ export class OverviewFeed {
       this.#workload = workload;
       return workload;
     });
-    // If the request fails later, the page keeps the last list of jobs. Without a handler, the rejection would end the agent.
+    // If the request fails later, the page keeps the last list of jobs. Without a handler, the rejection would crash the agent.
     asked.catch(() => {});
-    // Show a failure immediately, even while the member with the list of jobs does not answer.
+    // Show a failure immediately, even while the member with the job list is not responding.
     const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }

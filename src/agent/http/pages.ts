@@ -1,7 +1,7 @@
-// Connects the web page and the metrics with the agent and the tailnet.
+// Connects the web page and the metrics to the agent and the tailnet.
 import type { IncomingMessage } from 'node:http';
 import { isLoopbackAddress } from '../address.ts';
-import { somebodyOn } from '../admin/caller.ts';
+import { anonymousUserOn } from '../admin/caller.ts';
 import { localAdmin } from '../admin/local-admin.ts';
 import type { AdminContext } from '../admin/requests.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
@@ -14,7 +14,7 @@ import { RemoteAccess } from './remote-access.ts';
 import { routesOf, type Site } from './site.ts';
 
 /**
- * Returns the pages for this machine, and serves them for people on the tailnet who have access, until `close` is called.
+ * Returns the pages for this machine, and serves them to authorised users on the tailnet, until `close` is called.
  * @param tailnet undefined if the agent does not use a tailnet
  */
 export function openPages(
@@ -31,8 +31,8 @@ export function openPages(
   ];
   const routes = (callerOf: Site['callerOf']) => routesOf({ context, feed, metrics, callerOf });
   const remote = tailnet && new RemoteAccess({ context, tailnet, routes });
-  const somebody = somebodyOn(agent.options.name);
+  const anonymous = anonymousUserOn(agent.options.name);
   const callerOf = async ({ socket: { remoteAddress: ip = '' } }: IncomingMessage) =>
-    remote && !isLoopbackAddress(ip) ? remote.callerAt(ip) : somebody;
+    remote && !isLoopbackAddress(ip) ? remote.callerAt(ip) : anonymous;
   return { routes: routes(callerOf), close: () => remote?.close() };
 }

@@ -1,7 +1,7 @@
 // Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
-// settings of the service `access` give somebody a role. Tailscale encrypts the connections, and tailscaled knows who is calling, so there
-// are no passwords. Browsers and clusterctl use the same port: only connections from clusterctl begin with the preface of HTTP/2 (RFC 9113,
-// section 3.4).
+// `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled knows who is calling, so there are no
+// passwords. Browsers and clusterctl use the same port: only connections from clusterctl begin with the HTTP/2 preface (RFC 9113, section
+// 3.4).
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, type Socket } from 'node:net';
@@ -11,15 +11,15 @@ import { v1 } from '../../api/proto.ts';
 import { accessRoles, grantFor, service, settingsOf } from '../../integrations/access/settings.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { hostOf } from '../address.ts';
-import { type Caller, somebodyOn } from '../admin/caller.ts';
+import { anonymousUserOn, type Caller } from '../admin/caller.ts';
 import { denied } from '../admin/refusal.ts';
 import { type AdminContext, adminHandlers } from '../admin/requests.ts';
 import {
   accessChangeMs,
   accessRetryMs,
   httpRequestTimeoutMs,
-  personSocketsMax,
   refusedMessageBytesMax,
+  userSocketsMax,
 } from '../limits.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { httpServer, type Routes } from './listener.ts';
@@ -34,7 +34,7 @@ export interface RemoteAccessOptions {
 interface Open {
   /** Closes the server and all connections. */
   close(): void;
-  /** Ends the connections of people who have a lower role than before. */
+  /** Disconnects users whose role has been downgraded. */
   recheck(): Promise<void>;
 }
 
@@ -58,11 +58,11 @@ export class RemoteAccess {
     const { tailnet, admin } = this.#options;
     const { agent } = admin;
     const member = agent.records().find(({ address }) => hostOf(address) === ip);
-    // Every user of a member's machine can connect from this address, not only the owner of the device.
-    if (member) return somebodyOn(agent.nameOf(member.id));
+    // Any user on a member's machine can connect from this address, not just the device owner.
+    if (member) return anonymousUserOn(agent.nameOf(member.id));
     const owner = await tailnet.ownerOf(ip).catch((error: unknown) => {
       if (!(error instanceof LocalApiError)) throw error;
-      throw denied(`tailscaled did not identify ${ip}: ${error.message}`);
+      throw denied(`tailscaled could not identify ${ip}: ${error.message}`);
     });
     if (!owner) throw denied(`${ip} is not a device in this tailnet`);
     const grant = grantFor(settingsOf(agent.state.settings[service]), owner);
@@ -70,7 +70,7 @@ export class RemoteAccess {
     const grantee = owner.login || owner.tags[0] || owner.name;
     if (grant) return { name, grantee, role: grant.role, account: grant.account ?? '' };
     throw denied(
-      `${name} has no access to this cluster: ask an administrator to run "clusterctl access grant ${grantee} viewer"`,
+      `${name} does not have access to this cluster: ask an administrator to run "clusterctl access grant ${grantee} viewer"`,
     );
   }
 
@@ -95,7 +95,7 @@ export class RemoteAccess {
       former = { ip, version };
       const isChanged = () => situation().ip !== ip || situation().version !== version;
       await agent.until(isChanged, accessRetryMs);
-      // Wait a moment, so that the person who changed the settings still receives the answer.
+      // Wait a moment, so that the person who changed the settings still receives the response.
       if (this.#open && isChanged()) await agent.until(() => false, accessChangeMs);
     }
     this.#open?.close();
@@ -103,7 +103,7 @@ export class RemoteAccess {
 
   #report({ message }: Error): undefined {
     const { events } = this.#options.admin.agent;
-    events.report('access.failed', `people cannot reach this member over the tailnet: ${message}`, {
+    events.report('access.failed', `users cannot reach this member over the tailnet: ${message}`, {
       level: 'warn',
     });
   }
@@ -132,7 +132,7 @@ export class RemoteAccess {
     const accept = async (socket: Socket) => {
       const remote = socket.remoteAddress;
       const others = [...sockets.keys()].filter(each => each.remoteAddress === remote);
-      if (others.length >= personSocketsMax) {
+      if (others.length >= userSocketsMax) {
         socket.destroy();
         return;
       }

@@ -1,4 +1,4 @@
-// The pages of the agent. Another site can make a browser send requests, so the agent checks the host name of each request (against DNS
+// The agent's HTTP routes. Another site can make a browser send requests, so the agent checks the host name of each request (against DNS
 // rebinding), and the content type of each change (against cross-site request forgery).
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
@@ -42,7 +42,7 @@ const file = ([name, text]: readonly [name: string, text: string]) =>
   page(`${types[name.split('.')[1] ?? '']}; charset=utf-8`, text);
 
 export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
-  /** Answers a request of the page in the same way as a request of clusterctl. */
+  /** Handles a web page request the same way as a clusterctl request. */
   const api =
     (method: AdminMethod): Answer =>
     async (caller, request) => {
@@ -56,7 +56,7 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     'POST /api/me': async caller => page('application/json', JSON.stringify(caller)),
     '/api/overview': async (_caller, request, response) => {
       if (feed.pages >= overviewPagesMax)
-        return linePage(503, 'too many open pages on this member: open the page of another member');
+        return linePage(503, 'too many open pages on this member: open the page on another member');
       request.socket.setTimeout(streamTimeoutMs);
       response.writeHead(200, { 'Content-Type': 'text/event-stream', 'Cache-Control': 'no-store' });
       const mayWatch = () =>

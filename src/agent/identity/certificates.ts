@@ -18,7 +18,7 @@ const algorithm = { name: 'Ed25519' };
 const authorityFrom = new Date('1970-01-01T00:00:00Z');
 const authorityUntil = new Date('9999-12-31T23:59:59Z');
 
-/** Certificate and key that a node uses in handshakes. The names are those of the TLS options of Node.js. */
+/** Certificate and key that a node uses in handshakes. The field names match the Node.js TLS options. */
 export interface Credentials {
   /** PEM certificate of the authority. Identical on all nodes with the same cluster key. */
   readonly ca: string;

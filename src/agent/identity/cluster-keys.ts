@@ -38,7 +38,7 @@ export interface KeysOptions extends Partial<StoredKeys> {
 
 export class ClusterKeys implements Sealer {
   readonly #save: (keys: StoredKeys) => Promise<void>;
-  readonly #turn = new SerialQueue();
+  readonly #queue = new SerialQueue();
   #stored: StoredKeys;
   #isTicket: boolean;
   #isConfirmed: boolean;
@@ -122,7 +122,7 @@ export class ClusterKeys implements Sealer {
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;
-    // While a key is on trial, also accept the stored key, because other members that were off at the same time still use it.
+    // While a key is on trial, also accept the stored key, because other members that were offline at the same time still use it.
     const { current, next } = this.#stored;
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);
@@ -135,10 +135,11 @@ export class ClusterKeys implements Sealer {
 
   /** Stores a new key before the cluster switches to it. */
   expect(key: Uint8Array): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#queue.run(async () => {
       const id = keyIdOf(checked(key));
       const { next } = this.#stored;
-      if (this.former().some(each => keyIdOf(each) === id)) throw new Error('this cluster key was replaced');
+      if (this.former().some(each => keyIdOf(each) === id))
+        throw new Error('cannot reuse an old cluster key');
       if ([this.current, ...next].some(each => keyIdOf(each) === id)) return;
       await this.#store({ ...this.#stored, next: [key, ...next].slice(0, nextKeysMax) });
     });
@@ -152,7 +153,7 @@ export class ClusterKeys implements Sealer {
   }
 
   replace(key: Uint8Array): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#queue.run(async () => {
       const id = keyIdOf(checked(key));
       const { current, former } = this.#stored;
       const others = [current, ...former].filter(each => keyIdOf(each) !== id);
@@ -182,6 +183,6 @@ export class ClusterKeys implements Sealer {
 }
 
 function checked(key: Uint8Array): Uint8Array {
-  if (key.length !== clusterKeyBytes) throw new Error(`a cluster key must have ${clusterKeyBytes} bytes`);
+  if (key.length !== clusterKeyBytes) throw new Error(`a cluster key must be ${clusterKeyBytes} bytes long`);
   return key;
 }

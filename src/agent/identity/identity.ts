@@ -57,7 +57,7 @@ export function identityFrom(seed: Uint8Array): Identity {
 // An Ed25519 public key in SPKI is this prefix followed by the 32 raw bytes (RFC 8410).
 const spkiPrefix = Buffer.from('302a300506032b6570032100', 'hex');
 
-/** Signs member records with the key of the node, and verifies them (Ed25519, RFC 8032). node:crypto is 50 times faster than tweetnacl. */
+/** Signs member records with the node's key, and verifies them (Ed25519, RFC 8032). node:crypto is 50 times faster than tweetnacl. */
 export function recordSignerOf({ privateKey, publicKey: own }: Identity): Seal {
   return {
     publicKey: rawPublicKey(own).toString('base64'),
@@ -103,7 +103,7 @@ export async function readEpoch(dataDir: string): Promise<number> {
 
 const damaged = (file: string, dataDir: string) =>
   new StartError(
-    `${file} is damaged: move the data folder ${dataDir} aside. The node then joins as a new member`,
+    `${file} is damaged: move the data folder ${dataDir} aside. The node will then join as a new member`,
   );
 
 /** Increments the boot epoch, saves it to disk and returns it. The agent must call this before it sends a packet. */

@@ -1,5 +1,5 @@
 // Reads and writes the cluster key files. The operator's file contains one key. Other tools may read and change this file. The data folder
-// contains all keys of this node, so that the node can return to its cluster after the key has been replaced.
+// contains all of this node's keys, so that the node can rejoin its cluster after the key has been replaced.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -31,7 +31,7 @@ export async function openClusterKeys(
   const copy = (key: Uint8Array) =>
     writeDurably(path, `${textOf(key)}\n`).then(
       () => onCopy(`wrote the current cluster key to ${path}`, false),
-      ({ message }: Error) => onCopy(`${message}. The agent uses the copy in its data folder`, true),
+      ({ message }: Error) => onCopy(`${message}. The agent will use the copy in its data folder`, true),
     );
   const save = async ({ current, former, next }: StoredKeys) => {
     const texts = { current: textOf(current), former: former.map(textOf), next: next.map(textOf) };
@@ -50,7 +50,7 @@ export async function openClusterKeys(
     // Do not replace an invalid file, so that the operator can correct it.
     if (existsSync(path))
       onCopy(
-        `${given.message}. Until you fix this, the agent uses the copy of the key in its data folder`,
+        `${given.message}. Until you fix this, the agent will use the copy of the key in its data folder`,
         true,
       );
     else await copy(stored.current);

@@ -27,7 +27,7 @@ interface Connection {
 
 const { service } = v1.PeerService;
 
-/** Unless documented otherwise, the methods reject with gRPC's error if the peer does not answer or refuses the request. */
+/** Unless documented otherwise, the methods reject with gRPC's error if the peer does not respond or refuses the request. */
 export class PeerCalls {
   readonly #transport: GrpcPeerTransport;
   readonly #connections = new Map<string, Connection>();
@@ -40,7 +40,7 @@ export class PeerCalls {
     for (const key of this.#connections.keys()) this.#end(key);
   }
 
-  /** Returns the links from `peer` to `members` (ids); undefined if `peer` does not answer. */
+  /** Returns the links from `peer` to `members` (ids); undefined if `peer` does not respond. */
   links(peer: PeerAddress, members: readonly string[]): Promise<readonly Link__Output[] | undefined> {
     return this.#ask(peer, service.Links, { members: [...members] }).then(
       ({ links }) => links,
@@ -48,7 +48,7 @@ export class PeerCalls {
     );
   }
 
-  /** Returns how busy the machine of `peer` is; undefined if `peer` does not answer. */
+  /** Returns the resource usage of `peer`; undefined if it does not respond. */
   usage(peer: PeerAddress): Promise<UsageReply__Output | undefined> {
     return this.#ask(peer, service.Usage, {}).catch(() => undefined);
   }
@@ -89,12 +89,12 @@ export class PeerCalls {
     return (await this.#ask(peer, service.Counterpart, { service: name, question }, timeoutMs)).answer;
   }
 
-  /** Like `ask`, but returns undefined if `peer` does not answer. */
+  /** Like `ask`, but returns undefined if `peer` does not respond. */
   counterpart(peer: PeerAddress, name: string, question: string): Promise<string | undefined> {
     return this.ask(peer, name, question).catch(() => undefined);
   }
 
-  /** Like `ask`, for an operator's request. The answer may take a long time. */
+  /** Like `ask`, for an operator's request. The response may take a long time. */
   callService(peer: PeerAddress, name: string, question: string): Promise<string> {
     return this.ask(peer, name, question, serviceCallTimeoutMs);
   }
@@ -125,7 +125,7 @@ export class PeerCalls {
         }
         // The connection may be broken, so open a new one for the next request. An earlier failure may already have done so.
         if (this.#connections.get(key)?.client === client) this.#end(key);
-        // The message of gRPC's error begins with the code.
+        // gRPC's error message begins with the code.
         reject(error && Object.assign(error, { message: error.details }));
       });
     });

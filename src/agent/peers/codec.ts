@@ -24,7 +24,7 @@ export class FrameError extends Error {
   }
 }
 
-/** Maximum length of the text in one field, so that a table of thousands of members fits in memory. */
+/** Maximum length of a text field, so that a table of thousands of members fits in memory. */
 const textLengthMax = 512;
 const listLengthMax = 256;
 
@@ -49,7 +49,7 @@ const addressIn = (value: string) =>
 const list = <Item>(values: readonly Item[], name: string) =>
   checked(values, values.length <= listLengthMax, `${name} has more than ${listLengthMax} entries`);
 
-/** Check and decode the fields that are not IDs, whole numbers or truth values. A field has the same meaning in all messages. */
+/** Validating decoders for fields that are not IDs, integers or booleans. A field has the same meaning in all messages. */
 const fieldDecoders: Readonly<Record<string, (value: never, name: string) => unknown>> = {
   address: addressIn,
   buckets: list,
@@ -68,7 +68,7 @@ export function helloFrame({ record, ...greeting }: Greeting, protocol: number):
   return { hello: { ...greeting, protocol, ...shown } };
 }
 
-/** Encodes a message. The field of the frame has the same name as the kind of message, in camel case. */
+/** Encodes a message. The frame field is named after the message kind, in camel case. */
 export function encodeMessage({ message }: PeerMessage): Frame {
   const { kind, ...fields } = message;
   const encoded = {

@@ -2,7 +2,7 @@
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { PeerServiceHandlers } from '../../api/gen/clusteros/v1/PeerService.ts';
 
-/** The kinds of requests, with the names of their methods in `peer.proto`. */
+/** The request kinds, named after their methods in `peer.proto`. */
 export const requestKinds = [
   'usage',
   'links',

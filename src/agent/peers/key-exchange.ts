@@ -11,7 +11,7 @@ import { channelFor } from './client.ts';
 import type { KnownMembers } from './known-members.ts';
 import type { NodeCredentials } from './node-credentials.ts';
 
-/** The reason why a machine does not get the cluster key. */
+/** Why a machine is denied the cluster key. */
 export class KeyRefusal extends Error {
   override readonly name = 'KeyRefusal';
   readonly code: status;
@@ -28,11 +28,11 @@ export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
 export interface KeyExchange {
   /**
-   * Starts answering requests.
+   * Starts serving requests.
    * @param onKey called with a cluster key that a peer has sent to this node; rejects if this node does not need the key
    */
   answer(check: KeyCheck, onKey: (key: Uint8Array) => Promise<void>): void;
-  /** Answers the requests on an accepted connection. @param keyId ID of the old key or ticket that the peer has */
+  /** Serves requests on an accepted connection. @param keyId ID of the old key or ticket that the peer has */
   accept(socket: TLSSocket, keyId: string): void;
   /** Fetches the current cluster key from the agent at `address`. Rejects with the reason. */
   renewFrom(address: string): Promise<void>;

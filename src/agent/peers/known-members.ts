@@ -110,7 +110,7 @@ export class KnownMembers {
    */
   async beforeDial(address: string, id = ''): Promise<void> {
     const host = hostOf(address);
-    // Do not check the member of a host name, because its IP address is only known after dialling. The handshake always checks the key.
+    // Skip the device check for a host name, because its IP address is only known after dialling. The handshake always checks the key.
     const refusal = (await this.gate.refusalOf(host)) || (isIP(host) ? this.mismatchOf(address, id) : '');
     if (refusal !== '') throw new ForeignDevice(refusal);
   }
@@ -130,7 +130,7 @@ export class KnownMembers {
 
   /**
    * Returns why the device at `address` is not the device of the node `id`; empty if it is.
-   * @param address the IP address that answered, with its port, even if a host name was dialled
+   * @param address the IP address that responded, with its port, even if a host name was dialled
    * @param hello what the node sent in its Hello
    */
   mismatchOf(address: string, id: string, hello?: { device?: string; record?: SignedClaim }): string {

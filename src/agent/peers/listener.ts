@@ -132,9 +132,10 @@ async function shakeHands(
       onConnection(secure, access.isFull ? '' : keyId);
       return;
     }
-    // The types of Node.js declare an Error, but Node.js passes a code.
+    // The Node.js typings declare an Error, but the value is a code.
     const problem = certificateProblem(String(secure.authorizationError));
-    if (secure.authorized) refuse('key-refused', 'this node has replaced its cluster key, or has none yet');
+    if (secure.authorized)
+      refuse('key-refused', 'this node has replaced its cluster key, or does not have one yet');
     else
       refuse(problem?.reason ?? 'protocol', problem?.detail ?? `this node rejected the peer's certificate`);
   });
@@ -143,8 +144,8 @@ async function shakeHands(
     if (problem) refuse(problem.reason, problem.detail);
     else if (!/ECONNRESET|EPIPE|socket hang up|disconnected before/i.test(`${message} ${code}`))
       refuse('protocol', `the TLS handshake failed: ${message}`);
-    // A peer that rejects this node's certificate closes the connection without an alert, because the TLS client of Node.js sends none.
-    // Do not report connections without any data.
+    // A peer that rejects this node's certificate closes the connection without an alert, because the Node.js TLS client sends none. Do not
+    // report connections without any data.
     else if (socket.bytesRead > 0 && socket.bytesWritten > 0)
       refuse(
         'key-refused',

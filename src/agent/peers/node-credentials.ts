@@ -6,7 +6,7 @@ import { certificateRenewMs } from '../limits.ts';
 
 const suffix = '.key.clusteros.internal';
 
-/** Returns the TLS server name with which a client names the cluster key that it uses, so that the server uses the same key. */
+/** Returns the TLS server name that identifies the client's cluster key, so that the server uses the same key. */
 export const serverNameOf = (keyId: string): string => `${keyId}${suffix}`;
 
 export interface NodeCredentials {

@@ -45,17 +45,20 @@ export function refusalFrom(error: Partial<ServiceError> & Error, hasTicket: boo
     return {
       reason: 'old-key',
       detail:
-        'the ticket of this node is invalid or has expired: create a new ticket with "clusterctl ticket create" on a member',
+        'this node\'s ticket is invalid or has expired: create a new ticket with "clusterctl ticket create" on a member',
     };
   return problem ?? { reason: 'no-answer', detail };
 }
 
-/** Returns what is wrong with a peer's certificate; undefined if a TLS handshake failed for another reason. @param error message or code of OpenSSL */
+/**
+ * Returns what is wrong with a peer's certificate; undefined if a TLS handshake failed for another reason. @param error OpenSSL message or
+ * code
+ */
 export function certificateProblem(error: string): Refusal | undefined {
   if (/expired|not.yet.valid/i.test(error))
     return {
       reason: 'clock',
-      detail: 'the peer sent a certificate that is not valid at this time: check the clocks of both machines',
+      detail: 'the peer sent a certificate that is not currently valid: check the clocks on both machines',
     };
   if (/certificate|unknown ca|self.signed|unable.to|signature|decrypt error/i.test(error))
     return {

@@ -1,5 +1,5 @@
 // Probes a machine with a bare TCP connection, which is closed immediately. The kernel accepts the connection even if the agent hangs, and
-// refuses it if no agent is running. A machine that is off does not answer.
+// refuses it if no agent is running. A machine that is off does not respond.
 import { connect } from 'node:net';
 import { tcpProbeTimeoutMs } from '../../membership/limits.ts';
 import type { TcpProbeOutcome } from '../../membership/prober.ts';
@@ -14,7 +14,7 @@ export function probeTcp(address: string): Promise<TcpProbeOutcome> {
       socket.destroy();
       resolve(outcome);
     };
-    // If this process was stalled, the answer may be waiting unread. Let the event loop read it before the probe fails.
+    // If this process was stalled, the response may be waiting unread. Let the event loop read it before the probe fails.
     const timer = setTimeout(() => setTimeout(() => end('silent'), 1), tcpProbeTimeoutMs);
     socket.once('connect', () => end('accepted'));
     socket.on('error', (error: NodeJS.ErrnoException) =>

@@ -83,7 +83,7 @@ export class GrpcPeerTransport implements PeerTransport {
     return this.#listener?.shed ?? 0;
   }
 
-  /** Starts answering the requests of other members. */
+  /** Starts serving requests from other members. */
   answer(answers: PeerHandlers): void {
     this.#answers = answers;
   }
@@ -97,7 +97,7 @@ export class GrpcPeerTransport implements PeerTransport {
   async client(address: string, id: string): Promise<PeerClient> {
     await this.#options.members.beforeDial(address, id);
     return peerClient(await this.#credentials.current(), address, shown =>
-      shown === id ? undefined : new Error(`the agent at ${address} has the key of another member`),
+      shown === id ? undefined : new Error(`the agent at ${address} has another member's key`),
     );
   }
 
@@ -128,7 +128,7 @@ export class GrpcPeerTransport implements PeerTransport {
         if (limitedTo === '') this.#injector.injectConnection(socket);
         else this.keyExchange.accept(socket, limitedTo);
       },
-      onTurnedAway: (remote, reason, detail) => this.#turnedAway(remote, reason, detail),
+      onTurnedAway: (remote, reason, detail) => this.#queueedAway(remote, reason, detail),
     });
   }
 
@@ -143,7 +143,10 @@ export class GrpcPeerTransport implements PeerTransport {
     return this.#answers[kind](request as never, asker);
   }
 
-  /** Answers a request of this node to itself. The messages are encoded and decoded, so that missing fields get their default values. */
+  /**
+   * Handles a request that this node sends to itself. The messages are encoded and decoded, so that missing fields get their default
+   * values.
+   */
   async answerOwn<Request, Reply>(
     method: MethodDefinition<Request, Reply>,
     request: Request,
@@ -161,7 +164,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#listener?.close();
     this.#listener = listener;
     this.#greeting = { ...this.#greeting, address };
-    // Close the open streams, because answers to the previous address no longer arrive.
+    // Close the open streams, because responses to the previous address no longer arrive.
     for (const [id, stream] of this.#streams) {
       this.#end(stream);
       this.#onEvent({ kind: 'down', id, reason: 'closed' });
@@ -246,7 +249,7 @@ export class GrpcPeerTransport implements PeerTransport {
     });
     const { call, cut, end } = openStream(client);
     let isWaiting = true;
-    const noAnswer = () => call.emit('error', new Error('no answer to the handshake'));
+    const noAnswer = () => call.emit('error', new Error('no response to the handshake'));
     let timer = setTimeout(async () => {
       // A machine that accepts TCP connections may just be busy, so it gets more time.
       const isBusy = (await this.#probeTcp(address)) === 'accepted';
@@ -321,7 +324,7 @@ export class GrpcPeerTransport implements PeerTransport {
         this.#onEvent({ kind: 'unreachable', address, reason, detail, id });
       } else {
         refuse(call, reason, detail, reason === 'superseded' ? members.signedRecord(id) : undefined);
-        if (reason !== 'duplicate' && reason !== 'superseded') this.#turnedAway(address, reason, detail, id);
+        if (reason !== 'duplicate' && reason !== 'superseded') this.#queueedAway(address, reason, detail, id);
       }
     };
     let greeting: Greeting;
@@ -374,7 +377,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#streams.set(id, stream);
     stream.listen({
       message: message => this.#onEvent({ kind: 'message', from: id, message }),
-      rejected: why => this.#turnedAway(id, 'protocol', why),
+      rejected: why => this.#queueedAway(id, 'protocol', why),
       gone: reason => {
         this.#streams.delete(id);
         if (!this.#closed) this.#onEvent({ kind: 'down', id, reason });
@@ -384,14 +387,14 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#onEvent({ kind: 'up', id, address: dialledByUs ? address : listens, epoch });
   }
 
-  /** Closes a stream of this node without an event. */
+  /** Closes a stream without emitting an event. */
   #end(stream: PeerStream): void {
     this.#streams.delete(stream.side.id);
     stream.close();
     stream.side.end();
   }
 
-  #turnedAway(address: string, reason: UnreachableReason, detail: string, id = ''): void {
+  #queueedAway(address: string, reason: UnreachableReason, detail: string, id = ''): void {
     if (!this.#closed) this.#onEvent({ kind: 'turned-away', address, reason, detail, id });
   }
 }

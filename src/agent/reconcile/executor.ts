@@ -19,7 +19,7 @@ export function executorOf(
   view: () => ClusterView,
   onReports: (reports: readonly ServiceReport[]) => void,
 ): Executor {
-  const turn = new SerialQueue();
+  const queue = new SerialQueue();
   let reports: readonly ServiceReport[] = [];
   let isDue = false;
   let isClosed = false;
@@ -49,7 +49,7 @@ export function executorOf(
   const poke = () => {
     if (isDue || isClosed) return;
     isDue = true;
-    turn.run(pass).catch(onFatal);
+    queue.run(pass).catch(onFatal);
   };
 
   return {
@@ -57,7 +57,7 @@ export function executorOf(
     close() {
       isClosed = true;
       cancelTimer();
-      return turn.run(async () => {});
+      return queue.run(async () => {});
     },
   };
 }

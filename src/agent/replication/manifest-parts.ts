@@ -1,4 +1,4 @@
-// Splits manifests of state copies into parts below gRPC's size limit, and validates manifests from peers.
+// Splits state copy manifests into parts below gRPC's size limit, and validates manifests from peers.
 import type { ManifestPart, ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import type { StateFile as WireFile } from '../../api/gen/clusteros/v1/StateFile.ts';
 import { copyFilesMax } from '../../integrations/limits.ts';

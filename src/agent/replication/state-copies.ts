@@ -8,7 +8,7 @@ import { type CopyName, isNewer, type Manifest } from '../../integrations/state-
 import { recoverPlacement } from '../../integrations/state-copy/placement.ts';
 import { type FolderRules, StateSource } from '../../integrations/state-copy/source.ts';
 import { CopyStore } from '../../integrations/state-copy/store.ts';
-import { releaseAckMs, stateBeatMs, stateRetryMaxMs, stateRetryMs, stateSilenceMs } from '../limits.ts';
+import { releaseAckMs, stateLongPollMs, stateRetryMaxMs, stateRetryMs, stateSilenceMs } from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
 import { partsOf } from './manifest-parts.ts';
 import type { StateLink } from './state-link.ts';
@@ -46,7 +46,7 @@ export class StateCopies implements Copies {
   readonly service: string;
   readonly #options: StateCopiesOptions;
   readonly #store: CopyStore;
-  readonly #turn = new SerialQueue();
+  readonly #queue = new SerialQueue();
   #source: { readonly token: number; readonly folder: string; readonly of: StateSource } | undefined;
   readonly #standbys = new Map<string, Standby>();
   /** Resolves when this node has a new state, or when a standby reports its copy. */
@@ -95,19 +95,19 @@ export class StateCopies implements Copies {
   }
 
   /**
-   * Yields the newest manifest for the standby `id`, whose copy is `held`. If there is no newer manifest, waits up to `stateBeatMs` for one.
+   * Yields the newest manifest for the standby `id`, whose copy is `held`. Waits up to `stateLongPollMs` if there is no newer one.
    */
   async *partsFor(id: string, held: CopyName): AsyncGenerator<ManifestPart> {
     const token = this.served?.token ?? held.token;
     if (token < held.token)
       throw new Error(
-        `the state of the peer has fencing token ${token}, but the copy of this node has the later token ${held.token}`,
+        `the peer's state has fencing token ${token}, but this node's copy has the later token ${held.token}`,
       );
     const sent = this.#standbys.get(id)?.sent;
     const standby: Standby = { held, heardAtMs: this.#options.nowMs(), sent };
     this.#standbys.set(id, standby);
     this.#notify();
-    await this.#until(() => isNewer(this.describe(), held), stateBeatMs);
+    await this.#until(() => isNewer(this.describe(), held), stateLongPollMs);
     const newest = this.newest();
     if (!newest || !isNewer(newest, held)) return;
     standby.sent = newest;
@@ -133,7 +133,7 @@ export class StateCopies implements Copies {
 
   /** First repairs the folder if a crash interrupted `materialise`. Resolves after the first scan. */
   hold(token: number, folder: string): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;
       await this.#source?.of.close();
       this.follow(undefined);
@@ -153,7 +153,7 @@ export class StateCopies implements Copies {
 
   /** Stores the folder's final state, and waits a moment for the standbys to fetch it. */
   release(): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#queue.run(async () => {
       await this.#source?.of.stop();
       const last = this.served;
       if (last) await this.#until(() => !this.standbys().some(held => isNewer(last, held)), releaseAckMs);

@@ -5,7 +5,7 @@ import { accusersOf, type MemberRecord, type ServiceReport } from '../../members
 import { nameOf, secretIdOf } from './cluster-view.ts';
 import type { EventLog } from './event-log.ts';
 
-/** Reports a change of the record of a member. `before` is undefined for a new member. */
+/** Reports a change to a member's record. `before` is undefined for a new member. */
 export function reportMember(
   log: EventLog,
   before: MemberRecord | undefined,
@@ -74,7 +74,7 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
     const former = before.operations.find(({ id }) => id === operation.id);
     if (former !== operation) reportOperation(log, former, operation, nameIn(operation.node));
   }
-  // A node that joins a cluster gets its whole state at once, which is no news.
+  // A node that joins a cluster receives the whole state at once; do not report that as a change.
   if (before.clusterId === '') return;
   if (after.clusterKey && after.clusterKey.id !== before.clusterKey?.id)
     log.report('key.replaced', 'an operator replaced the cluster key; the old key is no longer valid');
@@ -97,12 +97,12 @@ function reportNodes(log: EventLog, before: ClusterState, after: ClusterState): 
     const reason = after.drains[id]?.reason;
     const former = before.drains[id]?.reason;
     if (reason !== undefined && reason !== former)
-      log.report('node.drained', `${name} accepts no new work: ${reason}`, {
+      log.report('node.drained', `${name} is no longer accepting new work: ${reason}`, {
         member: name,
         fields: { reason },
       });
     if (reason === undefined && former !== undefined)
-      log.report('node.resumed', `${name} accepts work again`, { member: name });
+      log.report('node.resumed', `${name} is accepting work again`, { member: name });
   }
   for (const { id, name } of Object.values(before.nodes)) {
     if (!Object.hasOwn(after.removed, id)) continue;
@@ -125,7 +125,7 @@ function reportSecrets(log: EventLog, before: ClusterState, after: ClusterState)
   for (const name of Object.keys(before.secrets)) {
     const keyId = secretIdOf(after, name);
     if (keyId !== '' && keyId !== secretIdOf(before, name))
-      log.report('secret.replaced', `secret ${name} was replaced; all members switch to the new one`, {
+      log.report('secret.replaced', `secret ${name} was replaced; all members will switch to the new one`, {
         fields: { secret: name, keyId },
       });
   }

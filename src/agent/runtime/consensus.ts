@@ -18,7 +18,7 @@ export interface Leadership {
   readonly sinceMs: number;
 }
 
-/** The answer of the election core to a request. */
+/** The election core's response to a request. */
 export interface Answer {
   /** Log index of the committed entry, or the read index; 0 if the request was rejected. */
   readonly index: number;
@@ -36,7 +36,7 @@ export class Consensus {
   readonly #core: Election;
   readonly #queue: WorkQueue<ElectionInput>;
   readonly #environment: Pick<Environment, 'setTimer'>;
-  /** The requests that wait for an answer, by number. */
+  /** Pending requests, by number. */
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #requests = 0;
 
@@ -50,7 +50,7 @@ export class Consensus {
     this.#environment = environment;
   }
 
-  /** True if this node leads and has applied all earlier entries. */
+  /** True if this node is the leader and has applied all earlier entries. */
   get leads(): boolean {
     return this.#core.raft.ready;
   }
@@ -63,7 +63,7 @@ export class Consensus {
   }
 
   /**
-   * Returns the read index after a majority has confirmed that this node leads (Raft dissertation, section 6.4). The state at that index
+   * Returns the read index after a majority has confirmed this node's leadership (Raft dissertation, section 6.4). The state at that index
    * contains all earlier writes.
    */
   readIndex(): Promise<Answer> {
@@ -87,13 +87,13 @@ export class Consensus {
     return (await this.#ask(request => ({ kind: 'propose', request, command, ...once }))).refused;
   }
 
-  /** Passes on the answer of the core to a request. */
+  /** Resolves a pending request with the core's response. */
   answer(request: number, answer: Answer): void {
     this.#waiting.get(request)?.(answer);
     this.#waiting.delete(request);
   }
 
-  /** Submits a request. Resolves with the answer, or with `timed-out`; the outcome is then unknown. */
+  /** Submits a request. Resolves with the response, or with `timed-out`; the outcome is then unknown. */
   async #ask(input: (request: number) => ElectionInput): Promise<Answer> {
     this.#requests += 1;
     const request = this.#requests;

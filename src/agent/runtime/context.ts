@@ -1,4 +1,4 @@
-// The settings of an agent, and what its parts share.
+// Agent options, and the context shared by the agent's components.
 import type { FoundingPolicy } from '../../election/bootstrap.ts';
 import type { ElectionInput } from '../../election/messages.ts';
 import type { Integration } from '../../integrations/integration.ts';

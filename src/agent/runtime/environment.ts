@@ -13,7 +13,7 @@ export type PeerMessage =
   | { readonly layer: 'membership'; readonly message: MembershipMessage }
   | { readonly layer: 'election'; readonly message: ElectionMessage };
 
-/** Why a connection to a peer failed. `refused`: the machine responds, but no program listens on the port. */
+/** Why a connection to a peer failed. `refused`: the machine responds, but nothing is listening on the port. */
 export type UnreachableReason =
   | 'no-answer'
   | 'refused'
@@ -97,7 +97,7 @@ export interface Environment {
   secretBytes(count: number): Uint8Array;
   /**
    * Calls `run` once after `delayMs`, but first delivers all messages that have arrived by then. Otherwise, a peer would count as silent
-   * although its answer is already waiting in a socket. The returned function cancels the timer.
+   * although its response is already waiting in a socket. The returned function cancels the timer.
    */
   setTimer(delayMs: number, run: () => void): () => void;
   readonly seal: Seal;

@@ -7,11 +7,11 @@ import type { PeerRefusal } from './environment.ts';
 import type { EventName } from './event-log.ts';
 
 /**
- * The other process may have acknowledged log entries in the name of this node. If this node continued with its older log, the cluster
- * could lose these entries, so it must join again with a new identity.
+ * The other process may have acknowledged log entries on behalf of this node. If this node continued with its older log, the cluster could
+ * lose these entries, so it must join again with a new identity.
  */
 const cloneFix =
-  'the disk was cloned or restored; move the data folder of this node aside and start its agent again, so that it joins as a new member';
+  "the disk was cloned or restored; move this node's data folder aside and start its agent again, so that it joins as a new member";
 
 export class PeerProblems {
   readonly #context: AgentContext;
@@ -37,7 +37,7 @@ export class PeerProblems {
     else if (reason === 'removed')
       this.#report(
         'agent.waiting',
-        `${address} rejects this node: ${detail}. To join again as a new node, move the data folder of this node aside, check that the node has the current cluster key or a ticket, and start the agent`,
+        `${address} rejected this node: ${detail}. To rejoin as a new node, move this node's data folder aside, check that the node has the current cluster key or a ticket, and start the agent`,
       );
     else if (reason === 'superseded') {
       const message = `${address} reports that ${detail}, and this is boot ${options.epoch}: ${cloneFix}`;
@@ -69,7 +69,7 @@ export class PeerProblems {
     const isOwn = id === options.id;
     const message = isOwn
       ? `${address} (boot ${epoch}) uses the same identity as this node (boot ${options.epoch}): ${cloneFix}`
-      : `two agents use the identity of ${nameOf(id)}: the one at ${address} (boot ${epoch}) runs from a cloned or restored disk`;
+      : `two agents use the identity of ${nameOf(id)}: the one at ${address} (boot ${epoch}) is running from a cloned or restored disk`;
     this.#report('identity.conflict', message, { id, epoch, address }, isOwn ? '' : id);
     if (isOwn && yields) onFatal(new IdentityConflict(message, address));
   }
@@ -82,7 +82,7 @@ export class PeerProblems {
   }
 
   #otherDevice(id: string, address: string, detail: string): void {
-    const message = `rejected ${address}, which uses the identity of ${this.#context.nameOf(id)} on another device (${detail}): the disk was cloned or restored; move the data folder of the rejected machine aside, and start its agent again`;
+    const message = `rejected ${address}, which uses the identity of ${this.#context.nameOf(id)} on another device (${detail}): the disk was cloned or restored; move the rejected machine's data folder aside and start its agent again`;
     this.#report('peer.other-device', message, { id, address }, id);
   }
 
@@ -103,8 +103,8 @@ export class PeerProblems {
     if (this.#keyRefusals < keyRefusalsMax || !isEnough) return;
     const reason =
       why ||
-      'the cluster uses a different key: copy the cluster key file of a member to this node and start the agent again';
-    const message = `the cluster key of this node was rejected by ${[...this.#refusedBy].sort().join(', ')}, because ${reason}`;
+      'the cluster uses a different key: copy the cluster key file from a member to this node and start the agent again';
+    const message = `this node's cluster key was rejected by ${[...this.#refusedBy].sort().join(', ')}, because ${reason}`;
     onFatal(new StartError(message, exitCode.denied));
   }
 

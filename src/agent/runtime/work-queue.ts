@@ -1,5 +1,5 @@
 // The input queue of the membership core or the election core. Takes one input at a time and performs its effects in order. Awaits each
-// effect, so that data is on disk before the messages that depend on it are sent. Wakes the core when a deadline of the core has passed.
+// effect, so that data is on disk before the messages that depend on it are sent. Wakes the core when one of its deadlines has passed.
 import { inputsMax } from '../limits.ts';
 import type { Environment } from './environment.ts';
 

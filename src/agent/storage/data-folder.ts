@@ -15,13 +15,13 @@ export async function ensureDataFolder(dataDir: string): Promise<void> {
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     throw new StartError(
-      `data folder ${dataDir} cannot be written (${code}): start the agent as root, or choose another folder with --data-dir`,
+      `cannot write to data folder ${dataDir} (${code}): start the agent as root, or choose another folder with --data-dir`,
       ['EACCES', 'EPERM'].includes(code) ? exitCode.denied : exitCode.failed,
     );
   }
 }
 
-/** Creates a folder and its parents. The recursive mkdir of Node.js 26 hangs below /proc. */
+/** Creates a folder and its parents. In Node.js 26, recursive mkdir hangs under /proc. */
 async function makeFolders(path: string): Promise<void> {
   if (existsSync(path)) return;
   await makeFolders(dirname(path));

@@ -10,7 +10,7 @@ export type Tags = Readonly<Record<string, string>>;
 
 export class TagError extends Error {
   override readonly name = 'TagError';
-  /** For the answers to other members. */
+  /** gRPC status returned to other members. */
   readonly code = status.INVALID_ARGUMENT;
 }
 
@@ -28,7 +28,7 @@ export async function openTags(dataDir: string, configured: Tags): Promise<TagSt
   const path = join(dataDir, 'tags.json');
   const fix = 'set the tags again with "clusterctl member tag"';
   let changes = (await readJson(path, changesShape, fix)) ?? {};
-  const turn = new SerialQueue();
+  const queue = new SerialQueue();
   const tagsWith = (these: typeof changes): Tags => {
     const all = Object.entries({ ...configured, ...these });
     const present = all.filter((entry): entry is [string, string] => entry[1] !== null);
@@ -37,7 +37,7 @@ export async function openTags(dataDir: string, configured: Tags): Promise<TagSt
   return {
     tags: () => tagsWith(changes),
     change: (set, remove) =>
-      turn.run(async () => {
+      queue.run(async () => {
         const changed = { ...changes, ...set, ...Object.fromEntries(remove.map(key => [key, null])) };
         const problem = tagProblem(tagsWith(changed));
         if (problem !== undefined) throw new TagError(problem);

@@ -19,7 +19,7 @@ import { TailnetWatcher } from './tailnet-watcher.ts';
  * Returns whether the agent uses a tailnet. With `auto`, the agent uses it if Tailscale is installed, unless `bind` is set to an address
  * outside the tailnet.
  */
-export async function livesOnTailnet({ values, sources }: Config, host: Host): Promise<boolean> {
+export async function usesTailnet({ values, sources }: Config, host: Host): Promise<boolean> {
   const enabled = values['integrations.tailscale.enabled'];
   if (enabled !== 'auto') return enabled;
   if (sources.bind === 'default') return isInstalled(values, host);
@@ -35,7 +35,7 @@ export async function detectTailnet(
   host: Host,
   clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>,
 ): Promise<TailnetWatcher | undefined> {
-  if (!(await livesOnTailnet(config, host))) return undefined;
+  if (!(await usesTailnet(config, host))) return undefined;
   const { values, sources } = config;
   const socket = values['integrations.tailscale.socket'];
   const ip = hostOf(values.bind);

@@ -12,7 +12,7 @@ import {
   relayedNoticeMs,
   tailnetPollMs,
   tailnetRetryMs,
-  whoisKeptMs,
+  whoisCacheMs,
   whoisRememberedMax,
 } from '../limits.ts';
 import type { PeerGate } from '../peers/known-members.ts';
@@ -31,7 +31,7 @@ export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wall
 }
 
 export interface TailnetState {
-  /** Progress of this machine towards a working tailnet; undefined until tailscaled has been asked. */
+  /** This machine's progress towards a working tailnet; undefined until tailscaled has been asked. */
   readonly stage?: Stage;
   /** The tailnet address of this machine; empty if there is none. */
   readonly ip: string;
@@ -101,7 +101,7 @@ export class TailnetWatcher implements PeerGate {
       found = await this.ownerOf(ip);
     } catch (error) {
       if (!(error instanceof LocalApiError)) throw error;
-      return `tailscaled did not identify ${ip}: ${error.message}`;
+      return `tailscaled could not identify ${ip}: ${error.message}`;
     }
     if (!found) return `${ip} is not a device in this tailnet`;
     const { tag, requireTag } = this.#options;
@@ -138,7 +138,7 @@ export class TailnetWatcher implements PeerGate {
     if (known && nowMs() < known.untilMs) return known.found;
     const found = await api.whois(ip);
     if (this.#whois.size >= whoisRememberedMax) this.#whois.clear();
-    this.#whois.set(ip, { found, untilMs: nowMs() + whoisKeptMs });
+    this.#whois.set(ip, { found, untilMs: nowMs() + whoisCacheMs });
     return found;
   }
 
