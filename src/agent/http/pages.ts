@@ -29,8 +29,8 @@ export function openPages(
     ...(await clusterMetrics(agent, admin)),
     ...agentMetrics({ agent, transport, copies }),
   ];
-  const routes = (callerOf: Site['callerOf']) => routesOf({ context, feed, metrics, callerOf });
-  const remote = tailnet && new RemoteAccess({ context, tailnet, routes });
+  const routes = (callerOf: Site['callerOf']) => routesOf({ admin: context, feed, metrics, callerOf });
+  const remote = tailnet && new RemoteAccess({ admin: context, tailnet, routes });
   const anonymous = anonymousUserOn(agent.options.name);
   const callerOf = async ({ socket: { remoteAddress: ip = '' } }: IncomingMessage) =>
     remote && !isLoopbackAddress(ip) ? remote.callerAt(ip) : anonymous;
