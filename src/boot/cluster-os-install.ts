@@ -74,23 +74,23 @@ Exit codes:
 
 const host = realHost();
 /** Path of this program in a source checkout. An installed program is on the PATH. */
-const besideUs = fileURLToPath(new URL('../../bin/cluster-os-install', import.meta.url));
+const checkoutPath = fileURLToPath(new URL('../../bin/cluster-os-install', import.meta.url));
 
 async function main(): Promise<number> {
   program.parse();
   const flags = program.opts<Flags>();
   const writes = !flags.list && !flags.checkOnly && !flags.dryRun;
-  const wish = flags.list ? undefined : wishFrom(program.args[0], flags.disk, flags.auto === true);
-  // The first process of a PID namespace has the PID 1.
+  const selector = flags.list ? undefined : wishFrom(program.args[0], flags.disk, flags.auto === true);
+  // The first process in a PID namespace has PID 1.
   if (writes && process.getuid?.() === 0 && process.pid !== 1) return await runInNamespaces();
   const machine = await inspectMachine(host);
   const disks = await inspectDisks(host, machine);
-  if (wish === undefined) {
+  if (selector === undefined) {
     console.log(listText(disks, machine));
     return exitCode.done;
   }
   if (!flags.checkOnly) refuse(machineRefusals(machine));
-  const device = chosenDisk(wish, disks, machine);
+  const device = chosenDisk(selector, disks, machine);
   await lockDisk(device);
   const disk = await afterEarlierRun(host, await inspectDisk(host, device), machine);
   const refusals = diskRefusals(disk, machine);
@@ -100,7 +100,7 @@ async function main(): Promise<number> {
     console.log(planText(disk, machine));
     return exitCode.done;
   }
-  await confirm(disk, machine, wish, flags.yes === true);
+  await confirm(disk, machine, selector, flags.yes === true);
   await refuseIfChanged(host, disk);
   // Load the code that writes to a disk only now, so that the read-only commands cannot run it.
   const { Installation } = await import('./install/install.ts');
@@ -114,7 +114,7 @@ function refuse([refusal]: readonly Problem[]): void {
 }
 
 /**
- * Runs this program again in its own mount and PID namespaces. When it ends, even after a SIGKILL, the kernel removes its mounts and kills
+ * Re-executes this program in its own mount and PID namespaces. When it exits, even on SIGKILL, the kernel removes its mounts and kills
  * the programs that it started. Resolves with its exit code.
  */
 async function runInNamespaces(): Promise<number> {
@@ -126,8 +126,8 @@ async function runInNamespaces(): Promise<number> {
     '--kill-child=KILL',
     '--mount-proc',
   ];
-  // Each process dies with its parent. When the first process of the namespace ends, the kernel kills all others there.
-  const self = existsSync(besideUs) ? besideUs : 'cluster-os-install';
+  // Each process dies with its parent. When the first process in the namespace exits, the kernel kills the rest.
+  const self = existsSync(checkoutPath) ? checkoutPath : 'cluster-os-install';
   const argv = ['--pdeathsig=KILL', 'unshare', ...namespaces, self, ...process.argv.slice(2)];
   const child = spawn('setpriv', argv, { stdio: 'inherit' });
   for (const [name, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }))
@@ -167,13 +167,18 @@ function planText({ device, content }: Disk, machine: Machine): string {
 }
 
 /** @throws BootError unless the operator confirms or `--yes` is enough */
-async function confirm(disk: Disk, machine: Machine, wish: DiskSelector, saysYes: boolean): Promise<void> {
-  const consent = consentFor(disk, machine, wish, saysYes);
+async function confirm(
+  disk: Disk,
+  machine: Machine,
+  selector: DiskSelector,
+  assumeYes: boolean,
+): Promise<void> {
+  const consent = consentFor(disk, machine, selector, assumeYes);
   console.error(planText(disk, machine));
   if (consent === 'none') return;
   const noTerminal = BootError.usage(
     'cannot ask for confirmation without a terminal',
-    consent === 'yes' || wish.isLasting
+    consent === 'yes' || selector.isStable
       ? 'add --yes, or use --dry-run to see what would be done'
       : 'select the disk with --disk serial:NUMBER or --disk by-id:NAME, and add --yes',
   );
@@ -186,7 +191,7 @@ async function confirm(disk: Disk, machine: Machine, wish: DiskSelector, saysYes
 function doneText(path: string): string {
   return [
     `${path} is ready. Run "poweroff", remove the stick, and switch the machine on.`,
-    'The installed system is a new node, with its own machine-id, SSH host keys and node identity. It signs in to the tailnet with the settings in /etc/clusteros/tailscale.env.',
+    'The installed system is a new node, with its own machine-id, SSH host keys and node identity. It will sign in to the tailnet with the settings in /etc/clusteros/tailscale.env.',
     'If the stick used a single-use auth key to sign in, set a new TAILSCALE_AUTHKEY on the installed system. To check the installed system, run "node-agent doctor" on it.',
     'The installation log is in /var/log/cluster-os-install.log on the disk.',
   ].join('\n');

@@ -1,5 +1,5 @@
 // Parses a settings file with one NAME=VALUE per line. Does not use a shell, so the file cannot run commands, and passphrases need no
-// escaping. Error messages contain line numbers and names of settings, but never values.
+// escaping. Error messages contain line numbers and setting names, but never values.
 import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { BootError } from './exit.ts';
@@ -40,7 +40,7 @@ export function envLinesFrom(
     const [, name = '', rest = ''] = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s.exec(setting) ?? [];
     if (name === '')
       throw refuse(
-        'is not NAME=VALUE',
+        'expected NAME=VALUE',
         'write NAME=VALUE, without spaces around the "="; this file is not a shell script',
       );
     if (!isName(name))
@@ -62,7 +62,7 @@ export function envLinesFrom(
 
 /**
  * Reads a settings file. Like ssh, rejects a file that other users can read.
- * @param isOptional returns an empty text if the file does not exist
+ * @param isOptional returns an empty string if the file does not exist
  * @throws BootError with the path and a hint
  */
 export async function readPrivateFile(path: string, isOptional: boolean): Promise<string> {

@@ -1,4 +1,4 @@
-// What the boot programs have in common: their exit codes, errors and options. Scripts and systemd units depend on the exit codes.
+// Exit codes, errors and options shared by the boot programs. Scripts and systemd units depend on the exit codes.
 import { Command, CommanderError } from 'commander';
 import { endProcess } from '../api/end-process.ts';
 import { version } from '../api/version.ts';
@@ -87,7 +87,7 @@ export async function runProgram(
 /** Carries out a change, and then prints what was done. */
 export type Act = (what: string, change: () => Promise<unknown>) => Promise<void>;
 
-/** Counts the changes of a program. In a dry run, only prints them. */
+/** Counts the changes a program makes. In a dry run, only prints them. */
 export class Changes {
   readonly #isDryRun: boolean;
   count = 0;

@@ -53,8 +53,8 @@ async function mount(args: readonly string[]): Promise<void> {
   const { exitCode: code, stderr } = await host.run('mount', args, { timeoutMs: mountTimeoutMs });
   if (code !== 0)
     throw BootError.failed(
-      `the settings partition cannot be mounted: ${stderr.trim().split('\n').at(-1)}`,
-      'check the partition on another computer, and the kernel messages in "journalctl -k"',
+      `cannot mount the settings partition: ${stderr.trim().split('\n').at(-1)}`,
+      'check the partition on another computer, and look for kernel messages in "journalctl -k"',
     );
 }
 

@@ -60,7 +60,7 @@ async function main(): Promise<number> {
 }
 
 /**
- * Returns "a container" or "a chroot" if this program does not run on the root file system of the machine. A container has the file
+ * Returns "a container" or "a chroot" if this program is not running on the machine's root file system. A container has the file
  * /run/systemd/container (systemd.exec(5)), or denies access to the root folder of process 1. In a chroot, the root folder differs from
  * that of process 1, or /sys is not mounted.
  */
@@ -72,7 +72,7 @@ async function guestKind(): Promise<string | undefined> {
   return own.dev === first.dev && own.ino === first.ino ? undefined : 'a chroot';
 }
 
-/** Writes all cached data of the ESP to the disk. */
+/** Flushes the ESP to disk. */
 async function sync(): Promise<void> {
   await must(['sync', '--file-system', espFolder]);
 }

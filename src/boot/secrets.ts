@@ -6,7 +6,7 @@ const keyPattern = /\b(tskey|hskey)-[A-Za-z0-9_-]{4,}/g;
 export class Secrets {
   readonly #known = new Set<string>();
 
-  /** Hides these secrets in all later texts. */
+  /** Hides these secrets in all later output. */
   add(...secrets: readonly (string | undefined)[]): void {
     // Ignore short strings, which may also occur in ordinary text.
     for (const secret of secrets) if (secret !== undefined && secret.length >= 6) this.#known.add(secret);

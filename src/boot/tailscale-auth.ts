@@ -16,7 +16,7 @@ const program = newProgram(
   'Sign this machine in to its tailnet. Does nothing if the machine is already signed in with the right tags. If an OAuth client is configured, uses it to create a single-use key. Otherwise, or if that fails, uses TAILSCALE_AUTHKEY.',
   `
 Settings in the file (mode 0600), one NAME=VALUE per line:
-  TAILSCALE_OAUTH_CLIENT_ID      OAuth client with the scope auth_keys and the
+  TAILSCALE_OAUTH_CLIENT_ID      OAuth client with the auth_keys scope and the
   TAILSCALE_OAUTH_CLIENT_SECRET  tags of this machine
   TAILSCALE_AUTHKEY              auth key, from the admin console or from
                                  "clusterctl tailnet-key create"
@@ -40,7 +40,7 @@ Exit codes:
   )
   .option(
     '--config <FILE>',
-    'settings file of node-agent. If it disables the tailnet, this command does nothing',
+    'node-agent settings file. If it disables the tailnet, this command does nothing',
     nodeSettingsFile,
   )
   .option(
@@ -50,7 +50,7 @@ Exit codes:
   )
   .option('--dry-run', 'print what would be done, and change nothing')
   .option('--renew', 'sign in again if this machine is on the tailnet but some of its tags are missing')
-  .option('--socket <PATH>', 'socket of tailscaled', defaultSocket)
+  .option('--socket <PATH>', 'path to the tailscaled socket', defaultSocket)
   .option('--tailscale <PROGRAM>', 'the tailscale command', 'tailscale')
   .option('--api-url <URL>', 'URL of the API that creates keys (default: the login server, or Tailscale)')
   .option('--enrolment-file <FILE>', 'file that records which machine signed in', enrolmentFile);

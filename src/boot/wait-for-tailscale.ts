@@ -13,7 +13,7 @@ const program = newProgram(
 Exit codes:
   0    the address is ready, or node.yaml disables the tailnet
   2    invalid usage
-  4    no permission to access tailscaled
+  4    permission to access tailscaled was denied
   7    timeout; the error message says what is missing and what to do`,
 )
   .option(
@@ -22,10 +22,10 @@ Exit codes:
     `${waitTimeoutMsDefault / 60_000}m`,
   )
   .option('--quiet', 'print only errors')
-  .option('--socket <PATH>', 'socket of tailscaled', defaultSocket)
+  .option('--socket <PATH>', 'path to the tailscaled socket', defaultSocket)
   .option(
     '--config <FILE>',
-    'settings file of node-agent. If it disables the tailnet, this command does not wait',
+    'node-agent settings file. If it disables the tailnet, this command does not wait',
     nodeSettingsFile,
   );
 

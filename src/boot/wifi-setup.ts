@@ -1,4 +1,4 @@
-// `wifi-setup`: configures the WiFi of this machine from wifi.env at boot (`apply`), or on a running machine with automatic rollback
+// `wifi-setup`: configures WiFi on this machine from wifi.env at boot (`apply`), or on a running machine with automatic rollback
 // (`set`). Never prints secrets.
 import { text as textOf } from 'node:stream/consumers';
 import type { Command } from 'commander';
@@ -23,7 +23,7 @@ import { trialPlan, tryWifi } from './wifi/trial.ts';
 
 const program = newProgram(
   'wifi-setup',
-  'Configure the WiFi of this machine from a settings file. If the file contains no network, the machine does not use WiFi.',
+  'Configure WiFi on this machine from a settings file. If the file does not list any networks, the machine does not use WiFi.',
   `
 Settings in ${wifiSettingsFile} (mode 0600), one NAME=VALUE per line:
   WIFI_SSID, WIFI_KEY   name and passphrase of a network; add _2, _3 and so on
@@ -55,7 +55,7 @@ type PlaceFlags = Omit<WifiMachine, 'host' | 'say'> & { readonly dryRun?: boolea
 const withPlaces = (command: Command) =>
   command
     .option('--settings <FILE>', 'settings file', wifiSettingsFile)
-    .option('--netplan-dir <FOLDER>', 'folder of the netplan files', '/etc/netplan')
+    .option('--netplan-dir <FOLDER>', 'folder that contains the netplan files', '/etc/netplan')
     .option('--run-dir <FOLDER>', 'folder for temporary files', '/run/wifi-setup')
     .option('--netplan <PROGRAM>', 'the netplan command', 'netplan')
     .option(
@@ -85,11 +85,11 @@ withPlaces(program.command('set'))
   .requiredOption('--file <FILE>', 'file that contains all new settings, or "-" for standard input')
   .option(
     '--timeout <DURATION>',
-    'restore the old settings if the tailnet does not work after this time',
+    'restore the old settings if the tailnet is not working after this time',
     `${wifiTrialTimeoutMsDefault / 60_000}m`,
   )
   .option('--yes', 'do not ask for confirmation')
-  .option('--socket <PATH>', 'socket of tailscaled', defaultSocket)
+  .option('--socket <PATH>', 'path to the tailscaled socket', defaultSocket)
   .option('--tag <TAG>', 'tag of the other members', 'tag:cluster')
   .option('--port <PORT>', 'port on which the other members listen', String(peerPortDefault))
   .action(async (flags: PlaceFlags & SetFlags) => {

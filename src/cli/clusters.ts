@@ -9,7 +9,7 @@ import type { Shell } from './shell.ts';
 export interface Clusters {
   /** The cluster that clusterctl uses by default; absent to use the local agent. */
   readonly current?: string | undefined;
-  /** Addresses of the members, by name of the cluster. clusterctl uses the first member that responds. */
+  /** Member addresses, keyed by cluster name. clusterctl uses the first member that responds. */
   readonly clusters: Readonly<Record<string, readonly string[]>>;
 }
 

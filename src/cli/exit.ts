@@ -55,14 +55,14 @@ const unavailableHints: Readonly<Record<string, string>> = {
   unreachable: 'run "clusterctl members" to see the state of each member',
 };
 
-/** Describes an error of the agent at `endpoint` for the user. */
+/** Describes an error from the agent at `endpoint` for the user. */
 export function agentFailure(
   { reason, detail, code }: AdminError,
   endpoint: string,
   timeoutMs: number,
 ): CliError {
   const agent = `the agent at ${endpoint}`;
-  const seeLog = 'run "journalctl -u node-agent -n 50" to see the log of the agent';
+  const seeLog = 'run "journalctl -u node-agent -n 50" to see the agent log';
   switch (reason) {
     case 'no-agent':
       return code === 'no-member'
@@ -79,11 +79,7 @@ export function agentFailure(
     case 'denied':
       // The agent's message already contains the fix.
       if (code === 'no-access') return new CliError(exitCode.denied, detail);
-      return new CliError(
-        exitCode.denied,
-        `no permission to use ${agent} (${detail})`,
-        'run the command with sudo',
-      );
+      return new CliError(exitCode.denied, `cannot access ${agent} (${detail})`, 'run the command with sudo');
     case 'timed-out':
       return new CliError(
         exitCode.timedOut,

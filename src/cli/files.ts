@@ -1,4 +1,4 @@
-// Reads the input files of commands, and writes keys and backups to new files.
+// Reads command input files, and writes keys and backups to new files.
 import { open, readFile, unlink } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { CliError, exitCode, usageError } from './exit.ts';
@@ -43,7 +43,7 @@ export async function writeNewFile(
   }
 }
 
-/** The reason in an error of Node, such as "no such file or directory". */
+/** The reason in a Node.js error, such as "no such file or directory". */
 function reasonOf(error: unknown): string {
   const { message } = error as Error;
   return /^E[A-Z]+: ([^,]+)/.exec(message)?.[1] ?? message;

@@ -61,7 +61,7 @@ export async function readKubeconfig(
     // Do not print the error, because it can quote the file, which contains keys.
     throw new CliError(
       exitCode.failed,
-      `cannot read ${path}, or it is not a kubeconfig`,
+      `${path} is unreadable or is not a kubeconfig`,
       'fix the file, or omit --merge to print the kubeconfig',
     );
   }

@@ -1,28 +1,28 @@
-// All limits of clusterctl, each with its reason.
+// Limits used by clusterctl, each with its reason.
 
-/** Default timeout of a request to the local agent. A leader may need 3 s to hear from a majority, and longer on a busy machine. */
+/** Default timeout for requests to the local agent. The leader may need 3 s to reach a majority, or longer on a busy machine. */
 export const timeoutMsDefault = 10_000;
-/** Default timeout of `wait`. On a slow disk, SLURM and k3s take minutes to start for the first time. */
+/** Default timeout for `wait`. On a slow disk, SLURM and k3s take minutes to start for the first time. */
 export const waitTimeoutMsDefault = 5 * 60_000;
-/** Default timeout of changes that several members have to apply. The slowest is `service move`: the old member has 5 s to stop the service, and the new member 20 s to start it. */
+/** Default timeout for changes that several members must apply. The slowest is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
 export const moveTimeoutMsDefault = 30_000;
 /** Timeout for fetching member names for shell completion. It is short because the shell blocks in the meantime. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;
-/** If the agent has heard from a member within this time, clusterctl shows "now". This is slightly longer than one probe round. */
+/** A member last seen within this time is shown as seen "now". Slightly longer than one probe round. */
 export const seenNowMs = 2000;
-/** Length of the cluster key. The agent requires 256 bits. */
+/** Cluster key length in bytes. The agent requires 256 bits. */
 export const clusterKeyBytes = 32;
-/** Default timeout of `doctor`, which runs one check at a time. Each check can take a few seconds. */
+/** Default timeout for `doctor`, which runs one check at a time. Each check can take a few seconds. */
 export const doctorTimeoutMsDefault = 60_000;
-/** Default timeout of `k3s snapshot save`, which writes the whole datastore. */
+/** Default timeout for `k3s snapshot save`, which writes the whole datastore. */
 export const snapshotTimeoutMsDefault = 150_000;
-/** Default timeout of `k3s recover` and `k3s restore`. In this time, all servers stop, and one server copies its datastore and starts k3s again. */
+/** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one to copy its datastore and restart k3s. */
 export const recoverTimeoutMsDefault = 900_000;
-/** Timeout for a query about the datastore or the snapshots of a server. The server only reads a few files. */
+/** Timeout for querying a server's datastore status or snapshots. The server only reads a few files. */
 export const serverCheckMs = 10_000;
-/** Interval between updates of `top`. */
+/** Refresh interval for `top`. */
 export const topIntervalMs = 2000;
-/** Interval between checks of commands that wait, such as `wait` and `member drain`. For some checks, the leader has to contact the voters, so a shorter interval would load the cluster. */
+/** Polling interval for commands such as `wait` and `member drain`. Some checks make the leader contact the voters, so polling faster would add load to the cluster. */
 export const progressPollMs = 500;
 /** Minimum interval between progress messages. Some messages contain ages, so without this limit there would be a new message every second. */
 export const progressIntervalMs = 5000;

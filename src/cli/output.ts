@@ -1,10 +1,10 @@
 // Prints replies in the format that --output selects. Scripts rely on the JSON and YAML output. You can add fields, but never change the
-// meaning of a field. The layout of tables can change.
+// meaning of a field. Table layouts can change.
 import { plain, type Shell } from './shell.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type Format = (typeof formats)[number];
-/** The formats of commands that do not print a list. */
+/** Formats for commands that do not print a list. */
 export const detailFormats: readonly Format[] = ['table', 'json', 'yaml'];
 
 export interface Output {

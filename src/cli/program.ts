@@ -38,7 +38,7 @@ const examples = `Examples:
   clusterctl members -o json | jq -r '.[].name'   # use the output in a script
   clusterctl operations -w                        # watch nodes join SLURM and Kubernetes
   clusterctl wait --for healthy --timeout 5m      # wait until the cluster is healthy
-  clusterctl key create --out cluster.key         # create the key of a new cluster
+  clusterctl key create --out cluster.key         # create a key for a new cluster
 `;
 
 const groups = {

@@ -5,19 +5,19 @@ import { note } from './shell.ts';
 import type { Session } from './verb.ts';
 
 /**
- * Calls `look` until it returns undefined. Prints the state that `look` returns when it changes.
+ * Calls `poll` until it returns undefined. Prints the state that `poll` returns when it changes.
  * @returns the last state if it is not finished after `timeoutMs`; undefined if it is
  */
 export async function untilDone(
   { shell }: Session,
   timeoutMs: number,
-  look: () => Promise<string | undefined>,
+  poll: () => Promise<string | undefined>,
 ): Promise<string | undefined> {
   const endMs = performance.now() + timeoutMs;
   let printed: string | undefined;
   let printedMs = Number.NEGATIVE_INFINITY;
   for (;;) {
-    const state = await look();
+    const state = await poll();
     if (state === undefined) return undefined;
     const nowMs = performance.now();
     if (state !== printed && nowMs >= printedMs + progressIntervalMs) {

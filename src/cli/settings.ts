@@ -36,7 +36,7 @@ export async function changeSettings<Settings>(
   service: string,
   edit: (settings: Settings) => unknown,
   flags: ChangeFlags,
-  what = `This applies the changes above to ${service} on all members.`,
+  what = `This will apply the changes above to ${service} on all members.`,
   expected = 'configure',
 ): Promise<number> {
   const { client, shell } = session;
@@ -80,7 +80,7 @@ function linesOf({ changes, harms }: SettingsReply__Output): string[] {
   return [...changes, ...harms.map(harm => `this ends ${harm}`)];
 }
 
-/** Returns the exit code: 6 if the service does not use the settings yet. */
+/** Returns the exit code: 6 if the service is not using the settings yet. */
 export function reportUse(
   shell: Shell,
   service: string,

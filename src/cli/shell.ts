@@ -7,7 +7,7 @@ export interface Shell {
   readonly stdout: {
     write(text: string | Uint8Array): unknown;
     readonly isTTY?: boolean;
-    /** Height of the terminal. */
+    /** Terminal height. */
     readonly rows?: number;
   };
   /** For summaries, hints, progress and errors. */

@@ -11,12 +11,12 @@ import { note, type Shell } from './shell.ts';
 
 /** What a command gets: the common options, and a client for the agent. */
 export interface Session extends Output {
-  /** Connects to the agent at the first request. */
+  /** Connects to the agent on the first request. */
   readonly client: AdminClient;
   readonly timeoutMs: number;
 }
 
-/** The state of one run of clusterctl. */
+/** State of one clusterctl invocation. */
 export interface Run {
   readonly shell: Shell;
   exitCode: number;
@@ -32,7 +32,7 @@ interface CommonFlags {
 }
 
 const endpointDefault = 'unix:/run/clusteros/agent.sock';
-/** For the help of `--watch`. */
+/** Used in the `--watch` help text. */
 export const untilStopped = 'until you press Ctrl-C; --timeout applies only to the first response';
 
 export class Verb extends Command {

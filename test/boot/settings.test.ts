@@ -62,8 +62,8 @@ const client = 'TAILSCALE_OAUTH_CLIENT_ID=x\nTAILSCALE_OAUTH_CLIENT_SECRET=canar
 const wrong: readonly [string, string, RegExp][] = [
   ['an unknown setting', 'TAILSCALE_AUTH_KEY=canary', /line 1: TAILSCALE_AUTH_KEY is not a known setting/],
   ['a cluster key', `${'canary'.repeat(7)}c=`, /line 1: the text before the "=" is not a known setting/],
-  ['an export', 'export TAILSCALE_AUTHKEY=canary', /line 1: is not NAME=VALUE/],
-  ['a space before the "="', '\nTAILSCALE_AUTHKEY = canary', /line 2: is not NAME=VALUE/],
+  ['an export', 'export TAILSCALE_AUTHKEY=canary', /line 1: expected NAME=VALUE/],
+  ['a space before the "="', '\nTAILSCALE_AUTHKEY = canary', /line 2: expected NAME=VALUE/],
   [
     'a name that is set twice',
     'TAILSCALE_AUTHKEY=canary\nTAILSCALE_AUTHKEY=canary',

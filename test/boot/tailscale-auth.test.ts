@@ -100,7 +100,14 @@ const permanent: readonly Case[] = [
   ],
 ];
 const temporary: readonly Case[] = [
-  ['an API that does not respond', api({ tokens: [undefined] }), 1, /no key within 2 s/, '--timeout', '2s'],
+  [
+    'an API that does not respond',
+    api({ tokens: [undefined] }),
+    1,
+    /did not receive a key within 2 s/,
+    '--timeout',
+    '2s',
+  ],
   [
     'an unreachable API',
     () => {},
@@ -399,7 +406,7 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
     assert.equal(exitCode, 4);
     assert.match(
       stderr,
-      /has the state of another machine[\s\S]*rm \/var\/lib\/tailscale\/tailscaled\.state/,
+      /state belongs to another machine[\s\S]*rm \/var\/lib\/tailscale\/tailscaled\.state/,
     );
   });
 

@@ -132,7 +132,7 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
     const { exitCode, stdout, stderr } = await wait(bench);
     assert.equal(exitCode, 0, stderr);
     assert.match(stdout, /^127\.0\.0\.1\n/);
-    assert.match(stderr, /node\.yaml is not valid YAML and is ignored/);
+    assert.match(stderr, /node\.yaml is not valid YAML and will be ignored/);
   });
 
   for (const program of ['tailscale-auth', 'wait-for-tailscale'])

@@ -61,7 +61,7 @@ const wrong: readonly [string, readonly string[], RegExp][] = [
   ],
   ['the number one', ['WIFI_SSID_1=canary'], /line 1: WIFI_SSID_1 is not a known setting/],
   ['too many networks', ['WIFI_SSID_17=canary'], /WIFI_SSID_17 is not a known setting/],
-  ['spaces around the "="', ['WIFI_KEY = canary12'], /line 1: is not NAME=VALUE/],
+  ['spaces around the "="', ['WIFI_KEY = canary12'], /line 1: expected NAME=VALUE/],
   ['a setting twice', ['WIFI_SSID=canary', 'WIFI_SSID=canary'], /line 2: WIFI_SSID is set twice/],
   ['a key that is too short', ['WIFI_SSID=x', 'WIFI_KEY=canary'], /line 2: WIFI_KEY must be a passphrase/],
   [
@@ -81,7 +81,7 @@ const wrong: readonly [string, readonly string[], RegExp][] = [
   [
     'a network twice',
     ['WIFI_SSID=canary', 'WIFI_KEY=canary12', 'WIFI_SSID_2=canary', 'WIFI_KEY_2=canary12'],
-    /line 3: WIFI_SSID_2 is the same network/,
+    /line 3: WIFI_SSID_2 duplicates an earlier network/,
   ],
   ['an unknown country', ['WIFI_COUNTRY=QX'], /WIFI_COUNTRY must be an official country code/],
   ['a country by name', ['WIFI_COUNTRY=Germany'], /country code of two capital letters/],

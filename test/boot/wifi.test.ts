@@ -27,7 +27,7 @@ test('settings are applied only once, only root can read them, and no temporary 
 
 test('the netplan file is deleted if wifi.env no longer contains a network', async () => {
   const bench = new WifiBench();
-  assert.match(await applyWifi(bench.machine), /^nothing to do: no WiFi network is set/);
+  assert.match(await applyWifi(bench.machine), /^nothing to do: no WiFi network is configured/);
   await bench.runsOn('home');
   bench.host.put(file, '');
   await applyWifi(bench.machine);
@@ -156,7 +156,7 @@ test('if only the control server was reachable before, it must still be reachabl
   };
   await assert.rejects(
     bench.set('other', { look: loses }),
-    /the control server of the tailnet does not accept connections/,
+    /the tailnet's control server is not accepting connections/,
   );
   assert.match(await bench.set('other', { look: alone(false) }), /^kept/);
   await assert.rejects(

@@ -41,7 +41,7 @@ const usage: readonly (readonly [args: string, error: RegExp, hint: RegExp])[] =
   ['member tag ceres word', /invalid tag "word"/, /KEY=VALUE/],
   // protobuf would drop this key silently.
   ['member tag ceres __proto__=x', /invalid tag "__proto__=x"/, /KEY=VALUE/],
-  ['member tag ceres a=1 a-', /tag "a" occurs twice/, /use each key once/],
+  ['member tag ceres a=1 a-', /tag "a" is specified twice/, /use each key once/],
 ];
 
 for (const [args, error, hint] of usage)
@@ -96,7 +96,7 @@ test('clusterctl exits with 4 if the user has no permission for the socket', asy
   await chmod(join(folder, 'agent.sock'), 0);
   const { code, stderr } = await startClusterctl('members', agent.endpoint, { before: unprivileged }).ended;
   assert.equal(code, 4, stderr);
-  assert.match(stderr, /^error: no permission .*permission denied\)\nhint: .*sudo/);
+  assert.match(stderr, /^error: cannot access .*permission denied\)\nhint: .*sudo/);
 });
 
 test('clusterctl exits with 7 if the agent does not respond in time', async () => {

@@ -109,7 +109,7 @@ test('--merge rejects an invalid file before it creates a credential', async t =
     await writeFile(KUBECONFIG, broken);
     const { code, stdout, stderr, requests } = await merge({ KUBECONFIG });
     assert.deepEqual([code, stdout, requests], [1, '', []], broken);
-    assert.match(stderr, /^error: cannot read \S+\/config.*\nhint: fix the file, or omit --merge .*\n$/);
+    assert.match(stderr, /^error: \S+\/config.* is unreadable .*\nhint: fix the file, or omit --merge .*\n$/);
     assert.doesNotMatch(stderr, /secret-of-mine/);
     assert.equal(await readFile(KUBECONFIG, 'utf8'), broken);
   }

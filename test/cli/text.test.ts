@@ -31,18 +31,18 @@ test('a SLURM host list is expanded', () => {
 // One pair for each peer (b, c, ...): the state of the link from the peer to ceres, and of the link from ceres to the peer.
 for (const [pairs, expected] of [
   ['', 'No other member monitors ceres.'],
-  ['up/up up/up unknown/up', 'ceres and its peers hear from each other.'],
-  ['up/unknown up/unknown', 'The peers of ceres hear from it, but ceres itself did not respond.'],
-  ['unknown/up unwatched/silent', 'No peer of ceres knows whether ceres is reachable.'],
+  ['up/up up/up unknown/up', 'ceres and its peers can reach each other.'],
+  ['up/unknown up/unknown', 'ceres is reachable from its peers, but did not respond to this request.'],
+  ['unknown/up unwatched/silent', 'None of the peers that monitor ceres know whether it is reachable.'],
   [
     'silent/unknown silent/unknown',
-    'Messages between ceres and all its peers are lost: the problem is on ceres.',
+    'Messages between ceres and all its peers are being lost: the problem is on ceres.',
   ],
-  ['up/silent up/lossy', 'Messages between ceres and all its peers are lost: the problem is on ceres.'],
-  ['silent/silent', 'Messages to or from b are lost: check b, and the network connection to ceres.'],
+  ['up/silent up/lossy', 'Messages between ceres and all its peers are being lost: the problem is on ceres.'],
+  ['silent/silent', 'Messages to or from b are being lost: check b and the network connection to ceres.'],
   [
     'up/up silent/up up/lossy',
-    'Messages to or from c and d are lost: check c and d, and the network connection to ceres.',
+    'Messages to or from c and d are being lost: check c and d and the network connection to ceres.',
   ],
 ] as const)
   test(`member show says "${expected}" for the links "${pairs}"`, () => {

@@ -65,7 +65,7 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
       return 'yes';
     },
   });
-  assert.match(questions.join(), /^atlas recovers Kubernetes .*\nType "atlas" to continue: $/);
+  assert.match(questions.join(), /^atlas will recover Kubernetes .*\nType "atlas" to continue: $/);
   assert.deepEqual([refused.code, refused.requests], [1, []]);
   assert.match(refused.stderr, /\nerror: not confirmed, so nothing was changed\n$/);
   const late = await clusterctlWith(replies, 'k3s recover --yes --timeout 200ms');

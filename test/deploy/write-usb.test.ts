@@ -92,7 +92,7 @@ onDisk('a stick in use is rejected, even with --yes-really', async (disk, image)
 onDisk('a loop device is rejected outside of tests', async (disk, image) => {
   const { exitCode, output } = await disk.run([disk.path, '--image', image, '--yes-really'], {
     program,
-    rehearses: false,
+    inTestMode: false,
   });
   assert.equal(exitCode, 4, output);
   assert.match(output, /is not a disk \(loop\)/);

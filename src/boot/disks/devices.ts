@@ -43,7 +43,7 @@ export async function inspectDevices(host: Host): Promise<readonly Device[]> {
   return devicesFrom(stdout);
 }
 
-/** Parses the output of lsblk. A device that is stored on several others, such as a RAID, occurs there several times. */
+/** Parses the output of lsblk. A device that is stored on several others, such as a RAID, is listed several times. */
 export function devicesFrom(json: string): readonly Device[] {
   const found = new Map<string, Device>();
   const add = (row: { readonly children?: readonly object[] }, parents: readonly string[]) => {

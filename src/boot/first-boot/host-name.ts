@@ -25,7 +25,7 @@ const defaults = new Set([
 
 export const isDefaultName = (name: string): boolean => defaults.has(name.toLowerCase());
 
-/** Whether the name is a single DNS label. Names of members may be longer, so not every member name is a valid host name. */
+/** Whether the name is a single DNS label. Member names may be longer, so not every member name is a valid host name. */
 export const isHostName = (name: string): boolean =>
   /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/.test(name);
 
@@ -40,7 +40,7 @@ export function derivedHostName(cards: readonly Card[], otherwise: string): stri
 }
 
 /** Whether `derivedHostName` could have returned this name. */
-export const isRuleName = (name: string): boolean => /^node-[0-9a-f]{6}$/.test(name);
+export const isDerivedName = (name: string): boolean => /^node-[0-9a-f]{6}$/.test(name);
 
 /** Returns the physical network cards that have a permanent MAC address. */
 export async function physicalCards(host: Host): Promise<Card[]> {
@@ -52,9 +52,9 @@ export async function physicalCards(host: Host): Promise<Card[]> {
     const entries = await host.listFolder(`${root}/${name}`);
     const mac = await read(`${name}/address`);
     // Type 1 is Ethernet or WiFi. With addr_assign_type 0, the address is permanent; configured and random addresses may change.
-    const isLasting =
+    const isPermanent =
       (await read(`${name}/type`)) === '1' && (await read(`${name}/addr_assign_type`)) === '0';
-    if (!entries.includes('device') || !isLasting || !/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(mac)) continue;
+    if (!entries.includes('device') || !isPermanent || !/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(mac)) continue;
     cards.push({ name, mac, isWifi: entries.includes('wireless') || entries.includes('phy80211') });
   }
   return cards;

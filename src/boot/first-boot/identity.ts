@@ -12,8 +12,8 @@ import {
   derivedHostName,
   hostsWith,
   isDefaultName,
+  isDerivedName,
   isHostName,
-  isRuleName,
   physicalCards,
 } from './host-name.ts';
 
@@ -58,11 +58,11 @@ export async function createIdentity(
   const former = recorded ?? enrolment?.machine;
   const isOther = machine !== undefined && former !== undefined && former !== machine;
   const isCopy = isOther && !adopts;
-  const { name: requestedName, dataDir } = await wishes(host, say);
+  const { name: requestedName, dataDir } = await configuredValues(host, say);
   const ssh = await host.listFolder('/etc/ssh');
   if (isCopy) {
     say(
-      'this disk comes from another machine, so this machine becomes a new node. To keep the old node on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
+      'this disk comes from another machine, so this machine will become a new node. To keep the old node on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
     );
     await refuseWhileInUse(host);
     // The next step moves away tailnet.json, which may be the only evidence that the disk comes from another machine.
@@ -73,7 +73,7 @@ export async function createIdentity(
   const machineId = (await textOrEmpty(host, '/etc/machine-id')).trim().replace('uninitialized', '');
   if (machineId === '') await act('create /etc/machine-id', () => createMachineId(host, isCopy));
   else if (isCopy)
-    await act('replace /etc/machine-id; running services use the old one until the next boot', () =>
+    await act('replace /etc/machine-id; running services will use the old one until the next boot', () =>
       createMachineId(host, isCopy),
     );
   if (ssh.includes('sshd_config') && (isCopy || !ssh.some(name => /^ssh_host_.*_key$/.test(name))))
@@ -102,7 +102,7 @@ async function record(host: Host, machine: string): Promise<void> {
 }
 
 /** Reads the host name and the data folder from node.yaml. If node.yaml contains no name, uses TAILSCALE_HOSTNAME. */
-async function wishes(host: Host, say: (line: string) => void) {
+async function configuredValues(host: Host, say: (line: string) => void) {
   const { name, dataDir } = await nodeSettings(host, say);
   let other: string | undefined;
   try {
@@ -110,17 +110,17 @@ async function wishes(host: Host, say: (line: string) => void) {
     other = settings.get('TAILSCALE_HOSTNAME');
   } catch (error) {
     if (!(error instanceof BootError)) throw error;
-    say(`${error.message}; the host name in this file is ignored`);
+    say(`${error.message}; ignoring the host name in this file`);
   }
-  const wished = name || other || '';
-  if (wished === '' || isHostName(wished)) return { name: wished, dataDir };
+  const requested = name || other || '';
+  if (requested === '' || isHostName(requested)) return { name: requested, dataDir };
   say(
-    `ignoring the host name "${wished}" from the settings: it must have at most 63 letters, digits and dashes`,
+    `ignoring the host name "${requested}" from the settings: it must have at most 63 letters, digits and dashes`,
   );
   return { name: '', dataDir };
 }
 
-/** @throws BootError if a running service uses files that are about to be moved */
+/** @throws BootError if a running service is using files that are about to be moved */
 async function refuseWhileInUse(host: Host): Promise<void> {
   for (const unit of ['tailscaled', 'node-agent', 'k3s', 'glusterd']) {
     const { exitCode: code } = await host.run('systemctl', ['is-active', '--quiet', unit], {
@@ -172,7 +172,7 @@ interface Naming {
   readonly machine: string | undefined;
 }
 
-/** Replaces a default host name, and the derived name of another machine. Keeps a name that an operator chose, even on a copied disk. */
+/** Replaces a default host name, or one derived for another machine. Keeps a name that an operator chose, even on a copied disk. */
 async function nameHost(
   host: Host,
   { requestedName, isCopy, machine }: Naming,
@@ -180,7 +180,7 @@ async function nameHost(
   say: (line: string) => void,
 ): Promise<void> {
   const [former = ''] = (await textOrEmpty(host, '/etc/hostname')).trim().split('\n');
-  if (!isDefaultName(former) && !(isCopy && isRuleName(former))) return;
+  if (!isDefaultName(former) && !(isCopy && isDerivedName(former))) return;
   // The name may depend on the network cards, which may still be starting.
   await host.run('udevadm', ['settle', `--timeout=${udevSettleS}`], {
     timeoutMs: udevSettleS * 1000 + firstBootCommandTimeoutMs,
@@ -193,6 +193,6 @@ async function nameHost(
     await host.writeFile('/etc/hosts', hosts, { mode: 0o644 });
     await host.writeFile('/etc/hostname', `${name}\n`, { mode: 0o644 });
     const { exitCode: code } = await host.run('hostname', [name], { timeoutMs: firstBootCommandTimeoutMs });
-    if (code !== 0) say(`the host name ${name} takes effect at the next boot`);
+    if (code !== 0) say(`the host name ${name} will take effect at the next boot`);
   });
 }

@@ -44,7 +44,7 @@ export interface Sorted {
   readonly unknown: readonly string[];
 }
 
-/** Groups the names on a partition by kind. Names of folders end in a slash. */
+/** Groups the names on a partition by kind. Folder names end in a slash. */
 export function sorted(names: readonly string[]): Sorted {
   const found = new Map<ImportedFile, string[]>();
   const leftovers: string[] = [];
@@ -65,7 +65,7 @@ export function textFrom(bytes: Uint8Array): string | Problem {
   if (bytes.length > settingsBytesMax)
     return {
       why: `is too large for a settings file (more than ${settingsBytesMax} bytes)`,
-      fix: 'check whether it is the right file',
+      fix: 'check that it is the right file',
     };
   // Windows marks UTF-16 with a byte order mark.
   const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');

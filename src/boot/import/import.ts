@@ -113,7 +113,7 @@ async function nodeYamlVerdict(host: Host, text: string): Promise<Problem | unde
     if (code === 2) return nodeYamlProblem(stderr);
     return {
       why: `cannot be checked: "node-agent info" failed with exit code ${code}`,
-      fix: 'check whether node-agent is installed, then run "import-settings" again',
+      fix: 'check that node-agent is installed, then run "import-settings" again',
     };
   } finally {
     await host.removeFile(file);

@@ -1,11 +1,11 @@
-// Limits of import-settings, with their units and reasons.
+// Limits for import-settings, with their units and reasons.
 
-/** Timeout for mounting and unmounting a 32 MiB FAT partition, including writing its cached data. */
+/** Timeout for mounting and unmounting a 32 MiB FAT partition, including the time to flush cached writes. */
 export const mountTimeoutMs = 30_000;
 /** Timeout for `node-agent info`. The command takes half a second, or up to half a minute on a slow board with a slow stick. */
 export const agentTimeoutMs = 60_000;
 /**
- * Maximum free space to overwrite after an import, in bytes: twice the size of the settings partition that ClusterOS creates. A slow stick
- * writes this in 20 s.
+ * Maximum free space to overwrite after an import, in bytes: twice the size of the settings partition that ClusterOS creates. This takes
+ * 20 s on a slow stick.
  */
 export const freeSpaceBytesMax = 64 * 2 ** 20;

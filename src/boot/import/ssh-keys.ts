@@ -21,8 +21,7 @@ function identityOf(line: string): string | undefined {
   const blob = Buffer.from(encoded, 'base64');
   // sshd rejects a key without its padding (the "=" at the end), which is easily lost when the key is copied.
   if (blob.toString('base64') !== encoded) return undefined;
-  // The blob consists of fields, each after its length. The first field is the type (RFC 4253, section 6.6). A truncated key ends inside a
-  // field.
+  // The blob consists of length-prefixed fields, starting with the type (RFC 4253, section 6.6). A truncated key ends inside a field.
   const fields: string[] = [];
   let at = 0;
   while (at + 4 <= blob.length) {
@@ -44,11 +43,11 @@ export function sshKeysProblem(text: string): Problem | undefined {
     };
   const lines = text.split('\n');
   if (!lines.some(isKeyLine))
-    return { why: 'contains no key', fix: 'add a line from a file that ends in .pub' };
+    return { why: 'does not contain a key', fix: 'add a line from a file that ends in .pub' };
   const wrong = lines.findIndex(line => isKeyLine(line) && identityOf(line) === undefined);
   if (wrong < 0) return undefined;
   return {
-    why: `has no valid public key on line ${wrong + 1}`,
+    why: `has an invalid public key on line ${wrong + 1}`,
     fix: `write TYPE KEY COMMENT, as in a file that ends in .pub; TYPE is one of ${types.join(', ')}`,
   };
 }

@@ -1,7 +1,7 @@
 // Defines what the installation copies to the disk: everything except identities and files that belong to the stick. If two machines had
 // the same identity, the cluster would treat them as one node. Pure.
 
-/** Identities, because the installed system has to become a new node. */
+/** Identities, because the installed system must become a new node. */
 export const identities = [
   '/etc/machine-id',
   '/var/lib/dbus/machine-id',
@@ -84,9 +84,9 @@ export function copyFilters(dataFolder: string): readonly string[] {
   ];
 }
 
-/** Folders with keys. The verification always compares all files in them. */
+/** Folders with keys. Verification always compares all files in them. */
 export const keptFolders = ['etc/clusteros', 'root/.ssh'] as const;
-/** Files that a machine cannot boot without. The verification always compares them. */
+/** Boot-critical files. Verification always compares them. */
 export const vitalGlobs = [
   'boot/vmlinuz-*',
   'boot/initrd.img-*',

@@ -14,20 +14,20 @@ import {
   installCommandTimeoutMs,
   writeBackGraceMs,
 } from './limits.ts';
-import { contentText, type Disk, diskRefusals, type Machine, type Rehearsal } from './plan.ts';
+import { contentText, type Disk, diskRefusals, type Machine, type TestMode } from './plan.ts';
 
-/** Enables a rehearsal (LOOP:FOLDER). An environment variable, so that nobody enables a rehearsal by accident. */
-export const rehearsalVariable = 'CLUSTEROS_INSTALL_REHEARSAL';
+/** Enables test mode (LOOP:FOLDER). This is an environment variable so that nobody enables it by accident. */
+export const testModeVariable = 'CLUSTEROS_INSTALL_REHEARSAL';
 
-function rehearsalFrom(value: string | undefined): Rehearsal | undefined {
+function testModeFrom(value: string | undefined): TestMode | undefined {
   if (!value) return undefined;
   const [, loop, source] = /^(\/dev\/loop\d+):(\/.+)$/.exec(value) ?? [];
   if (loop === undefined || source === undefined)
-    throw BootError.usage(`${rehearsalVariable} must be /dev/loopN:FOLDER`, '');
+    throw BootError.usage(`${testModeVariable} must be /dev/loopN:FOLDER`, '');
   return { loop, source };
 }
 
-/** Programs that a system may lack, each with its package. */
+/** Programs that may not be installed, each with its package. */
 const programs = { sfdisk: 'fdisk', mke2fs: 'e2fsprogs', 'mkfs.vfat': 'dosfstools', rsync: 'rsync' };
 /** Folders in /usr/lib/grub that GRUB needs on each architecture, each with its package. */
 const grubModules = {
@@ -36,29 +36,29 @@ const grubModules = {
 };
 
 /** Returns the packages that the installation needs but that are not installed. */
-async function missingPackages(host: Host, isEfi: boolean, isRehearsal: boolean): Promise<string[]> {
+async function missingPackages(host: Host, isEfi: boolean, isTestMode: boolean): Promise<string[]> {
   const loaders = { 'grub-install': 'grub2-common', ...(isEfi ? { efibootmgr: 'efibootmgr' } : {}) };
   const missing: string[] = [];
-  for (const [program, name] of Object.entries({ ...programs, ...(isRehearsal ? {} : loaders) }))
+  for (const [program, name] of Object.entries({ ...programs, ...(isTestMode ? {} : loaders) }))
     if ((await host.which(program)) === undefined) missing.push(name);
-  for (const [folder, name] of isRehearsal ? [] : Object.entries(grubModules[hostArchitecture]))
+  for (const [folder, name] of isTestMode ? [] : Object.entries(grubModules[hostArchitecture]))
     if ((await host.listFolder(`/usr/lib/grub/${folder}`)).length === 0) missing.push(name);
   return missing;
 }
 
 export async function inspectMachine(host: Host): Promise<Machine> {
   const devices = await inspectDevices(host);
-  const rehearsal = rehearsalFrom(process.env[rehearsalVariable]);
+  const testMode = testModeFrom(process.env[testModeVariable]);
   const isEfi = (await host.listFolder('/sys/firmware/efi')).length > 0;
   return {
     devices,
-    rehearsal,
+    testMode,
     isEfi,
-    missing: await missingPackages(host, isEfi, rehearsal !== undefined),
+    missing: await missingPackages(host, isEfi, testMode !== undefined),
     architecture: hostArchitecture,
     isRoot: process.getuid?.() === 0,
-    usedBytes: await usedBytes(host, rehearsal?.source ?? (isRootKnown(devices) ? undefined : '/')),
-    apart: rehearsal === undefined ? rootFolders.filter(isApart) : [],
+    usedBytes: await usedBytes(host, testMode?.source ?? (isRootKnown(devices) ? undefined : '/')),
+    apart: testMode === undefined ? rootFolders.filter(isApart) : [],
   };
 }
 
@@ -79,10 +79,10 @@ async function usedBytes(host: Host, folder: string | undefined): Promise<number
   return Number.parseInt((await host.run('du', args, { timeoutMs: installCommandTimeoutMs })).stdout, 10);
 }
 
-/** Describes all disks of the machine, or the loop device of a rehearsal. */
-export async function inspectDisks(host: Host, { devices, rehearsal }: Machine): Promise<readonly Disk[]> {
+/** Describes all disks in the machine, and the loop device in test mode. */
+export async function inspectDisks(host: Host, { devices, testMode }: Machine): Promise<readonly Disk[]> {
   const disks = devices.filter(
-    ({ type, path, size }) => (type === 'disk' && size > 0) || path === rehearsal?.loop,
+    ({ type, path, size }) => (type === 'disk' && size > 0) || path === testMode?.loop,
   );
   return await Promise.all(disks.map(each => inspectDisk(host, each)));
 }
@@ -106,8 +106,8 @@ async function isFree(path: string): Promise<boolean> {
 }
 
 /**
- * Waits for a disk that is in use for no visible reason, because an earlier installation may have been killed a moment ago. Resolves with
- * the facts about the disk after the wait.
+ * Waits for a disk that is busy but has no visible mounts or volumes, because an earlier installation may have just been killed. Resolves
+ * with the disk's state after the wait.
  */
 export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine): Promise<Disk> {
   const { device, content } = disk;
@@ -117,7 +117,7 @@ export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine):
     if (await isFree(device.path)) return await inspectDisk(host, device);
     if (waitedMs % busyNoticeMs === busyPollMs)
       console.error(
-        `${device.path} is still in use; waiting up to ${Math.ceil((waitMs - waitedMs) / 1000)} s, in case an earlier installation is ending`,
+        `${device.path} is still in use; waiting up to ${Math.ceil((waitMs - waitedMs) / 1000)} s, in case an earlier installation is still exiting`,
       );
     await host.pause(busyPollMs);
   }

@@ -91,7 +91,7 @@ export class Installation {
     await this.#appear();
   }
 
-  /** Waits until the kernel and udev know the new partition table. Both may still be reading it, and sfdisk cannot notify the kernel of all devices. */
+  /** Waits for the kernel and udev to read the new partition table. On some devices, sfdisk cannot notify the kernel itself. */
   async #appear(): Promise<void> {
     await this.#journal.run('udevadm', ['settle']);
     await this.#journal.run('partx', ['--update', this.#path]);
@@ -110,7 +110,7 @@ export class Installation {
   }
 
   async copy(): Promise<void> {
-    const from = this.#machine.rehearsal?.source ?? '/';
+    const from = this.#machine.testMode?.source ?? '/';
     await this.#mount(['-t', 'tmpfs', 'tmpfs'], '/mnt');
     await this.#mount(['--bind', from], source);
     await this.#mount([this.#root], target);
@@ -144,7 +144,7 @@ export class Installation {
     return { root: await uuid(this.#root), esp: await uuid(this.#esp) };
   }
 
-  /** Runs the GRUB programs of the new system in a chroot on the disk. */
+  /** Runs the new system's GRUB tools in a chroot on the disk. */
   async boot(): Promise<void> {
     const { architecture, isEfi } = this.#machine;
     await this.#mount(['-t', 'vfat', '-o', 'umask=0077', this.#esp], `${target}/boot/efi`);
@@ -158,7 +158,7 @@ export class Installation {
     const isEntered = isEfi && (await this.#journal.run('chroot', efi)).exitCode === 0;
     if (isEfi && !isEntered)
       this.#journal.say(
-        'the firmware rejected the boot entry; once the stick is removed, the firmware boots the disk from the removable media path',
+        'the firmware rejected the boot entry; once the stick is removed, the firmware will boot the disk from the removable media path',
       );
     if (!isEntered) await this.#journal.must('chroot', [...efi, '--no-nvram']);
     if (architecture === 'x64') await this.#journal.must('chroot', [target, ...grubForBios(this.#path)]);
@@ -167,7 +167,7 @@ export class Installation {
 
   /** Reads the disk itself and not the page cache, because the file systems have been unmounted. */
   async verify(): Promise<void> {
-    const { architecture, rehearsal } = this.#machine;
+    const { architecture, testMode } = this.#machine;
     await this.#saveLog();
     await this.#journal.must('umount', ['--recursive', target]);
     await this.#journal.must('e2fsck', ['-f', '-n', this.#root]);
@@ -181,7 +181,7 @@ export class Installation {
     for (const path of identities.flatMap(glob => globSync(`${target}${glob}`)))
       if ((await lstat(path)).size > 0 || !path.endsWith('/etc/machine-id'))
         problems.push(`${path.slice(target.length)} must not exist on this disk`);
-    if (rehearsal === undefined) {
+    if (testMode === undefined) {
       await this.#mount(['-t', 'vfat', '-o', 'ro', this.#esp], `${target}/boot/efi`);
       const loader = await loaderName(this.#host);
       problems.push(...(await bootProblems(this.#host, target, uuids.root, architecture, loader)));
@@ -192,7 +192,7 @@ export class Installation {
     if (problems.length > 0) throw BootError.failed(problems.join('; '), startOver);
   }
 
-  /** Compares the keys, the files that a machine cannot boot without, and a sample of the rest with the source, including their permissions. */
+  /** Compares the keys, the boot-critical files and a sample of the rest with the source, including their permissions. */
   async #differences(): Promise<string[]> {
     const files = globSync('**', { cwd: target, withFileTypes: true })
       .filter(entry => entry.isFile())

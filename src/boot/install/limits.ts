@@ -1,13 +1,13 @@
-// Limits of cluster-os-install, with their units and reasons.
+// Limits for cluster-os-install, with their units and reasons.
 
-/** Size of the BIOS boot partition in MiB. GRUB needs only about 160 KiB, but partitions are aligned to whole MiB. */
+/** Size of the BIOS boot partition in MiB. GRUB needs only about 160 KiB, but partitions are aligned to 1 MiB boundaries. */
 export const biosBootMib = 1;
 /**
  * Size of the ESP in MiB. Leaves room for firmware updates and other boot loaders. Some firmware cannot read smaller FAT32 file systems.
  */
 export const espMib = 512;
 /**
- * Space that the installed system needs, as a multiple of the space that the running system uses. The extra space is for inodes, the
+ * Space required for the installed system, as a multiple of the space used by the running system. The extra space covers inodes, the
  * journal and partly filled blocks.
  */
 export const rootOverhead = 1.25;
@@ -15,11 +15,11 @@ export const rootOverhead = 1.25;
 export const rootFreeMib = 1024;
 /** Number of bytes in a MiB. */
 export const mibBytes = 2 ** 20;
-/** Timeout for each program except rsync: long enough for a slow stick, a disk of many terabytes or an emulated processor. */
+/** Timeout for each installation command except rsync: long enough for a slow stick, a disk of many terabytes or an emulated processor. */
 export const installCommandTimeoutMs = 600_000;
-/** Interval between checks whether a disk is still in use. */
+/** Polling interval while waiting for a busy disk. */
 export const busyPollMs = 100;
-/** How long to wait for a disk that is in use for no visible reason. A program that was just killed may need a moment to exit. */
+/** How long to wait for a disk that is busy but has no visible mounts or volumes. A process that was just killed may need a moment to exit. */
 export const busyGraceMs = 3000;
 /**
  * How long to wait for a disk with an interrupted installation. Before the kernel removes the mounts of a killed installation, it writes
@@ -28,11 +28,11 @@ export const busyGraceMs = 3000;
 export const writeBackGraceMs = 300_000;
 /** Interval between messages while waiting for a disk. */
 export const busyNoticeMs = 5000;
-/** Approximate number of files to compare at the end, in addition to the keys and the files that a machine cannot boot without. */
+/** Approximate number of files sampled to verify the installation, in addition to keys and boot-critical files. */
 export const comparedFilesMax = 300;
-/** Number of samples to read from a disk without a partition table before it counts as blank. */
+/** Number of samples read to decide whether an unpartitioned disk is blank. */
 export const blankSamples = 64;
-/** Size of each sample from a disk, in bytes. */
+/** Size of each disk sample, in bytes. */
 export const blankSampleBytes = 4096;
 /**
  * Number of bytes at the start of a disk that must all be zero for the disk to count as blank. If a disk has lost only its partition table,

@@ -1,4 +1,4 @@
-// Selects the target disk, gives the reasons why a disk cannot be used, and lists the steps of the installation.
+// Selects the target disk, gives the reasons why a disk cannot be used, and lists the installation steps.
 import { existsSync, realpathSync } from 'node:fs';
 import { above, type Device, isRemovable, isRootKnown, sizeText, systemDisks } from '../disks/devices.ts';
 import { BootError, type Problem } from '../exit.ts';
@@ -13,16 +13,16 @@ export interface Machine {
   readonly usedBytes: number;
   readonly architecture: Architecture;
   readonly isEfi: boolean;
-  /** Packages of missing programs and files. */
+  /** Required packages that are not installed. */
   readonly missing: readonly string[];
   /** Folders on separate file systems, which the installation would not copy. */
   readonly apart: readonly string[];
   /** Undefined outside of tests. */
-  readonly rehearsal: Rehearsal | undefined;
+  readonly testMode: TestMode | undefined;
 }
 
-/** A test that installs the content of a folder to a loop device, without boot loaders. No other disk can then be changed. */
-export interface Rehearsal {
+/** Test mode installs the contents of a folder to a loop device, without boot loaders. No other disk can then be changed. */
+export interface TestMode {
   readonly loop: string;
   readonly source: string;
 }
@@ -41,7 +41,7 @@ export function machineRefusals({ isRoot, missing, apart }: Machine): readonly P
   if (!isRoot) refusals.push({ why: 'this command needs root', fix: 'run it with sudo' });
   if (missing.length > 0)
     refusals.push({
-      why: `the installation needs more packages: ${missing.join(', ')}`,
+      why: `required packages are not installed: ${missing.join(', ')}`,
       fix: `run "apt-get install ${missing.join(' ')}"`,
     });
   if (apart.length > 0)
@@ -62,25 +62,25 @@ export function requiredBytes(usedBytes: number): number {
  */
 export function diskRefusals(
   { device, isFree }: Disk,
-  { devices, rehearsal, usedBytes }: Machine,
+  { devices, testMode, usedBytes }: Machine,
   required: number = requiredBytes(usedBytes),
 ): readonly Problem[] {
   const { path, type } = device;
-  if (rehearsal === undefined ? type !== 'disk' : path !== rehearsal.loop)
+  if (testMode === undefined ? type !== 'disk' : path !== testMode.loop)
     return [
       {
         why: `${path} is not a disk (${type})`,
-        fix: 'run "cluster-os-install --list" to see the disks of this machine',
+        fix: 'run "cluster-os-install --list" to see the disks in this machine',
       },
     ];
   const refusals: Problem[] = [];
   const refuse = (why: string, fix: string) => refusals.push({ why: `${path} ${why}`, fix });
-  const ways = waysTo(device, devices);
+  const paths = pathsTo(device, devices);
   const system = systemDisks(devices);
-  const own = ways.find(({ kname }) => system.has(kname));
+  const own = paths.find(({ kname }) => system.has(kname));
   if (own !== undefined) refuse(`holds the running system (${system.get(own.kname)})`, 'choose another disk');
   if (device.ro) refuse('is read-only', 'check whether it has a write-protect switch');
-  for (const each of ways.flatMap(way => [way, ...above(way, devices)])) {
+  for (const each of paths.flatMap(disk => [disk, ...above(disk, devices)])) {
     const [point] = each.mountpoints;
     if (point === '[SWAP]')
       refuse(`contains active swap space (${each.path})`, `run "swapoff ${each.path}" if it is not needed`);
@@ -95,7 +95,7 @@ export function diskRefusals(
   if (!isFree && refusals.length === 0)
     refuse(
       'is in use, but not mounted in this namespace',
-      'find and stop what is using the disk, such as a volume, a ZFS pool, another installation, or a container',
+      'find and stop whatever is using the disk, such as a volume, a ZFS pool, another installation, or a container',
     );
   if (device.size < required)
     refuse(
@@ -109,7 +109,7 @@ export function diskRefusals(
  * Returns all kernel devices that are the same physical disk. If a server is connected to a disk by two cables, the kernel shows two disks,
  * and only one of them is mounted.
  */
-function waysTo(device: Device, devices: readonly Device[]): readonly Device[] {
+function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] {
   const { serial, size, model } = device;
   const isSame = (each: Device) => each.serial === serial && each.size === size && each.model === model;
   return [
@@ -133,51 +133,51 @@ function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
   return refusals;
 }
 
-/** How an operator selects a disk. `isLasting` means that the name refers to the same disk even after other disks have been plugged in. */
+/** How an operator selects a disk. `isStable` means that the name refers to the same disk even after other disks have been plugged in. */
 export type DiskSelector =
-  | { readonly kind: 'path'; readonly path: string; readonly isLasting: boolean }
-  | { readonly kind: 'serial'; readonly serial: string; readonly isLasting: true }
-  | { readonly kind: 'auto'; readonly isLasting: false };
+  | { readonly kind: 'path'; readonly path: string; readonly isStable: boolean }
+  | { readonly kind: 'serial'; readonly serial: string; readonly isStable: true }
+  | { readonly kind: 'auto'; readonly isStable: false };
 
 /** @throws BootError unless exactly one disk is selected */
 export function wishFrom(path: string | undefined, disk: string | undefined, isAuto: boolean): DiskSelector {
   const usage = 'use one of: /dev/X, --disk serial:NUMBER, --disk by-id:NAME, --auto';
   const given = [path, disk, isAuto ? 'auto' : undefined].filter(each => each !== undefined);
   if (given.length !== 1)
-    throw BootError.usage(`${given.length === 0 ? 'no disk is' : 'more than one disk is'} selected`, usage);
-  if (isAuto) return { kind: 'auto', isLasting: false };
-  if (path?.startsWith('/dev/')) return { kind: 'path', path, isLasting: false };
+    throw BootError.usage(`${given.length === 0 ? 'no disk' : 'more than one disk'} selected`, usage);
+  if (isAuto) return { kind: 'auto', isStable: false };
+  if (path?.startsWith('/dev/')) return { kind: 'path', path, isStable: false };
   const [, kind, value = ''] = /^(serial|by-id):(.+)$/.exec(disk ?? '') ?? [];
-  if (kind === 'serial') return { kind, serial: value, isLasting: true };
+  if (kind === 'serial') return { kind, serial: value, isStable: true };
   if (kind === 'by-id' && !value.includes('/'))
-    return { kind: 'path', path: `/dev/disk/by-id/${value}`, isLasting: true };
-  throw BootError.usage(`"${path ?? disk}" does not select a disk`, usage);
+    return { kind: 'path', path: `/dev/disk/by-id/${value}`, isStable: true };
+  throw BootError.usage(`invalid disk "${path ?? disk}"`, usage);
 }
 
 /** Finds the selected disk. @throws BootError unless exactly one disk matches */
-export function chosenDisk(wish: DiskSelector, disks: readonly Disk[], machine: Machine): Device {
+export function chosenDisk(selector: DiskSelector, disks: readonly Disk[], machine: Machine): Device {
   const all = `available disks:\n${listText(disks, machine)}`;
-  if (wish.kind === 'path') {
+  if (selector.kind === 'path') {
     // The path may be a link, such as /dev/disk/by-id/...
-    const path = existsSync(wish.path) ? realpathSync(wish.path) : wish.path;
+    const path = existsSync(selector.path) ? realpathSync(selector.path) : selector.path;
     const found = machine.devices.find(each => each.path === path || `/dev/${each.kname}` === path);
     if (found) return found;
-    throw BootError.refused(`${wish.path} is not a block device`, all);
+    throw BootError.refused(`${selector.path} is not a block device`, all);
   }
-  if (wish.kind === 'serial') {
+  if (selector.kind === 'serial') {
     const found = machine.devices.filter(
-      ({ parents, serial }) => parents.length === 0 && serial === wish.serial,
+      ({ parents, serial }) => parents.length === 0 && serial === selector.serial,
     );
     if (found.length === 1 && found[0]) return found[0];
     const count = found.length === 0 ? 'no disk has' : 'more than one disk has';
-    throw BootError.refused(`${count} the serial number ${wish.serial}`, all);
+    throw BootError.refused(`${count} the serial number ${selector.serial}`, all);
   }
   const fit = disks.filter(each => autoRefusals(each, machine).length === 0);
   if (fit.length === 1 && fit[0]) return fit[0].device;
   const lines = disks.map(each => `  ${autoRefusals(each, machine)[0] ?? `${each.device.path} can be used`}`);
   throw BootError.refused(
     `--auto found ${fit.length} disks that are blank, not removable and large enough, but needs exactly one`,
-    `select a disk explicitly. Disks of this machine:\n${lines.join('\n')}`,
+    `select a disk explicitly. Disks in this machine:\n${lines.join('\n')}`,
   );
 }
 
@@ -203,19 +203,19 @@ export function contentText(content: Content | undefined): string {
 
 /**
  * Returns the confirmation needed before a disk is erased: none, "y", or the name of the disk.
- * @param saysYes whether `--yes` is set
+ * @param assumeYes whether `--yes` is set
  * @throws BootError if `--yes` is not enough, because a disk with data must also be selected by its serial number or ID
  */
 export function consentFor(
   { content }: Disk,
   { devices }: Machine,
-  { isLasting }: DiskSelector,
-  saysYes: boolean,
+  { isStable }: DiskSelector,
+  assumeYes: boolean,
 ): 'none' | 'yes' | 'name' {
   const isEmpty = content?.kind === 'blank' || content?.kind === 'unfinished';
   const isHarmless = isEmpty && isRootKnown(devices);
-  if (!saysYes) return isHarmless ? 'yes' : 'name';
-  if (isHarmless || isLasting) return 'none';
+  if (!assumeYes) return isHarmless ? 'yes' : 'name';
+  if (isHarmless || isStable) return 'none';
   throw BootError.usage(
     `--yes is not enough to erase this disk (content: ${contentText(content)})`,
     'select the disk with --disk serial:NUMBER or --disk by-id:NAME, because names like /dev/sda can change; or omit --yes and confirm',
@@ -226,7 +226,7 @@ export type Step = 'partition' | 'format' | 'copy' | 'settings' | 'boot' | 'veri
 
 /** Returns the steps in order, each with its description. If the installation is interrupted, the next run starts over. */
 export function installSteps(
-  { architecture, isEfi, rehearsal }: Machine,
+  { architecture, isEfi, testMode }: Machine,
   disk: string,
 ): readonly (readonly [Step, string])[] {
   const loaders = `GRUB for UEFI${architecture === 'x64' ? ' and BIOS' : ''}`;
@@ -242,9 +242,9 @@ export function installSteps(
     ['copy', 'copy this system, except its identities and the files that belong to the stick'],
     ['settings', 'write fstab; the machine-id is created on first boot'],
     ['boot', `install ${loaders}, ${entry}`],
-    ['verify', 'verify the boot loaders, file systems, file contents and permissions of keys'],
+    ['verify', 'verify the boot loaders, file systems, file contents and key permissions'],
     ['finish', 'write the log, and mark the installation as complete'],
   ];
   // Firmware cannot boot from a loop device.
-  return steps.filter(([step]) => step !== 'boot' || rehearsal === undefined);
+  return steps.filter(([step]) => step !== 'boot' || testMode === undefined);
 }

@@ -17,7 +17,7 @@ export const partitionTypes = {
 export const efiTargets = { x64: 'x86_64-efi', arm64: 'arm64-efi' } as const;
 
 /**
- * File names of the loader for removable media. Firmware starts this loader if it has no boot entry for the disk (UEFI 2.10, section
+ * Removable media loader file names. Firmware starts this loader if it has no boot entry for the disk (UEFI 2.10, section
  * 3.5.1.1).
  */
 export const removableLoaders = { x64: 'BOOTX64.EFI', arm64: 'BOOTAA64.EFI' } as const;
@@ -71,7 +71,7 @@ export async function bootProblems(
   if (!names.includes(removable)) problems.push(`EFI/BOOT/${removable} is not on the ESP`);
   const ours = (await host.listFolder(`${efi}/${loader}`)).map(name => name.toLowerCase());
   if (!ours.some(name => /^(shim|grub)(x64|aa64)\.efi$/.test(name)))
-    problems.push(`EFI/${loader} contains no boot loader`);
+    problems.push(`EFI/${loader} does not contain a boot loader`);
   const stub = await textOrEmpty(host, `${efi}/${loader}/grub.cfg`);
   if (ours.some(name => name.startsWith('shim')) && !stub.includes(rootUuid))
     problems.push(`EFI/${loader}/grub.cfg does not contain the UUID of the root file system`);

@@ -24,7 +24,7 @@ export async function nodeSettings(
   try {
     settings = yamlValue(await textOrEmpty(host, file));
   } catch {
-    say(`${file} is not valid YAML and is ignored; run "node-agent info" to see the error`);
+    say(`${file} is not valid YAML and will be ignored; run "node-agent info" to see the error`);
   }
   const {
     name,

@@ -16,7 +16,7 @@ export interface Reach {
   readonly hasControl: boolean;
 }
 
-export interface ReachQuestion {
+export interface ReachOptions {
   readonly api: LocalApi;
   readonly host: Host;
   /** Tag that identifies the members. */
@@ -25,7 +25,7 @@ export interface ReachQuestion {
   readonly port: number;
 }
 
-export async function checkReach({ api, host, tag, port }: ReachQuestion): Promise<Reach> {
+export async function checkReach({ api, host, tag, port }: ReachOptions): Promise<Reach> {
   try {
     const status = await api.status();
     const stage = stageOf(status, ownAddresses());
@@ -43,7 +43,7 @@ export async function checkReach({ api, host, tag, port }: ReachQuestion): Promi
     return {
       problem: '',
       peers: others.filter((_, index) => answers[index]).map(nameOf),
-      hasControl: URL.canParse(ControlURL) && (await takesConnection(host, new URL(ControlURL))),
+      hasControl: URL.canParse(ControlURL) && (await acceptsConnection(host, new URL(ControlURL))),
     };
   } catch (error) {
     if (error instanceof LocalApiError) return { problem: error.stage.text, peers: [], hasControl: false };
@@ -51,7 +51,7 @@ export async function checkReach({ api, host, tag, port }: ReachQuestion): Promi
   }
 }
 
-function takesConnection(host: Host, { hostname, port, protocol }: URL): Promise<boolean> {
+function acceptsConnection(host: Host, { hostname, port, protocol }: URL): Promise<boolean> {
   const usual = protocol === 'http:' ? 80 : 443;
   return host.accepts(hostname.replace(/^\[|\]$/g, ''), port === '' ? usual : Number(port), reachTimeoutMs);
 }
@@ -63,6 +63,6 @@ export function lostSince(before: Reach, now: Reach): string {
     return `lost the connection to ${before.peers.slice(0, 3).join(', ')}`;
   // Check the control server only if no member was reachable before, because the control server may be down even though the network works.
   if (before.peers.length === 0 && before.hasControl && !now.hasControl)
-    return 'the control server of the tailnet does not accept connections';
+    return "the tailnet's control server is not accepting connections";
   return '';
 }

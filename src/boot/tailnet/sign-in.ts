@@ -75,7 +75,7 @@ const oneLine = (text: string) => text.replace(/\s+/g, ' ').trim();
 export class SignIn {
   readonly #options: SignInOptions;
   readonly #deadlineMs: number;
-  /** Whether this machine is on the tailnet, and signs in again. */
+  /** Whether this machine is already on the tailnet and is signing in again. */
   #isRenewal = false;
 
   constructor(options: SignInOptions) {
@@ -144,12 +144,12 @@ export class SignIn {
     const verdict = enrolmentVerdict(known, await machineIdentity(host), Self?.ID);
     if (verdict !== 'cloned' || !HaveNodeKey) return;
     throw BootError.refused(
-      'tailscaled has the state of another machine: this disk was copied after that machine had signed in',
+      'the tailscaled state belongs to another machine: this disk was copied after that machine had signed in',
       'on this machine, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", because it would also sign out the original machine',
     );
   }
 
-  /** Returns the status, or undefined if tailscaled does not answer. */
+  /** Returns the status, or undefined if tailscaled is not responding. */
   async #status(): Promise<Status | undefined> {
     try {
       return await this.#options.api.status({ peers: false });
@@ -165,12 +165,12 @@ export class SignIn {
     await sleep(stagePollMs);
   }
 
-  /** Waits until tailscaled knows its own state. @throws BootError on a timeout */
+  /** Waits for tailscaled to finish starting. @throws BootError on a timeout */
   async #settledStatus(): Promise<Status> {
     for (;;) {
       try {
         const status = await this.#options.api.status({ peers: false });
-        // In the state Starting, a node that has already signed in may be waiting for the control server, and does not need another key.
+        // In the Starting state, a node that has already signed in may be waiting for the control server, and does not need another key.
         if (!['NoState', 'Starting'].includes(status.BackendState)) return status;
         const { text, fix } = stageOf(status, new Set());
         await this.#pause(BootError.failed(text, fix));
@@ -221,7 +221,7 @@ export class SignIn {
         throw new BootError(error.isTransient ? exitCode.failed : exitCode.refused, error.message, error.fix);
       if (!signal.aborted) throw error;
       throw BootError.failed(
-        `received no key within ${Math.round(limitMs / 1000)} s`,
+        `did not receive a key within ${Math.round(limitMs / 1000)} s`,
         'see the lines above for the reason, or allow more time with --timeout',
       );
     }
@@ -254,7 +254,7 @@ export class SignIn {
     }
   }
 
-  /** Like {@link #up}, but tries again if tailscaled has only repeated the error of an earlier attempt. */
+  /** Like {@link #up}, but tries again if tailscaled only repeated the error from an earlier attempt. */
   async #upAgain(key: string, tags: readonly string[] | undefined): Promise<void> {
     const former = lastLoginError((await this.#status())?.Health ?? []);
     try {
@@ -306,7 +306,7 @@ export class SignIn {
     if (outcome.exitCode === 127)
       throw BootError.usage(
         `${tailscale} is not installed`,
-        'install the package tailscale, or set the path of the command with --tailscale',
+        'install the tailscale package, or set the path to the command with --tailscale',
       );
     return outcome.exitCode === 0 ? undefined : `${outcome.stderr}\n${outcome.stdout}`.trim();
   }
@@ -325,7 +325,7 @@ export class SignIn {
       }
       await this.#pause(
         BootError.failed(
-          `this machine is not on its tailnet: ${oneLine(why) || (status?.BackendState ?? 'tailscaled does not answer')}`,
+          `this machine is not on its tailnet: ${oneLine(why) || (status?.BackendState ?? 'tailscaled is not responding')}`,
           'check "tailscale status" and "journalctl -u tailscaled -n 30"',
         ),
       );
@@ -338,7 +338,7 @@ export class SignIn {
     const { BackendState, Self } = await this.#settledStatus();
     if (BackendState !== 'Running' || !Self)
       throw BootError.failed(
-        `tailscaled has returned to the state ${BackendState}`,
+        `tailscaled has returned to the ${BackendState} state`,
         'check "tailscale status"',
       );
     const missing = settings.tags.filter(tag => !Self.Tags.includes(tag));
@@ -365,7 +365,7 @@ export class SignIn {
     if (authKey !== undefined) ways.push('use TAILSCALE_AUTHKEY');
     return [
       why,
-      `would ${ways.join('; if that fails, ') || 'fail: there is no key'}`,
+      `would ${ways.join('; if that fails, ') || 'fail: no key is configured'}`,
       `would run: tailscale ${this.#upArguments(tags.length === 0 ? undefined : tags).join(' ')}`,
     ].join('\n');
   }

@@ -6,11 +6,11 @@ import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { BootError, exitCode } from '../exit.ts';
 import { stagePollMs, stageReminderMs } from '../limits.ts';
 
-/** Returns the addresses on the network interfaces of this machine. */
+/** Returns the addresses of this machine's network interfaces. */
 export const ownAddresses = () =>
   new Set(Object.values(networkInterfaces()).flatMap(each => (each ?? []).map(({ address }) => address)));
 
-/** Returns how far this machine has got in connecting to its tailnet. */
+/** Returns the current stage of this machine's tailnet connection. */
 async function inspectStage(api: LocalApi): Promise<Stage> {
   try {
     return stageOf(await api.status({ peers: false }), ownAddresses());
@@ -33,7 +33,7 @@ export async function waitUntilReady(api: LocalApi, { timeoutMs, onStage }: Wait
   for (;;) {
     const stage = await inspectStage(api);
     if (stage.name === 'ready') return stage;
-    // Fail at once, because waiting does not help.
+    // Fail immediately, because waiting will not help.
     if (stage.name === 'denied') throw BootError.refused(stage.text, stage.fix);
     const nowMs = performance.now();
     if (reported?.name !== stage.name || nowMs - reported.atMs >= stageReminderMs) {

@@ -16,10 +16,10 @@ export interface WifiMachine {
   /** Path of wifi.env. Settings that are still being tried are in {@link trialFile} instead. */
   readonly settings: string;
   readonly netplanDir: string;
-  /** Folder for temporary files: the input for netplan's check, and a marker for settings that still have to be applied. */
+  /** Folder for temporary files: the input for netplan's check, and a marker for settings not yet applied. */
   readonly runDir: string;
   readonly netplan: string;
-  /** Names of the cards to configure; undefined for all WiFi cards of the machine. */
+  /** Names of the cards to configure; undefined for all WiFi cards. */
   readonly card?: readonly string[];
 }
 
@@ -60,7 +60,10 @@ export async function putWifi(machine: WifiMachine, settings: WifiSettings): Pro
     await host.writeFile(pending, '', { mode: 0o600 });
     if (text === '') await host.removeFile(file);
     else await host.writeFile(file, text, { mode: 0o600 });
-  } else if ((await textOf(host, pending)) === undefined && (text === '' || (await areServed(host, cards))))
+  } else if (
+    (await textOf(host, pending)) === undefined &&
+    (text === '' || (await haveSupplicants(host, cards)))
+  )
     return `nothing to do: ${what}`;
   const outcome = await host.run(netplan, ['apply'], { timeoutMs: netplanTimeoutMs });
   if (outcome.exitCode !== 0)
@@ -74,7 +77,7 @@ export async function putWifi(machine: WifiMachine, settings: WifiSettings): Pro
 
 /** Describes the settings in one line, without secrets. */
 export function describe({ networks, country }: WifiSettings, cards: readonly string[]): string {
-  if (networks.length === 0) return 'no WiFi network is set';
+  if (networks.length === 0) return 'no WiFi network is configured';
   const names = networks.map(({ ssid, kind }) => `${JSON.stringify(ssid)} (${kind})`).join(', ');
   const where = cards.length === 0 ? 'this machine has no WiFi card' : `on ${cards.join(', ')}`;
   return `${names}${country === '' ? '' : `, country ${country}`}, ${where}`;
@@ -98,7 +101,7 @@ async function cardsFor(machine: WifiMachine, { networks }: WifiSettings): Promi
  * Whether wpa_supplicant is running for each card. If it has stopped, for example because the card was unplugged, systemd does not restart
  * it when the card is plugged in again.
  */
-async function areServed(host: Host, cards: readonly string[]): Promise<boolean> {
+async function haveSupplicants(host: Host, cards: readonly string[]): Promise<boolean> {
   const units = cards.map(card => `netplan-wpa-${card}.service`);
   const { stdout } = await host.run('systemctl', ['is-active', ...units], { timeoutMs: systemctlTimeoutMs });
   return !/^(inactive|failed)$/m.test(stdout);
@@ -119,16 +122,13 @@ async function acceptedYaml(
   const outcome = await checked(machine, text);
   if (outcome.exitCode === 0) return text;
   if (outcome.exitCode === 127)
-    throw BootError.usage(`${machine.netplan} is not installed`, 'install the package netplan.io');
+    throw BootError.usage(`${machine.netplan} is not installed`, 'install the netplan.io package');
   const networks = settings.networks.filter(({ kind }) => kind !== 'wpa3');
   if (
     !outcome.stderr.includes("unknown key management type 'sae'") ||
     networks.length === settings.networks.length
   )
-    throw BootError.usage(
-      netplanMessage(machine, outcome),
-      'correct the setting that is named in the message',
-    );
+    throw BootError.usage(netplanMessage(machine, outcome), 'correct the setting named in the message');
   const skipped = 'the WPA3 networks cannot be used, because WPA3 needs netplan 1.0 or later';
   if (networks.length === 0)
     throw BootError.usage(

@@ -104,7 +104,7 @@ export interface WifiSettings {
   readonly networks: readonly WifiNetwork[];
 }
 
-/** What the names of a network's settings end with: nothing for the first network, _2 for the second one, and so on. */
+/** Setting name suffixes: none for the first network, _2 for the second, and so on. */
 const endings = Array.from({ length: wifiNetworksMax }, (_, at) => (at === 0 ? '' : `_${at + 1}`));
 /** All valid names, each with its check. */
 const known = new Map<string, Check>([
@@ -143,11 +143,7 @@ export function wifiSettingsFrom(source: string, content: string): WifiSettings 
     if (kind === 'wpa3' && isCutByWpaSupplicant(KEY))
       throw refusal(nameOf('KEY'), cut, 'choose a different passphrase for this network');
     if (networks.some(other => other.ssid === SSID))
-      throw refusal(
-        nameOf('SSID'),
-        'is the same network as an earlier one',
-        'delete one of the two networks',
-      );
+      throw refusal(nameOf('SSID'), 'duplicates an earlier network', 'delete one of the two networks');
     networks.push({ ssid: SSID, kind, settings });
   }
   return { country: lines.get('WIFI_COUNTRY')?.value ?? '', networks };

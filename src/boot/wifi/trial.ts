@@ -23,7 +23,7 @@ export interface WifiTrial {
   readonly timeoutMs: number;
   readonly look: () => Promise<Reach>;
   readonly nowMs: () => number;
-  /** Aborting this signal restores the old settings at once. */
+  /** Aborting this signal restores the old settings immediately. */
   readonly stop: AbortSignal;
 }
 
@@ -36,7 +36,7 @@ export async function trialPlan(
   return [
     `now: ${describe(await currentSettings(machine), cards)}`,
     `would try: ${describe(wifiSettingsFrom(source, text), cards)}`,
-    `would keep the new settings if, within ${Math.round(timeoutMs / 1000)} s, ${proofFrom(await look())}`,
+    `would keep the new settings if, within ${Math.round(timeoutMs / 1000)} s, ${conditionText(await look())}`,
   ].join('\n');
 }
 
@@ -57,13 +57,13 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
     );
   const before = await look();
   say(
-    `trying ${describe(settings, await cardsOf(machine))}; will keep these settings if ${proofFrom(before)}`,
+    `trying ${describe(settings, await cardsOf(machine))}; will keep these settings if ${conditionText(before)}`,
   );
   const stopTimer = await startTimer(machine, timeoutMs);
   await host.writeFile(trialFile(machine), text, { mode: 0o600 });
   try {
     say(await putWifi(machine, settings));
-    await untilProven(machine, trial, before);
+    await untilStable(machine, trial, before);
   } catch (error) {
     const { message } = error as Error;
     say(`restoring the old settings: ${message}`);
@@ -79,12 +79,12 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   // If the tailnet works over a cable, the new WiFi settings have not been tested.
   for (const card of await cardsOf(machine))
     if ((await textOrEmpty(host, `/sys/class/net/${card}/carrier`).catch(() => '')).trim() !== '1')
-      say(`${card} has no link, so the new settings were not tested: the tailnet uses another interface`);
+      say(`${card} has no link, so the new settings were not tested: the tailnet is using another interface`);
   return 'kept: the tailnet works with the new WiFi settings';
 }
 
 /** Resolves after the tailnet has worked for a few seconds. @throws BootError with the reason if it does not work in time */
-async function untilProven(
+async function untilStable(
   machine: WifiMachine,
   { timeoutMs, look, nowMs, stop }: WifiTrial,
   before: Reach,
@@ -106,14 +106,14 @@ async function untilProven(
       throw new BootError(
         exitCode.timedOut,
         `timed out after ${Math.round(timeoutMs / 1000)} s: ${lost || 'the tailnet had only just come back'}`,
-        'check the WiFi name and key, and whether the access point is in range; see "journalctl -u \'netplan-wpa-*\' -n 30"',
+        'check the WiFi name and key, and that the access point is in range; see "journalctl -u \'netplan-wpa-*\' -n 30"',
       );
     await machine.host.pause(wifiTrialPollMs);
   }
 }
 
 /** Describes the condition for keeping the new settings. */
-function proofFrom({ peers, hasControl }: Reach): string {
+function conditionText({ peers, hasControl }: Reach): string {
   if (peers.length > 0)
     return `the tailnet works and another member is reachable (currently ${peers.slice(0, 3).join(', ')})`;
   return `the tailnet works${hasControl ? ' and its control server is reachable' : ''} (no other member is currently reachable)`;
@@ -129,7 +129,7 @@ async function startTimer({ host, say }: WifiMachine, timeoutMs: number): Promis
   const options = { timeoutMs: systemctlTimeoutMs };
   if ((await host.run('systemd-run', args, options)).exitCode !== 0)
     say(
-      'systemd could not set a timer: if this program is killed, the old settings are restored only at the next boot',
+      'systemd could not set a timer: if this program is killed, the old settings will not be restored until the next boot',
     );
   return () => host.run('systemctl', ['stop', `${unit}.timer`], options);
 }

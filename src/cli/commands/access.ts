@@ -72,7 +72,11 @@ export function addAccess(program: Verb): void {
     .run((session, { dryRun }, who: string) => {
       const remove = ({ entries }: Settings) => {
         if (!entries.some(each => isSame(each.who, who)))
-          throw new CliError(exitCode.notFound, `${who} has no access`, 'run "clusterctl access list"');
+          throw new CliError(
+            exitCode.notFound,
+            `${who} is not on the access list`,
+            'run "clusterctl access list"',
+          );
         return { entries: entries.filter(each => !isSame(each.who, who)) };
       };
       return changeSettings(session, 'access', remove, { dryRun, yes: true });

@@ -27,7 +27,7 @@ export function addApprove(member: Verb): void {
     .argument('<NAME>', 'name or ID of the machine')
     .run(async ({ client, shell }, _flags, name: string) => {
       await client.approval({ member: name });
-      note(shell, `${name} can join now.`);
+      note(shell, `${name} can now join.`);
     });
 }
 
@@ -40,7 +40,7 @@ async function approval(session: Session, mode: string): Promise<void> {
   if (joining.length > 0)
     note(
       shell,
-      `These machines were waiting and can join now: ${joining.map(({ name }) => name).join(', ')}.`,
+      `These machines were waiting and can now join: ${joining.map(({ name }) => name).join(', ')}.`,
     );
   note(
     shell,

@@ -45,7 +45,7 @@ export function addBackup(program: Verb): void {
       if (changes.length === 0)
         return note(shell, 'The cluster already matches the backup. Nothing was changed.');
       if (dryRun) return note(shell, 'Nothing was changed.');
-      await confirm(shell, 'This changes the running cluster as shown above.', 'restore', yes);
+      await confirm(shell, 'This will change the running cluster as shown above.', 'restore', yes);
       await client.restore({ content });
       note(shell, 'Restored the backup.');
     });

@@ -77,7 +77,7 @@ async function add(
   name: string,
   member: string,
 ): Promise<void> {
-  // People may copy the address of the web page.
+  // Users may paste the web page URL.
   const host = /^(?:https?:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(member)?.[1] ?? member;
   const client = openAdminClient(`tcp:${host}`, timeoutMs);
   const { members } = await client.members().finally(client.close);

@@ -41,7 +41,7 @@ complete -c clusterctl -f -a '(__clusterctl_words)'
 } as const;
 
 const files = '//files';
-/** Stands for the names of the members, which come from the agent. */
+/** Placeholder for the member names, which come from the agent. */
 const members = '//members';
 
 /** The possible words for each placeholder in the help, such as `<STATE>`. */
@@ -105,7 +105,7 @@ function candidatesFor(program: Command, typed: readonly string[], last: string)
 
 const optionsOf = (command: Command) => command.createHelp().visibleOptions(command);
 
-/** Returns no names if the agent does not respond at once, because completion must not hang. */
+/** Returns no names if the agent does not respond quickly, because completion must not hang. */
 async function memberNames(endpoint: string): Promise<readonly string[]> {
   const client = openAdminClient(endpoint, completionTimeoutMs);
   try {

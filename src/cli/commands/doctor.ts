@@ -30,7 +30,7 @@ async function doctor(session: Session): Promise<number> {
   try {
     for await (const finding of session.client.diagnose()) rows.push(finding);
   } finally {
-    // If the agent stops responding, the earlier findings can explain it.
+    // Print partial results too, because they may explain why the agent stopped responding.
     if (rows.length > 0) await printList(session, findingNoun, rows);
     for (const { stage, fix } of rows) if (fix !== '') note(session.shell, `fix for ${stage}: ${fix}`);
   }

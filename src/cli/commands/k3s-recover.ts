@@ -1,5 +1,5 @@
 // `clusterctl k3s recover` and `clusterctl k3s restore`: one server recovers Kubernetes from its datastore or from a snapshot. `clusterctl
-// k3s forget`: starts an empty Kubernetes cluster after the loss of all servers.
+// k3s forget`: starts an empty Kubernetes cluster after all servers are lost.
 import { stepText, whyText } from '../../api/operations.ts';
 import { ageText, spanText } from '../../api/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
@@ -27,7 +27,7 @@ interface Flags {
 interface RecoverFlags extends Flags {
   /** Name or ID of the server. If it is empty, use the server that has the snapshot or the newest datastore. */
   readonly server: string;
-  /** Name of a snapshot, or the start of its name. Undefined to use the datastore. */
+  /** Snapshot name or name prefix. Undefined to use the datastore. */
   readonly snapshot?: string;
 }
 
@@ -50,7 +50,7 @@ export function addRecovery(k3s: Verb): void {
   k3s
     .verb(
       'recover',
-      'Recover Kubernetes after the loss of most servers. One server continues with its datastore, and the others rejoin.',
+      'Recover Kubernetes after losing most servers. One server continues with its datastore, and the others rejoin.',
       ['table'],
       recoverTimeoutMsDefault,
     )
@@ -83,11 +83,11 @@ async function recover(session: Session, { server, snapshot, ...flags }: Recover
   const others = members.filter(each => each.name !== member && each.state !== 'dead' && isServer(each));
   const what = [
     source === undefined
-      ? `${member} recovers Kubernetes from its own datastore.`
-      : `${member} restores Kubernetes from the snapshot ${source.name}, which is ${ageText(shell.nowMs() - source.atMs)} old. Changes made after the snapshot are lost.`,
+      ? `${member} will recover Kubernetes from its own datastore.`
+      : `${member} will restore Kubernetes from the snapshot ${source.name}, which is ${ageText(shell.nowMs() - source.atMs)} old. Changes made after the snapshot will be lost.`,
     others.length > 0 &&
-      `The other k3s servers (${others.map(({ name }) => name).join(', ')}) stop first and rejoin afterwards.`,
-    'The Kubernetes API is unavailable during the recovery, but pods keep running. Each server keeps a copy of its old datastore.',
+      `The other k3s servers (${others.map(({ name }) => name).join(', ')}) will stop first and rejoin afterwards.`,
+    'The Kubernetes API will be unavailable during the recovery, but pods will keep running. Each server will keep a copy of its old datastore.',
   ];
   if (!(await isConfirmed(session, what.filter(Boolean).join(' '), member, flags))) return;
   const request = { service: 'k3s', member, argument: source?.name ?? '' };
@@ -99,7 +99,9 @@ async function recover(session: Session, { server, snapshot, ...flags }: Recover
       `the recovery is still running after ${spanText(timeoutMs)}`,
       'run "clusterctl operations -w" to see its progress',
     );
-  shell.stdout.write(`Kubernetes is running again on ${member}. Any other servers rejoin automatically.\n`);
+  shell.stdout.write(
+    `Kubernetes is running again on ${member}. Any other servers will rejoin automatically.\n`,
+  );
   hint(shell, 'run "clusterctl service show k3s" to see the progress');
 }
 
@@ -120,9 +122,9 @@ async function stepOf({ client }: Session, id: number): Promise<string | undefin
 async function forget(session: Session, flags: Flags): Promise<void> {
   const { client, shell } = session;
   for (const { member } of await datastores(session))
-    hint(shell, `to keep the data of ${member}, run "clusterctl k3s recover --server ${member}" instead`);
+    hint(shell, `to keep the data on ${member}, run "clusterctl k3s recover --server ${member}" instead`);
   const what =
-    'This abandons the current Kubernetes cluster and starts an empty one. All pods stop, and all kubeconfigs become invalid. Each machine keeps its old data in /var/lib/rancher/k3s.before-*. Snapshots of the old cluster can no longer be restored. Servers that are currently unreachable leave the old cluster when they return.';
+    'This will abandon the current Kubernetes cluster and start an empty one. All pods will stop, and all kubeconfigs will become invalid. Each machine will keep its old data in /var/lib/rancher/k3s.before-*. You will not be able to restore snapshots of the old cluster. Servers that are currently unreachable will leave the old cluster when they return.';
   if (!(await isConfirmed(session, what, 'forget', flags))) return;
   await client.forgetService({ service: 'k3s' });
   shell.stdout.write('Abandoned the Kubernetes cluster. The members are starting an empty one.\n');
@@ -175,7 +177,7 @@ async function withDatastore(session: Session, wanted: string): Promise<string> 
   );
 }
 
-/** Finds a snapshot by its name or the start of its name. @throws CliError unless exactly one snapshot matches */
+/** Finds a snapshot by name or name prefix. @throws CliError unless exactly one snapshot matches */
 async function snapshotNamed(session: Session, name: string, server: string): Promise<Snapshot> {
   const { snapshots } = await snapshotsOn(session);
   const here = snapshots.filter(({ member }) => server === '' || member === server);

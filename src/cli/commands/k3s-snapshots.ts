@@ -71,7 +71,7 @@ export async function snapshotsOn(
   return { snapshots, isComplete };
 }
 
-/** Queries all Kubernetes servers, and prints which of them do not respond. */
+/** Queries all Kubernetes servers, and reports any that do not respond. */
 export async function askServers<Answer>(
   { client, shell }: Session,
   verb: string,
@@ -88,7 +88,7 @@ export async function askServers<Answer>(
       if (state === 'dead') throw new AdminError('unavailable', state);
       const call = client.callService({ service: 'k3s', verb, member });
       const reply = await Promise.race([call, sleep(serverCheckMs, undefined, { ref: false })]);
-      if (!reply) throw new AdminError('timed-out', 'no answer in time');
+      if (!reply) throw new AdminError('timed-out', 'timed out');
       return [{ ...(JSON.parse(reply.answer) as Answer), member }];
     } catch (error) {
       if (!(error instanceof AdminError) || ['no-agent', 'denied'].includes(error.reason)) throw error;

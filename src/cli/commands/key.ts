@@ -91,7 +91,7 @@ async function createKey(shell: Shell, out: string): Promise<void> {
   );
   const copy = `ssh root@NODE 'umask 077; cat > ${defaultPath}' < ${path}`;
   hint(shell, `copy the key to every node over an encrypted connection: ${copy}`);
-  hint(shell, 'never put the key into command arguments, chats, tickets or repositories');
+  hint(shell, 'never put the key in command arguments, chats, tickets or repositories');
 }
 
 export interface RotateFlags {
@@ -100,7 +100,7 @@ export interface RotateFlags {
 }
 
 /**
- * Replaces the key and prints which members use the new key. The exit code is 6 if a reachable member does not use the new key yet.
+ * Replaces the key and prints which members use the new key. The exit code is 6 if a reachable member is not using the new key yet.
  * @param service undefined for the cluster key
  */
 export async function rotateKey(
@@ -123,12 +123,12 @@ export async function rotateKey(
     return exitCode.done;
   }
   const members = before.using.length + before.awaited.length;
-  const what = `This replaces ${before.key} on ${members === 1 ? 'one member' : `${members} members`}. Jobs keep running, but commands may briefly fail.`;
+  const what = `This will replace ${before.key} on ${members === 1 ? 'one member' : `${members} members`}. Jobs will keep running, but commands may briefly fail.`;
   await confirm(shell, what, 'rotate', yes);
   const after = await rotate(false);
   await printKey(session, after, [
-    'uses the new key',
-    'does not use the new key yet',
+    'is using the new key',
+    'is not using the new key yet',
     'is unreachable, and will get the new key when it reconnects',
   ]);
   if (service === undefined) hint(shell, newKeyHint);

@@ -49,7 +49,7 @@ export function addDrain(member: Verb): void {
     .argument('<NAME>', 'name or ID of the member')
     .run(async (session, _flags, name: string) => {
       const reply = await session.client.resumeMember({ member: name });
-      await print(session, reply, `${reply.name} accepts new work.\n`);
+      await print(session, reply, `${reply.name} is accepting new work again.\n`);
     });
 }
 
@@ -63,11 +63,11 @@ async function drain(
   const member = memberNamed((await client.members()).members, wanted);
   const { id, name } = member;
   if (dryRun) {
-    const moved = deadlineMs === undefined ? 'at once' : `after ${spanText(deadlineMs)}`;
+    const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
     const work = workOn(member);
     shell.stdout.write(
-      `${name} would accept no new work. Running work would ${then}.${work && ` Current state: ${work}.`}\n`,
+      `${name} would stop accepting new work. Running work would ${then}.${work && ` Current state: ${work}.`}\n`,
     );
     return note(shell, 'Nothing was changed.');
   }
@@ -82,12 +82,12 @@ async function drain(
         `to restart the work on other members, run "clusterctl member drain ${name} --requeue". To cancel the drain, run "clusterctl member resume ${name}"`,
       );
   }
-  const state = wait ? 'is drained' : 'accepts no new work';
+  const state = wait ? 'is drained' : 'is no longer accepting new work';
   const undo = `To undo this, run "clusterctl member resume ${name}".`;
   await print(session, { id, name }, `${name} ${state}. ${undo}\n`);
 }
 
-/** Describes the work that is left on a member, or that no other member has taken over yet. Undefined if there is none. */
+/** Describes the work that is left on a member or has not yet been taken over by another. Undefined if there is none. */
 async function remaining(
   { client, shell }: Session,
   { id, name }: Member__Output,
@@ -117,14 +117,14 @@ async function remaining(
   return workOn(now) || moving.join('; ') || undefined;
 }
 
-/** Describes the running work of a member. Empty if no work is left. */
+/** Describes the work running on a member. Empty if no work is left. */
 function workOn({ services }: Member__Output): string {
   return services
     .filter(({ state, role }) => !['drained', 'released', 'absent'].includes(state) && role !== 'standby')
     .map(({ service, role, state, detail }) => {
       if (state === 'draining') return `${service} ${detail}`;
       return role === 'worker'
-        ? `${service} has not stopped new work yet`
+        ? `${service} is still accepting new work`
         : `it is still the ${service} ${role}`;
     })
     .join('; ');

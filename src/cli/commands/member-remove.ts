@@ -53,13 +53,13 @@ async function remove(
   const isOff = ['dead', 'left'].includes(state);
   const rotates = rotate ?? isOff;
   const what = [
-    `This removes ${name} (${id}, ${state}) permanently.`,
+    `This will permanently remove ${name} (${id}, ${state}).`,
     ['voter', 'leader'].includes(role) &&
-      'This member is a voter. If no other member can replace it, the cluster continues with fewer voters.',
+      'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&
       `Roles of ${name}: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
     rotates &&
-      `The other members get new keys, because ${name} has the current keys. USB sticks with the old cluster key stop working. To keep the keys, use --no-rotate.`,
+      `The other members will get new keys, because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]
     .filter(Boolean)
     .join(' ');
@@ -75,14 +75,14 @@ async function remove(
   await print(session, { id, name, replaced }, lines.map(line => `${line}\n`).join(''));
   if (rotates) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
-  const left = [
+  const commands = [
     !rotates && '"clusterctl key rotate" and "clusterctl service rotate-key slurm"',
     rotate !== true && runsK3s && '"clusterctl service rotate-key k3s"',
   ].filter(Boolean);
-  if (left.length > 0)
+  if (commands.length > 0)
     hint(
       shell,
-      `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${left.join(' and ')}`,
+      `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(' and ')}`,
     );
 }
 
@@ -107,7 +107,7 @@ async function replaceKeys(client: AdminClient, name: string, withK3s: boolean):
   } catch (error) {
     throw new CliError(
       exitCode.failed,
-      `${name} was removed, but the cluster still uses keys that ${name} has (${(error as AdminError).detail})`,
+      `${name} was removed, but it still holds valid keys because key rotation failed (${(error as AdminError).detail})`,
       'run "clusterctl key rotate" and "clusterctl service rotate-key slurm"',
     );
   }

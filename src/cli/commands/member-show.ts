@@ -82,23 +82,23 @@ function sheetOf(member: Member__Output, accusers: readonly string[]): string {
     .join('\n');
 }
 
-/** Says in one sentence whether the member or its connection to some peers causes a problem. */
+/** Summarises in one sentence whether the problem lies with the member or with its links to some peers. */
 export function conclusionOf({ member, links }: ShowMemberReply__Output): string {
   const name = member?.name;
   if (links.length === 0) return `No other member monitors ${name}.`;
   if (member?.state === 'left') return `${name} has left the cluster.`;
   const has = (link: Link__Output | null, ...states: string[]) => states.includes(link?.state ?? 'unknown');
   if (links.every(({ toMember }) => has(toMember, 'unknown', 'unwatched')))
-    return `No peer of ${name} knows whether ${name} is reachable.`;
+    return `None of the peers that monitor ${name} know whether it is reachable.`;
   const faulty = links.filter(
     ({ toMember, toPeer }) => has(toMember, 'silent', 'lossy') || has(toPeer, 'silent', 'lossy'),
   );
   const peers = listed(faulty.map(({ peer }) => peer));
   if (faulty.length === links.length && links.length > 1)
-    return `Messages between ${name} and all its peers are lost: the problem is on ${name}.`;
+    return `Messages between ${name} and all its peers are being lost: the problem is on ${name}.`;
   if (faulty.length > 0)
-    return `Messages to or from ${peers} are lost: check ${peers}, and the network connection to ${name}.`;
+    return `Messages to or from ${peers} are being lost: check ${peers} and the network connection to ${name}.`;
   return links.every(({ toPeer }) => has(toPeer, 'unknown'))
-    ? `The peers of ${name} hear from it, but ${name} itself did not respond.`
-    : `${name} and its peers hear from each other.`;
+    ? `${name} is reachable from its peers, but did not respond to this request.`
+    : `${name} and its peers can reach each other.`;
 }

@@ -1,4 +1,4 @@
-// `clusterctl member tag`: sets and removes tags of a member. Each member stores its own tags.
+// `clusterctl member tag`: sets and removes tags on a member. Each member stores its own tags.
 import { usageError } from '../exit.ts';
 import { tagsText } from '../member-text.ts';
 import { detailFormats, print } from '../output.ts';
@@ -17,7 +17,7 @@ export function addTag(member: Verb): void {
   member
     .verb(
       'tag',
-      'Set or remove tags of a member. All members can read the tags, so never put a secret in a tag.',
+      'Set or remove tags on a member. All members can read the tags, so never put a secret in a tag.',
       detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')
@@ -56,7 +56,7 @@ function changeFrom(words: readonly string[]): { readonly set: Tags; readonly re
     // Reject `__proto__`, because a plain object silently ignores this key.
     if (key === '' || key === '__proto__')
       throw usageError(`invalid tag "${word}"`, 'use KEY=VALUE to set a tag, or KEY- to remove it');
-    if (seen.has(key)) throw usageError(`tag "${key}" occurs twice`, 'use each key once');
+    if (seen.has(key)) throw usageError(`tag "${key}" is specified twice`, 'use each key once');
     seen.add(key);
     if (value === undefined) remove.push(key);
     else set[key] = value;

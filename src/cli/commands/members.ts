@@ -119,7 +119,7 @@ function summaryOf(reply: MembersReply__Output, rows: readonly Member__Output[])
   return `${shown}${states}. ${led} ${votes}`;
 }
 
-/** @param names the affected members; no advice if there are none */
+/** @param names the affected members; prints nothing if there are none */
 function advise(shell: Shell, problem: string, names: readonly string[], advice: string): void {
   const [first] = names;
   if (first !== undefined)

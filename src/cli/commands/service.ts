@@ -75,7 +75,7 @@ export function addService(program: Verb): void {
   service
     .verb(
       'rotate-key',
-      'Replace the key of a service on all members. Waits until all reachable members use the new key.',
+      "Replace a service's key on all members. Waits until all reachable members use the new key.",
       detailFormats,
       moveTimeoutMsDefault,
     )

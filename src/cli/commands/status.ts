@@ -14,7 +14,7 @@ export function addStatus(program: Verb): void {
       'Show the health of the cluster. Exits with code 6 if something needs attention.',
       detailFormats,
     )
-    .option('--short', 'show only two lines, as in the message at login', false)
+    .option('--short', 'show only two lines, as in the login message', false)
     .run(async (session, { short }) => {
       const health = await askHealth(session.client);
       await (short ? printShort : printChecks)(session, health);
@@ -37,7 +37,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
-/** Prints the health in one sentence, and how much runs on the cluster. */
+/** Prints a one-sentence health summary and the current workload. */
 async function printShort({ client, shell }: Session, health: Health): Promise<void> {
   const overview = overviewOf(health, await client.workload(), [], 0);
   const { cluster, verdict, summary, fix, members, jobsRunning, jobsWaiting } = overview;
@@ -49,7 +49,7 @@ async function printShort({ client, shell }: Session, health: Health): Promise<v
   shell.stdout.write(`${lines.map(plain).join('\n')}\n`);
 }
 
-/** The header of the table shows the overall result. */
+/** The table header shows the overall result. */
 function columnsOf({ status, checks, verdict }: Health): Column<Check>[] {
   const cluster = status.clusterId === '' ? 'no cluster' : `cluster ${status.clusterName}`;
   const passed = checks.filter(({ ok }) => ok).length;

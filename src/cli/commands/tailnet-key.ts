@@ -23,7 +23,7 @@ export function addTailnetKey(program: Verb): void {
   keys
     .verb(
       'keep-client',
-      'Store a Tailscale OAuth client in the cluster. The client needs the scope auth_keys.',
+      'Store a Tailscale OAuth client in the cluster. The client needs the auth_keys scope.',
       ['table'],
     )
     .requiredOption('--id <ID>', 'ID of the OAuth client')
@@ -45,7 +45,7 @@ export function addTailnetKey(program: Verb): void {
       await client.keepTailnetClient({ id, secret, tags: listOf(tags), apiUrl });
       note(
         shell,
-        `Stored the OAuth client ${id} in encrypted form. Machines that join with its auth keys get ${tags}.`,
+        `Stored the OAuth client ${id} in encrypted form. Machines that join with its auth keys will get ${tags}.`,
       );
       hint(
         shell,
@@ -57,7 +57,7 @@ export function addTailnetKey(program: Verb): void {
     .option('--yes', 'do not ask for confirmation', false)
     .run(async ({ client, shell }, { yes }) => {
       const what =
-        'This deletes the stored OAuth client. The cluster can then no longer create auth keys for new machines.';
+        'This will delete the stored OAuth client. The cluster will no longer be able to create auth keys for new machines.';
       await confirm(shell, what, 'forget', yes);
       await client.keepTailnetClient({ id: '' });
       note(

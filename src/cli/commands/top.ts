@@ -8,7 +8,7 @@ import { type Column, detailFormats, print, tableText } from '../output.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const gib = (mib: number) => (mib / 1024).toFixed(1);
-/** Shows `-` if the member did not report how busy it is. */
+/** Shows `-` if the member did not report its usage. */
 const used = (member: OverviewMember, text: string) => (member.memoryAvailableMib > 0 ? text : '-');
 
 const nodeColumns: readonly Column<OverviewMember>[] = [
@@ -55,7 +55,7 @@ export function addTop(program: Verb): void {
   program
     .verb(
       'top',
-      'Show the load of the members and the job queue, refreshed until you press Ctrl-C.',
+      'Show the load on each member and the job queue, refreshed until you press Ctrl-C.',
       detailFormats,
     )
     .run(top);
@@ -76,7 +76,7 @@ async function top(session: Session): Promise<void> {
   }
 }
 
-/** Shortens the text to the height of the terminal. */
+/** Truncates the text to the terminal height. */
 function fitted(text: string, rows: number): string {
   const lines = text.trimEnd().split('\n');
   if (lines.length < rows) return text;

@@ -9,7 +9,7 @@ import type { Session, Verb } from '../verb.ts';
 
 const examples = `Examples:
   clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
-  clusterctl user key ada laptop.pub desktop.pub   # replace the SSH keys of ada
+  clusterctl user key ada laptop.pub desktop.pub   # replace ada's SSH keys
   clusterctl user remove ada
 `;
 
@@ -33,7 +33,7 @@ const userNoun: Noun<User> = {
   ],
 };
 
-/** The comment of a key, such as `ada@laptop`, or the end of the key if it has no comment. */
+/** The key's comment, such as `ada@laptop`, or the end of the key if it has no comment. */
 function keyName(key: string): string {
   const [type, text = '', ...comment] = key.split(' ');
   return comment.join(' ') || `${type} ...${text.slice(-8)}`;
@@ -64,7 +64,7 @@ export function addUser(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(add);
   user
-    .verb('key', 'Replace the SSH keys of a user on all members.', detailFormats, moveTimeoutMsDefault)
+    .verb('key', "Replace a user's SSH keys on all members.", detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
     .argument('<FILE...>', 'files with public SSH keys, or - for standard input')
     .option('--dry-run', 'show what would change, without changing anything', false)
@@ -75,7 +75,7 @@ export function addUser(program: Verb): void {
   user
     .verb(
       'remove',
-      'Remove a user from all members. Ends the processes of the user, but keeps the home folder and waiting jobs.',
+      "Remove a user from all members. Ends the user's processes, but keeps the home folder and waiting jobs.",
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -124,7 +124,7 @@ function changeUser(
     const users = settings.users.flatMap(user => (user.name === name ? edit(user) : [user]));
     return { ...settings, users };
   };
-  const what = `This removes ${name} from all members, and ends the user's processes. The home folder and waiting jobs are kept.`;
+  const what = `This will remove ${name} from all members and end the user's processes. The home folder and waiting jobs will be kept.`;
   return changeSettings(session, 'users', replace, flags, what, name);
 }
 

@@ -48,6 +48,6 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   if (isTable(session) && voting !== wanted)
     note(
       session.shell,
-      `Voters: ${voting} (target: ${wanted}). The leader changes the number of voters once enough nodes are ready.`,
+      `Voters: ${voting} (target: ${wanted}). The leader will change the number of voters once enough nodes are ready.`,
     );
 }

@@ -170,14 +170,14 @@ test(
     // A truncated key that is still valid base64.
     const [type = '', blob = ''] = (lines[0] ?? '').split(' ');
     const truncated = sshKeysProblem(`${lines[1]}\n${type} ${blob.slice(0, 40)} ada\n`);
-    assert.equal(truncated?.why, 'has no valid public key on line 2');
+    assert.equal(truncated?.why, 'has an invalid public key on line 2');
     // sshd ignores a key without its padding.
     assert.match(lines[1] ?? '', /= /);
     assert.equal(
       sshKeysProblem(lines[1]?.replace(/=+ /, ' ') ?? '')?.why,
-      'has no valid public key on line 1',
+      'has an invalid public key on line 1',
     );
     assert.equal(sshKeysProblem(lines[1]?.replaceAll(' ', '\t') ?? ''), undefined);
-    assert.equal(sshKeysProblem('# nobody\n')?.why, 'contains no key');
+    assert.equal(sshKeysProblem('# nobody\n')?.why, 'does not contain a key');
   },
 );

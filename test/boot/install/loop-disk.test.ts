@@ -187,12 +187,12 @@ onDisk('--dry-run and --check-only change nothing', async disk => {
 });
 
 onDisk('a disk in use, a path that is not a disk, and a missing confirmation are refused', async disk => {
-  const refused = async (args: readonly string[], code: number, words: RegExp, rehearses = true) => {
-    const { exitCode, output } = await disk.run(args, { rehearses });
+  const refused = async (args: readonly string[], code: number, words: RegExp, inTestMode = true) => {
+    const { exitCode, output } = await disk.run(args, { inTestMode });
     assert.equal(exitCode, code, output);
     assert.match(output, words);
   };
-  // Outside a rehearsal, the installer does not accept a loop device as a disk.
+  // Outside test mode, the installer does not accept a loop device as a disk.
   await refused([disk.path, '--check-only'], 4, /is not a disk \(loop\)/, false);
   await refused([disk.path], 2, /cannot ask for confirmation without a terminal/);
   await refused(
@@ -201,7 +201,7 @@ onDisk('a disk in use, a path that is not a disk, and a missing confirmation are
     /no disk has the serial number none-such\nhint: available disks/,
   );
   await refused(['/dev/none-such', '--yes'], 4, /is not a block device/);
-  await refused([], 2, /no disk is selected/);
+  await refused([], 2, /no disk selected/);
 
   const holder = openSync(disk.path, constants.O_RDONLY | constants.O_EXCL);
   await refused([disk.path, '--yes'], 4, /in use, but not mounted/);

@@ -1,5 +1,5 @@
 // A loop device as the target disk, and a small system to install on it. The installer accepts only the loop device that is set in the
-// environment variable for rehearsals, so the tests cannot change any other disk.
+// test mode environment variable, so the tests cannot change any other disk.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { rehearsalVariable } from '../../../src/boot/install/inspect.ts';
+import { testModeVariable } from '../../../src/boot/install/inspect.ts';
 import { type WatchedFolder, watchedFolder } from '../../image/janitor.ts';
 import { missingFor } from '../../lab/requirements.ts';
 import { waitFor } from '../../lab/wait-for.ts';
@@ -76,7 +76,7 @@ export class LoopDisk {
   }
 
   get #environment(): NodeJS.ProcessEnv {
-    return { ...process.env, [rehearsalVariable]: `${this.path}:${this.source}` };
+    return { ...process.env, [testModeVariable]: `${this.path}:${this.source}` };
   }
 
   get root(): string {
@@ -84,8 +84,8 @@ export class LoopDisk {
   }
 
   /** Runs the program without a terminal, and waits until it ends. */
-  async run(args: readonly string[], { rehearses = true, program = installer } = {}): Promise<Run> {
-    return await this.start(args, rehearses, program).ended;
+  async run(args: readonly string[], { inTestMode = true, program = installer } = {}): Promise<Run> {
+    return await this.start(args, inTestMode, program).ended;
   }
 
   /** Runs the program in a terminal and types an answer to its question. @param meanwhile called before the answer is typed */
@@ -150,9 +150,9 @@ export class LoopDisk {
     return await this.holdAt(words, kill => kill(signal));
   }
 
-  start(args: readonly string[], rehearses: boolean, program = installer) {
+  start(args: readonly string[], inTestMode: boolean, program = installer) {
     const child = spawn(program, args, {
-      env: rehearses ? this.#environment : process.env,
+      env: inTestMode ? this.#environment : process.env,
       stdio: ['pipe', 'pipe', 'pipe'],
       // Start a new process group, which does not receive signals from the terminal.
       detached: true,

@@ -28,7 +28,7 @@ function machineOf(lsblk: string, more: Partial<Machine> = {}): Machine {
     isEfi: true,
     missing: [],
     apart: [],
-    rehearsal: undefined,
+    testMode: undefined,
     ...more,
   };
 }
@@ -76,7 +76,7 @@ test('a DVD drive, swap, an open encrypted volume and a read-only disk are refus
 
 test('--auto selects the only blank or unfinished disk that is not removable, and otherwise lists the reasons', () => {
   const auto = (disks: readonly Disk[], machine = stick) =>
-    chosenDisk({ kind: 'auto', isLasting: false }, disks, machine).path;
+    chosenDisk({ kind: 'auto', isStable: false }, disks, machine).path;
   const used = [diskOf(stick, 'sda', windows), diskOf(stick, 'nvme0n1', windows)];
   assert.equal(auto([...used, diskOf(stick, 'nvme1n1')]), '/dev/nvme1n1');
   const unfinished = { ...diskOf(stick, 'nvme1n1', { kind: 'unfinished' }), isFree: false };
@@ -97,12 +97,12 @@ test('if the disk of the running system is unknown, every disk must be selected 
   // The ESP may be mounted.
   const overlay = machineOf(stickAndDisks.replace('["/"]', '[null]'));
   const disk = diskOf(overlay, 'nvme1n1');
-  assert.throws(() => chosenDisk({ kind: 'auto', isLasting: false }, [disk], overlay), {
+  assert.throws(() => chosenDisk({ kind: 'auto', isStable: false }, [disk], overlay), {
     fix: /cannot determine which disk holds the running system/,
   });
-  const wish = wishFrom('/dev/nvme1n1', undefined, false);
-  assert.equal(consentFor(disk, overlay, wish, false), 'name');
-  assert.throws(() => consentFor(disk, overlay, wish, true), { exitCode: 2 });
+  const selector = wishFrom('/dev/nvme1n1', undefined, false);
+  assert.equal(consentFor(disk, overlay, selector, false), 'name');
+  assert.throws(() => consentFor(disk, overlay, selector, true), { exitCode: 2 });
 });
 
 test('a disk can be selected by its path or serial number, unless two disks have the same number', () => {
@@ -133,8 +133,8 @@ test('it is a usage error to select no disk, several disks, or a disk in an inva
 test('a blank disk is confirmed with "y" or --yes, and any other disk with its name or with --yes and a lasting name', () => {
   const path = wishFrom('/dev/nvme1n1', undefined, false);
   const serial = wishFrom(undefined, 'serial:20351M80', false);
-  const consent = (content: Content | undefined, wish = path, saysYes = false) =>
-    consentFor({ ...diskOf(stick, 'nvme1n1'), content }, stick, wish, saysYes);
+  const consent = (content: Content | undefined, selector = path, assumeYes = false) =>
+    consentFor({ ...diskOf(stick, 'nvme1n1'), content }, stick, selector, assumeYes);
   assert.deepEqual(
     [consent(blank), consent({ kind: 'unfinished' }), consent(windows), consent(undefined)],
     ['yes', 'yes', 'name', 'name'],
