@@ -92,8 +92,9 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
     case 'assign': {
       const { service, role, node } = command;
       if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-      const isIt = (each: Assignment) => each.service === service && each.role === role && each.node === node;
-      const others = state.assignments.filter(each => !isIt(each));
+      const isTarget = (each: Assignment) =>
+        each.service === service && each.role === role && each.node === node;
+      const others = state.assignments.filter(each => !isTarget(each));
       return { assignments: [...others, { service, role, node, token: index }] };
     }
     case 'move':
@@ -114,8 +115,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
 }
 
 /**
- * Admits a node under the name that it asks for, or under a similar name if another node has that name. If the new node replaces an old
- * one, it can have the old node's name.
+ * Admits a node under its requested name, or under a similar name if that one is taken. If the new node replaces an old
+ * one, it can take the old node's name.
  */
 function admitNode(
   state: ClusterState,
@@ -143,15 +144,17 @@ function freeName(nodes: ClusterState['nodes'], wanted: string): string {
   return name;
 }
 
-/** Marks running operations as failed if `isIts` selects them. */
+/** Marks running operations as failed if `isAffected` selects them. */
 function endOperations(
   { operations }: ClusterState,
-  isIts: (operation: Operation) => boolean,
+  isAffected: (operation: Operation) => boolean,
   reason: string,
   closedAtMs: number,
 ): readonly Operation[] {
   return operations.map(each =>
-    isIts(each) && each.outcome === 'running' ? { ...each, outcome: 'failed', reason, closedAtMs } : each,
+    isAffected(each) && each.outcome === 'running'
+      ? { ...each, outcome: 'failed', reason, closedAtMs }
+      : each,
   );
 }
 
@@ -160,18 +163,18 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   if (!Object.hasOwn(state.nodes, id)) return 'unknown-node';
   const { [id]: _node, ...nodes } = state.nodes;
   if (Object.keys(nodes).length === 0) return 'last-node';
-  const { [id]: _wish, ...overrides } = state.voting.overrides;
+  const { [id]: _override, ...overrides } = state.voting.overrides;
   const { [id]: _drain, ...drains } = state.drains;
-  const isIts = (each: { readonly node: string }) => each.node === id;
-  const operations = endOperations(state, isIts, 'node-removed', atMs);
+  const isAffected = (each: { readonly node: string }) => each.node === id;
+  const operations = endOperations(state, isAffected, 'node-removed', atMs);
   return {
     nodes,
     operations,
     drains,
     removed: { ...state.removed, [id]: index },
     voting: { ...state.voting, overrides },
-    assignments: state.assignments.filter(each => !isIts(each)),
-    vacant: [...state.vacant, ...state.assignments.filter(each => isIts(each) && each.exclusive)],
+    assignments: state.assignments.filter(each => !isAffected(each)),
+    vacant: [...state.vacant, ...state.assignments.filter(each => isAffected(each) && each.exclusive)],
   };
 }
 
@@ -196,12 +199,12 @@ function moveRole(
   { service, role, node, from }: CommandOf<'move'>,
   index: number,
 ): Change {
-  const isIt = (each: Assignment) => each.service === service && each.role === role;
-  const present = state.assignments.find(isIt);
+  const isTarget = (each: Assignment) => each.service === service && each.role === role;
+  const present = state.assignments.find(isTarget);
   if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
   if ((present?.token ?? 0) !== from) return 'moved-meanwhile';
   if (present?.node === node) return 'holds-it-already';
-  const former = present ?? state.vacant.find(isIt);
+  const former = present ?? state.vacant.find(isTarget);
   const assignment: Assignment = {
     service,
     role,
@@ -211,20 +214,20 @@ function moveRole(
     ...(former ? { former: { node: former.node, token: former.token } } : {}),
   };
   return {
-    assignments: [...state.assignments.filter(each => !isIt(each)), assignment],
-    vacant: state.vacant.filter(each => !isIt(each)),
+    assignments: [...state.assignments.filter(each => !isTarget(each)), assignment],
+    vacant: state.vacant.filter(each => !isTarget(each)),
   };
 }
 
 function revokeRole(state: ClusterState, { service, role, node, token }: CommandOf<'revoke'>): Change {
-  const isIt = (each: Assignment) =>
+  const isTarget = (each: Assignment) =>
     each.service === service &&
     each.role === role &&
     each.node === node &&
     each.token === token &&
     !each.exclusive;
-  if (!state.assignments.some(isIt)) return 'no-such-assignment';
-  return { assignments: state.assignments.filter(each => !isIt(each)) };
+  if (!state.assignments.some(isTarget)) return 'no-such-assignment';
+  return { assignments: state.assignments.filter(each => !isTarget(each)) };
 }
 
 function forgetService(
@@ -232,16 +235,16 @@ function forgetService(
   { service, atMs }: CommandOf<'forget-service'>,
   index: number,
 ): Change {
-  const isIts = (each: { readonly service: string }) => each.service === service;
-  const soles = state.assignments.filter(each => isIts(each) && each.exclusive);
-  const isTaken = (each: Assignment) => soles.some(({ role }) => isIts(each) && each.role === role);
+  const isAffected = (each: { readonly service: string }) => each.service === service;
+  const exclusives = state.assignments.filter(each => isAffected(each) && each.exclusive);
+  const isTaken = (each: Assignment) => exclusives.some(({ role }) => isAffected(each) && each.role === role);
   const secrets = Object.entries(state.secrets).filter(([name]) => !name.startsWith(`${service}/`));
-  const operations = endOperations(state, isIts, 'forgotten', atMs);
+  const operations = endOperations(state, isAffected, 'forgotten', atMs);
   return {
     operations,
     secrets: Object.fromEntries(secrets),
-    assignments: state.assignments.filter(each => !isIts(each)),
-    vacant: [...state.vacant.filter(each => !isTaken(each)), ...soles],
+    assignments: state.assignments.filter(each => !isAffected(each)),
+    vacant: [...state.vacant.filter(each => !isTaken(each)), ...exclusives],
     forgotten: { ...state.forgotten, [service]: index },
   };
 }

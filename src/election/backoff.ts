@@ -1,5 +1,5 @@
 // Lengthens the election timeouts when leaders fall silent one after another. This happens on overloaded machines: each election adds load,
-// which delays the heartbeats of the next leader.
+// which delays the next leader's heartbeats.
 import { backoffResetMs, backoffStepsMax, silentInARowMs } from './limits.ts';
 
 export class ElectionBackoff {

@@ -40,7 +40,7 @@ export class Discovery {
   #withoutClusterSinceMs: number;
   /** Infinity while this node has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
-  /** Time of the next check whether another cluster has replaced this one. */
+  /** When to next check whether another cluster has replaced this one. */
   #yieldAtMs: number;
   /** Clusters that this node has left. It never rejoins them, because it no longer knows how it voted there. */
   readonly #abandoned = new Set<string>();
@@ -111,7 +111,7 @@ export class Discovery {
   }
 
   /**
-   * Returns what this node waits for, or undefined if it should found a cluster now. Called only while this node belongs to no cluster.
+   * Returns what this node is waiting for, or undefined if it should found a cluster now. Called only while this node has no cluster.
    */
   waitsFor(nowMs: number): string | undefined {
     const reason = this.#reasonToWait(nowMs);
@@ -167,7 +167,7 @@ export class Discovery {
       this.#yieldAtMs = yieldAtMs;
       if (!successor || yieldAtMs < Number.POSITIVE_INFINITY) return { kind: 'stay' };
       const { name, clusterId: other } = successor;
-      const text = `${name} belongs to cluster ${other}, which an operator created by recovering this node's cluster, ${own}. But ${own} still has a leader`;
+      const text = `${name} belongs to cluster ${other}, which an operator recovered from this node's cluster (${own}), but ${own} still has a leader`;
       return { kind: 'conflict', other, text: `${text}. ${keepOneCluster}` };
     }
     const [rival] = others

@@ -43,7 +43,7 @@ export interface Operation {
   readonly closedAtMs: number;
 }
 
-/** Details of a drained node, which gets no new work. */
+/** Details of a drained node, which does not accept new work. */
 export interface Drain {
   /** Only for display. */
   readonly reason: string;
@@ -78,7 +78,7 @@ export interface KnownRecoveredJob extends RecoveredJob {
 
 /** A ticket lets one machine join without the cluster key. */
 export interface Ticket {
-  /** The secret of the ticket, encrypted with the cluster key. */
+  /** The ticket's secret, encrypted with the cluster key. */
   readonly sealed: string;
   /** Wall-clock time at which the ticket expires. */
   readonly untilMs: number;
@@ -127,7 +127,7 @@ export interface ClusterState {
   };
   readonly assignments: readonly Assignment[];
   /**
-   * Exclusive assignments that ended without a new holder. The previous holder may not know yet that it has lost the role, so the next
+   * Exclusive assignments that ended without a new holder. The previous holder may not yet know that it has lost the role, so the next
    * holder must wait.
    */
   readonly vacant: readonly Assignment[];

@@ -24,7 +24,7 @@ const recoveredJob = z.object({
   /** One line of text for the operator; may be empty. */
   note: text,
 });
-/** An event for the history of the cluster (history.ts). */
+/** An event for the cluster history (history.ts). */
 const recordedEvent = z.object({
   atMs: count,
   event: text,
@@ -52,7 +52,7 @@ const commands = {
   /** An operator removes a node permanently. The leader never admits a node with this ID again. */
   remove: z.object({ node: text, atMs: count }),
   /**
-   * An operator drains a node, so that it gets no new work. At `requeueAtMs` (wall clock; 0 for never), its remaining work moves to other
+   * An operator drains a node, to stop it accepting new work. At `requeueAtMs` (wall clock; 0 for never), its remaining work moves to other
    * nodes.
    */
   drain: z.object({ node: text, reason: drainReason, requeueAtMs: count }),
@@ -78,7 +78,7 @@ const commands = {
     jobs: z.array(recoveredJob).max(recoveredJobsMax).readonly(),
     atMs: count,
   }),
-  /** The leader adds events to the history of the cluster. */
+  /** The leader adds events to the cluster history. */
   'record-events': z.object({ events: z.array(recordedEvent).max(recordedEventsMax).readonly() }),
   /** An operator replaces an existing secret. */
   'replace-secret': z.object({ name: text, sealed: text }),
@@ -108,11 +108,11 @@ const commands = {
   /** An operator approves a new node. */
   approve: z.object({ node: text }),
   assign: z.object({ service: text, role: text, node: text }),
-  /** Removes a non-exclusive role from a node, if the fencing token of the assignment is still `token`. */
+  /** Removes a non-exclusive role from a node, if the assignment's fencing token is still `token`. */
   revoke: z.object({ service: text, role: text, node: text, token: count }),
   /** An operator discards all data of a service. Its role assignments and secrets are removed, and the service starts from scratch. */
   'forget-service': z.object({ service: text, atMs: count }),
-  /** Moves an exclusive role to a node, if the fencing token of the current assignment is still `from` (0 if the role is not assigned). */
+  /** Moves an exclusive role to a node, if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
@@ -213,7 +213,7 @@ export function payloadFrom(value: unknown): Payload | { readonly refused: strin
     const isValid = configurationFrom(configuration) !== undefined;
     return isValid ? (value as Payload) : { refused: 'the configuration is malformed' };
   }
-  if (kind !== 'command') return { refused: 'unknown kind of entry' };
+  if (kind !== 'command') return { refused: 'unknown entry type' };
   const name = (command as { readonly kind?: unknown } | undefined)?.kind;
   if (typeof name !== 'string' || !Object.hasOwn(commands, name))
     return { refused: `unknown command ${typeof name === 'string' ? name.slice(0, 32) : typeof name}` };

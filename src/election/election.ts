@@ -8,7 +8,7 @@ import type { Command, Entry } from './command.ts';
 import { expulsionOf } from './expulsion.ts';
 import { LeaderTasks } from './leader-tasks.ts';
 import { snapshotEntries } from './limits.ts';
-import { isKnown, leaps, objectionTo } from './message-checks.ts';
+import { isKnown, isTermTooFarAhead, rejectionReason } from './message-checks.ts';
 import type { ElectionEffect, ElectionInput, ElectionMessage } from './messages.ts';
 import { Notices } from './notices.ts';
 import { ObserverSync } from './observer-sync.ts';
@@ -61,7 +61,7 @@ export class Election {
   readonly #refusedBy = new Set<string>();
   #reported: Extract<ElectionEffect, { kind: 'role' }> | undefined;
   #leaseNoticeMs = Number.NEGATIVE_INFINITY;
-  /** Index of the command that the last leader task has proposed. The next task waits until this command is committed. */
+  /** Index of the command proposed by the last leader task. The next task waits until this command is committed. */
   #taskIndex = 0;
 
   constructor(options: ElectionOptions) {
@@ -95,7 +95,7 @@ export class Election {
       this.raft.stepDownIfRemoved(nowMs);
       this.#collect();
     } while (this.#runLeaderTask(nowMs));
-    // A node without a cluster expects no leader.
+    // A node without a cluster does not expect a leader.
     this.#discovery.watchLeader(this.raft.clusterId !== '' && !this.#reported?.leader, nowMs);
     const { replica, lease } = this.raft;
     if (replica.lastApplied - (replica.snapshot?.index ?? 0) >= snapshotEntries) {
@@ -172,22 +172,22 @@ export class Election {
       this.#notices.conflict('foreign-cluster', message.clusterId, text);
       return;
     }
-    const objection = objectionTo(from, message, raft, state, this.#discovery.leaderlessForMs(nowMs));
-    if (objection === '') {
+    const rejection = rejectionReason(from, message, raft, state, this.#discovery.leaderlessForMs(nowMs));
+    if (rejection === '') {
       this.#accept(from, message, nowMs);
       return;
     }
     // The log entry that admitted the sender may not have reached this node yet, so ask known members for newer entries.
     if ('commitIndex' in message) this.#observers.catchUp(raft, state);
-    // A hostile member may have raised the terms of some voters. Raise the term of this node step by step, because voters whose terms are
+    // A hostile member may have raised the terms of some voters. Raise this node's term step by step, because voters whose terms are
     // too far apart can never agree.
-    if (leaps(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);
+    if (isTermTooFarAhead(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);
     // Do not report these messages, because an honest new node also sends them.
     if (['commit-notice', 'fetch-request', 'snapshot-request'].includes(message.kind)) return;
     this.#notices.conflict(
       'false-message',
       from,
-      `ignored a message (${message.kind}) from ${sender}: ${objection}`,
+      `ignored a message (${message.kind}) from ${sender}: ${rejection}`,
     );
   }
 

@@ -1,4 +1,4 @@
-// The history of the cluster: what operators did, and what the leader observed. It is part of the cluster state, so it survives restarts,
+// The cluster history: what operators did, and what the leader observed. It is part of the cluster state, so it survives restarts,
 // and every node shows the same history.
 import type { ClusterState, HistoryEntry } from './cluster-state.ts';
 import type { Command, CommandOf } from './command.ts';

@@ -20,7 +20,7 @@ export type LeaderAction =
   /** The leader should no longer be a voter. It transfers its leadership, and the next leader removes it from the voters. */
   | { readonly kind: 'step-aside' };
 
-/** Stands for a node without a member record. */
+/** Placeholder for a node without a member record. */
 const unknown = { alive: false, problem: '', handicap: '', site: '' };
 
 export class LeaderTasks {
@@ -31,7 +31,7 @@ export class LeaderTasks {
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
   /** Maps each neighbour to the time at which the stream to it was opened. */
   #connectedAtMs: ReadonlyMap<string, number> = new Map();
-  /** Number of nodes that the leader was still allowed to admit immediately at `atMs`. */
+  /** Remaining admission allowance as of `atMs`. */
   #admissions = { left: admissionBurst, atMs: 0 };
   /** Time of the last admission that was based on `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;

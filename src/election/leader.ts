@@ -32,7 +32,7 @@ export class Leader {
   #heartbeatAtMs = 0;
   #quorumCheckAtMs: number;
   readonly #progress = new Map<string, Progress>();
-  /** Maps the index of each uncommitted entry to the request that waits for it. */
+  /** Maps the index of each uncommitted entry to the request waiting for it. */
   readonly #proposals = new Map<number, number>();
   #reads: readonly { readonly request: number; readonly index: number; readonly round: number }[] = [];
   #transfer: { readonly request: number; readonly target: string; readonly untilMs: number } | undefined;
@@ -76,7 +76,7 @@ export class Leader {
 
   /**
    * Sends heartbeats, and cancels a leadership transfer that takes too long. Returns false if this node must step down, because no quorum
-   * has answered within `silentMs` (check-quorum).
+   * has replied within `silentMs` (check-quorum).
    */
   tick(silentMs: number, nowMs: number): boolean {
     if (this.#transfer && this.#transfer.untilMs <= nowMs) {
@@ -93,7 +93,7 @@ export class Leader {
   }
 
   /**
-   * Appends a payload to the log. The request is answered once the entry is committed. Request 0 gets no answer. Returns false if the
+   * Appends a payload to the log. The request is answered once the entry is committed. Request 0 is not answered. Returns false if the
    * request was refused.
    */
   propose(request: number, payload: Payload, nowMs: number): boolean {
@@ -134,7 +134,7 @@ export class Leader {
 
   /**
    * Transfers leadership to another voter. The leader stops accepting proposals, sends the target any missing entries, and tells it to
-   * start an election. The request is answered when this node has stepped down; request 0 gets no answer. If the transfer takes longer than
+   * start an election. The request is answered when this node steps down; request 0 is not answered. If the transfer takes longer than
    * `transferTimeoutMs`, the leader cancels it and continues to lead.
    * @param target a voter; empty for the most up-to-date one
    */
@@ -150,7 +150,7 @@ export class Leader {
     }
   }
 
-  /** Handles a follower's answer to an append from this leader's term. */
+  /** Handles a follower's reply to an append from this leader's term. */
   onAppendReply(from: string, message: MessageOf<'append-reply'>, nowMs: number): void {
     const progress = this.#progress.get(from);
     if (!progress) return;
@@ -187,7 +187,7 @@ export class Leader {
     this.#round += 1;
     this.#begun = [...this.#begun, { round: this.#round, atMs: nowMs }].slice(-leaseRoundsMax);
     this.#replicate(nowMs);
-    // If this leader is the only voter, it does not have to wait for any answers.
+    // If this leader is the only voter, there are no replies to wait for.
     this.#confirmedRound();
     this.#answerReads();
   }
@@ -197,7 +197,7 @@ export class Leader {
       if (id !== this.#replica.id) this.#sendAppend(id, this.#follow(id, nowMs));
   }
 
-  /** Returns the progress of the follower `id`. A new follower counts as responsive at first, so that it has time to answer. */
+  /** Returns the progress of the follower `id`. A new follower counts as responsive at first, so that it has time to reply. */
   #follow(id: string, nowMs: number): Progress {
     const progress = this.#progress.get(id) ?? new Progress(this.#replica.log.lastIndex(), nowMs);
     this.#progress.set(id, progress);
@@ -250,7 +250,7 @@ export class Leader {
     else if (!this.isRemoved) this.#replicate(nowMs);
   }
 
-  /** The last round that a quorum has answered. */
+  /** The last round acknowledged by a quorum. */
   #answeredRound(): number {
     const { id: own, configuration } = this.#replica;
     return quorumIndex(configuration, id =>
@@ -285,7 +285,7 @@ export class Leader {
     else this.#sendAppend(target, this.#follow(target, nowMs));
   }
 
-  /** The most up-to-date voter that still answers, other than the leader. */
+  /** The most up-to-date responsive voter, other than the leader. */
   #furthest(voters: readonly string[], nowMs: number): string | undefined {
     const answering = this.#answering(nowMs - electionTimeoutMinMs);
     const others = voters.filter(id => id !== this.#replica.id && answering.includes(id));

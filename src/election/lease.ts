@@ -3,18 +3,18 @@
 import { leaseRoundsMax } from './limits.ts';
 
 /**
- * If a quorum answers a heartbeat round, the leader was still the leader when it sent that round. A follower does not know when that was.
- * But each heartbeat contains the number of the last round (`echo`) whose answer the leader has received from the follower. The follower
- * sent that answer before the leader sent the heartbeat, so the time of the answer is a safe lower bound.
+ * If a quorum acknowledges a heartbeat round, its sender was still the leader when it sent it. Followers do not know when that was.
+ * But each heartbeat contains the number of the last round (`echo`) whose reply the leader has received from the follower. The follower
+ * sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound.
  */
 export class Lease {
   /** This node has applied every entry that was committed by this time (on its own clock). Never decreases. */
   baseMs = Number.NEGATIVE_INFINITY;
   #term = 0;
-  /** The latest heartbeat rounds of the current leader, and the time at which this node first answered each of them. */
+  /** The current leader's latest heartbeat rounds, and when this node first acknowledged each one. */
   #rounds: readonly { readonly round: number; readonly echo: number; readonly atMs: number }[] = [];
 
-  /** Records a heartbeat from the leader of `term`, which this node answers now. */
+  /** Records a heartbeat from the leader of `term`, which this node is about to acknowledge. */
   heard(term: number, round: number, echo: number, nowMs: number): void {
     if (term !== this.#term) this.#rounds = [];
     this.#term = term;
@@ -22,7 +22,7 @@ export class Lease {
     this.#rounds = [...this.#rounds, { round, echo, atMs: nowMs }].slice(-leaseRoundsMax);
   }
 
-  /** Extends the lease after a quorum has answered the round `confirmed`. This node must have reached the leader's commit index. */
+  /** Extends the lease after a quorum has acknowledged round `confirmed`. This node must have reached the leader's commit index. */
   confirmed(confirmed: number): void {
     const echoes = this.#rounds.filter(({ round }) => round <= confirmed).map(({ echo }) => echo);
     for (const { round, atMs } of this.#rounds) if (echoes.includes(round)) this.extendTo(atMs);

@@ -112,7 +112,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
       // This copy is for manual recovery. No program reads it.
       const copy = `${folder}.given-up-${given.clusterId || 'none'}.json`;
       await writeFile(copy, `${JSON.stringify(given)}\n`, { mode: 0o600, flush: true });
-      // Delete the marker first. If the power then fails, a log without a marker is harmless, but a marker without a log would look like a
+      // Delete the marker first. After a power cut, a log without a marker is harmless, but a marker without a log would look like a
       // lost log.
       await rm(marker, { force: true });
       begun = false;
@@ -138,7 +138,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   const { base } = meta;
   const snapshot = await loadSnapshot(db);
   if ((snapshot?.index ?? 0) < base.index)
-    throw new Error(`the snapshot of the entries up to ${base.index} is missing`);
+    throw new Error(`the snapshot covering entries up to ${base.index} is missing`);
   const entries: Entry[] = [];
   for await (const [key, value] of db.iterator({ gte: 'entry/', lt: 'entry0' })) {
     const raw = unsealed(value) as Entry;

@@ -12,7 +12,7 @@ export function isKnown(id: string, { configuration }: Raft, { nodes }: ClusterS
 }
 
 /** True if the term of `message` is implausibly far ahead of this node's term. Each election raises the term by only one. */
-export function leaps(message: ElectionMessage, { clusterId, term }: Raft): boolean {
+export function isTermTooFarAhead(message: ElectionMessage, { clusterId, term }: Raft): boolean {
   return clusterId !== '' && 'term' in message && message.term > term + termJumpMax;
 }
 
@@ -20,7 +20,7 @@ export function leaps(message: ElectionMessage, { clusterId, term }: Raft): bool
  * Returns the reason why this node must ignore `message`; empty if the message is acceptable.
  * @param leaderlessForMs how long this node has been without a leader; 0 while it has one
  */
-export function objectionTo(
+export function rejectionReason(
   from: string,
   message: ElectionMessage,
   raft: Raft,
@@ -41,15 +41,15 @@ export function objectionTo(
   return isStranger && !isOutdated ? 'the sender is not a member' : contradictionIn(message, raft);
 }
 
-/** Returns the reason why `message` cannot be from an honest member; empty if there is no such reason. */
+/** Returns the reason why `message` cannot be from an honest member; empty if it is plausible. */
 function contradictionIn(message: ElectionMessage, raft: Raft): string {
   const { term, role, commitIndex, lastIndex } = raft;
-  if (leaps(message, raft)) return 'the term of the message is too far ahead';
+  if (isTermTooFarAhead(message, raft)) return "the message's term is too far ahead";
   const leads = message.kind === 'append-request' || (message.kind === 'snapshot-offer' && message.leads);
   if (leads && message.term === term && role === 'leader')
-    return `the sender also claims to lead term ${term}`;
+    return `the sender also claims to be the leader of term ${term}`;
   if (message.kind === 'append-reply' && message.matchIndex > lastIndex && message.term === term)
-    return `the sender acknowledges entry ${message.matchIndex}, which does not exist`;
+    return `the sender acknowledged entry ${message.matchIndex}, which does not exist`;
   if (message.kind === 'append-request' || message.kind === 'fetch-reply') {
     const wrong = message.entries.find(({ index, term: its }) => {
       const own = index <= commitIndex ? raft.replica.log.termAt(index) : undefined;

@@ -24,7 +24,7 @@ export type ElectionMessage =
   | (Envelope & {
       readonly kind: 'vote-request';
       readonly preVote: boolean;
-      /** True if the leader asked for this election. Voters then answer even if the leader is still alive. */
+      /** True if the leader asked for this election. Voters then reply even if the leader is still alive. */
       readonly transfer: boolean;
       readonly lastLogIndex: number;
       readonly lastLogTerm: number;
@@ -42,9 +42,9 @@ export type ElectionMessage =
       readonly commitIndex: number;
       /** Number of the leader's heartbeat round. The reply contains the same number, which is needed for check-quorum and read index. */
       readonly round: number;
-      /** The last round whose answer the leader has received from this follower. */
+      /** The last round whose reply the leader has received from this follower. */
       readonly echo: number;
-      /** The last round that a quorum has answered; 0 while the leader may not know every committed entry. */
+      /** The last round acknowledged by a quorum; 0 while the leader may not know every committed entry. */
       readonly confirmed: number;
     })
   | (Envelope & {
@@ -63,7 +63,7 @@ export type ElectionMessage =
         /** Term of the entry at `index`. */
         readonly lastTerm: number;
         readonly bytes: number;
-        /** True if the leader sends the offer as its heartbeat; false if a neighbour sends it as an answer to a fetch request. */
+        /** True if the leader sends the offer as its heartbeat; false if a neighbour sends it in reply to a fetch request. */
         readonly leads: boolean;
         readonly round: number;
       })
@@ -150,9 +150,9 @@ export type ElectionInput =
     }
   /** Whether this machine is healthy enough to lead. */
   | { readonly kind: 'fitness'; readonly fit: boolean }
-  /** Asks for proof that this node still leads (read index). */
+  /** Asks for confirmation that this node is still the leader (read index). */
   | { readonly kind: 'read'; readonly request: number }
-  /** The stream to a member was reset: its process has ended, or the connection broke. */
+  /** The stream to a member was reset: its process has exited, or the connection broke. */
   | { readonly kind: 'lost'; readonly id: string }
   /** Transfers leadership to `target`, or to the most up-to-date voter if `target` is empty. */
   | { readonly kind: 'transfer'; readonly request: number; readonly target: string };

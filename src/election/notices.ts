@@ -1,4 +1,4 @@
-// Creates notices for the operator, and leaves out repeated ones.
+// Creates notices for the operator, and suppresses duplicates.
 import { conflictsRememberedMax } from './limits.ts';
 import type { Conflict, ElectionEffect } from './messages.ts';
 

@@ -30,7 +30,7 @@ export class ObserverSync {
   #reported = '';
   #noticeAtMs = Number.POSITIVE_INFINITY;
   #repeatAtMs = 0;
-  #turn = 0;
+  #repeatCount = 0;
   /** Nodes that this node has asked for entries. */
   readonly #sources = new Set<string>();
   #asked: { readonly id: string; readonly untilMs: number } | undefined;
@@ -62,7 +62,7 @@ export class ObserverSync {
 
   noticed(from: string, message: MessageOf<'commit-notice'>, raft: Raft, nowMs: number): void {
     const { term, leader, commitIndex } = message;
-    // A node without a cluster may get notices from several clusters, so it remembers no leader until it has joined one.
+    // A node without a cluster may get notices from several clusters, so it does not record a leader until it has joined one.
     const isNewer = term > this.heard.term || (term === this.heard.term && leader !== '');
     if (raft.clusterId !== '' && isNewer) this.heard = { term, leader };
     this.#ahead.set(from, commitIndex);
@@ -103,7 +103,7 @@ export class ObserverSync {
 
   fetched(from: string, message: MessageOf<'fetch-reply'>, raft: Raft, nowMs: number): void {
     const { clusterId, prevLogIndex, entries, commitIndex } = message;
-    // Accept late answers, but only from nodes that this node has asked for entries.
+    // Accept late replies, but only from nodes that this node has asked for entries.
     if (!this.#sources.has(from) || prevLogIndex + entries.length > commitIndex) return;
     if (this.#asked?.id === from) this.#asked = undefined;
     this.#ahead.set(from, commitIndex);
@@ -135,8 +135,8 @@ export class ObserverSync {
     if (this.#repeatAtMs > nowMs) return;
     // Repeat the notice to one observer at a time, because an earlier one may have been lost and the next change may be hours away.
     this.#repeatAtMs = nowMs + noticeRepeatMs;
-    this.#turn += 1;
-    this.#notify(observers.slice(this.#turn % observers.length).slice(0, 1), raft);
+    this.#repeatCount += 1;
+    this.#notify(observers.slice(this.#repeatCount % observers.length).slice(0, 1), raft);
   }
 
   /** Sends the commit index and the leader, as far as this node knows them. */

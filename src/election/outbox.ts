@@ -23,7 +23,7 @@ export class Outbox {
     this.#sends.push({ to, message });
   }
 
-  /** Answers a request. Request 0 gets no answer. */
+  /** Answers a request. Request 0 is not answered. */
   answer(request: number, index: number, refused?: string): void {
     if (request !== 0) this.#answers.push({ request, index, refused });
   }

@@ -9,9 +9,9 @@ export class Progress {
   matchIndex = 0;
   /** Index of the next entry to send. */
   nextIndex: number;
-  /** The last heartbeat round that the follower has answered. */
+  /** The last heartbeat round that the follower has acknowledged. */
   ackedRound = 0;
-  /** Time of the follower's last answer. */
+  /** Time of the follower's last reply. */
   ackedAtMs: number;
   /** True after a conflict, until the leader knows where the logs match. */
   #probing = false;
@@ -33,7 +33,7 @@ export class Progress {
     return this.#inFlight.length >= (this.#probing ? 1 : appendsInFlightMax) || bytes >= bytesInFlightMax;
   }
 
-  /** Records the follower's answer to a heartbeat round. */
+  /** Records the follower's reply to a heartbeat round. */
   heard(round: number, nowMs: number): void {
     this.ackedAtMs = nowMs;
     this.ackedRound = Math.max(this.ackedRound, round);
@@ -61,7 +61,7 @@ export class Progress {
   }
 
   /**
-   * True if the follower has lost entries that it had acknowledged, because its disk lost data or was restored to an older state. Answers
+   * True if the follower has lost entries that it had acknowledged, because its disk lost data or was restored to an older state. Replies
    * to heartbeat rounds before the acknowledgement do not count, because they may just be late.
    */
   hasLostEntries(conflictIndex: number, round: number): boolean {
@@ -70,7 +70,7 @@ export class Progress {
 
   /**
    * Handles a conflict: the follower lacks the entry that precedes an append from `round`. The next append starts earlier, at
-   * `conflictIndex` if possible. Returns true if the leader should send it now, and false if an earlier answer has already reported this
+   * `conflictIndex` if possible. Returns true if the leader should send it now, and false if an earlier reply has already reported this
    * conflict.
    */
   conflicted(conflictIndex: number, round: number): boolean {

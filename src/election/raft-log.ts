@@ -54,7 +54,7 @@ export class RaftLog {
     const start = from - 1 - this.#base.index;
     if (start < 0)
       throw new Error(
-        `raft log: entry ${from} is gone, because the log was compacted up to ${this.#base.index}`,
+        `raft log: entry ${from} is no longer available: the log was compacted up to ${this.#base.index}`,
       );
     return this.#entries.slice(start, start + countMax);
   }

@@ -37,9 +37,9 @@ export class Raft {
   /** This node has applied every entry that was committed by `lease.baseMs`. */
   readonly lease = new Lease();
   role: Role = 'follower';
-  /** ID of the current leader; empty if this node knows none. */
+  /** ID of the current leader; empty if unknown. */
   leader = '';
-  /** Set only while this node leads. */
+  /** Set only while this node is the leader. */
   leading: Leader | undefined;
   readonly #random: () => number;
   readonly #outbox: Outbox;
@@ -77,7 +77,7 @@ export class Raft {
   get configuration(): Configuration {
     return this.replica.configuration;
   }
-  /** True if this node leads and has committed an entry in its own term. */
+  /** True if this node is the leader and has committed an entry in its own term. */
   get ready(): boolean {
     return this.leading?.ready === true;
   }

@@ -31,7 +31,7 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   const state = stateIn(saved);
   if (state.level > clusterVersionMax)
     throw new Error(
-      `this cluster uses cluster version ${state.level}, but this program supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
+      `the cluster version is ${state.level}, but this program supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
     );
   if (!Object.hasOwn(state.nodes, node))
     throw new Error("this node's log does not list it as a member of the cluster: recover from another node");

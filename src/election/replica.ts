@@ -33,7 +33,7 @@ export const nothingSaved: Saved = {
   entries: [],
 };
 
-/** The result of an append, as in the answer to the leader. */
+/** The result of an append, as reported to the leader. */
 export type AppendOutcome = Pick<MessageOf<'append-reply'>, 'success' | 'matchIndex' | 'conflictIndex'>;
 export const matches = (matchIndex: number): AppendOutcome => ({
   success: true,
@@ -170,7 +170,7 @@ export class Replica {
     const index = this.lastApplied;
     const term = this.log.termAt(index);
     if (term === undefined)
-      throw new Error(`raft: cannot make a snapshot at entry ${index}, because it is not in the log`);
+      throw new Error(`raft: cannot take a snapshot at entry ${index}: it is not in the log`);
     this.snapshot = { index, term, text };
     this.log.compact(index - trailingEntries);
   }

@@ -1,6 +1,6 @@
-// Ensures that each command is applied only once (Raft dissertation, section 6.3). If the leader fails before it answers, the client sends
+// Ensures that each command is applied only once (Raft dissertation, section 6.3). If the leader fails before it replies, the client sends
 // the command again. The cluster state remembers the last request of each client, so the repeated command changes nothing and gets the same
-// answer.
+// reply.
 import { sessionsMax } from './limits.ts';
 
 /** Identifies a request. Each client numbers its requests in ascending order and sends them one at a time. */

@@ -54,7 +54,9 @@ type Known = ReadonlyMap<string, VoterCandidate>;
 function chooseVoters(present: Configuration, known: Known, wanted: number, self: string): string[] {
   const voters = [...present.voters];
   const fewer = (count: number) => {
-    const kept = [...voters].sort((a, b) => worth(b, self, known) - worth(a, self, known) || byId(a, b));
+    const kept = [...voters].sort(
+      (a, b) => voterScore(b, self, known) - voterScore(a, self, known) || byId(a, b),
+    );
     return voters.filter(id => kept.indexOf(id) < count);
   };
   if (voters.length > wanted) return fewer(wanted);
@@ -69,9 +71,9 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   if (lacking > 0) {
     // In a cluster of two nodes, an operator can still replace the only voter by setting it to `never`.
     const unwanted = voters.find(id => known.get(id)?.override === 'never');
-    const [heir] = ready;
-    return unwanted !== undefined && heir !== undefined
-      ? voters.map(id => (id === unwanted ? heir : id))
+    const [replacement] = ready;
+    return unwanted !== undefined && replacement !== undefined
+      ? voters.map(id => (id === unwanted ? replacement : id))
       : voters;
   }
   for (const substitute of ready) {
@@ -81,13 +83,13 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   return voters;
 }
 
-/** Returns the score of a voter. The voter with the lowest score is replaced first. */
-function worth(id: string, self: string, known: Known): number {
+/** Returns a voter's score. The voter with the lowest score is replaced first. */
+function voterScore(id: string, self: string, known: Known): number {
   const node = known.get(id);
   if (!node) return 0;
   const health = node.alive ? (node.problem !== '' ? 2 : node.handicap !== '' ? 3 : 4) : 0;
-  const wished = node.override === 'always' ? 16 : node.override === 'never' ? -16 : 0;
-  return 1 + health + wished + (id === self ? 8 : 0);
+  const overrideScore = node.override === 'always' ? 16 : node.override === 'never' ? -16 : 0;
+  return 1 + health + overrideScore + (id === self ? 8 : 0);
 }
 
 /** Learners that could become voters now, best first. */
@@ -109,7 +111,9 @@ function replacedBy(
   const better = known.get(substitute);
   if (!better) return undefined;
   const lasting = (node: VoterCandidate | undefined) => (node?.forMs ?? 0) >= replaceVoterAfterMs;
-  const weakest = [...voters].sort((a, b) => worth(a, self, known) - worth(b, self, known) || byId(a, b));
+  const weakest = [...voters].sort(
+    (a, b) => voterScore(a, self, known) - voterScore(b, self, known) || byId(a, b),
+  );
   return weakest.find(id => {
     const node = known.get(id);
     if (!node || node.override === 'never') return true;
@@ -155,8 +159,8 @@ function chooseStandbys(
 }
 
 /**
- * Returns the score of a node as a possible voter. An operator's override counts most, followed by health, a wired direct path, stability,
- * and a site without a voter.
+ * Scores a node as a potential voter. An operator's override counts most, followed by health, a wired direct path, stability, and a site
+ * without a voter.
  */
 function preference(id: string, voters: readonly string[], known: Known): number {
   const node = known.get(id);

@@ -22,11 +22,11 @@ export function tagProblem(tags: Readonly<Record<string, string>>): string | und
     if (!/^[a-z0-9]([a-z0-9._/-]{0,61}[a-z0-9])?$/.test(key))
       return `invalid tag key "${key.slice(0, 80)}": use 1 to 63 lower-case letters, digits, ".", "_", "/" and "-"`;
     if (value.length > 256 || controlCharacters.test(value))
-      return `invalid value of tag "${key}": use at most 256 characters and no control characters`;
+      return `invalid value for tag "${key}": use at most 256 characters and no control characters`;
   }
   const bytes = JSON.stringify(tags).length;
   return bytes > tagBytesMax
-    ? `the tags need ${bytes} bytes, but the maximum is ${tagBytesMax}: remove or shorten some tags`
+    ? `the tags take up ${bytes} bytes, but the maximum is ${tagBytesMax}: remove or shorten some tags`
     : undefined;
 }
 

@@ -45,7 +45,7 @@ export function perform(node: LocalNode, action: ProbeAction, nowMs: number): vo
     case 'ask':
       for (const helper of action.helpers)
         node.streams.send(helper, { kind: 'ping-request', seq: action.seq, subject: action.subject });
-      judgeLink(node, action.subject, nowMs);
+      evaluateLink(node, action.subject, nowMs);
       break;
     case 'tcp-probe': {
       const address = node.table.get(action.subject)?.address;
@@ -62,7 +62,7 @@ export function perform(node: LocalNode, action: ProbeAction, nowMs: number): vo
       break;
     }
     case 'silent':
-      if (action.muteHelpers > 0) node.health.worse();
+      if (action.silentHelpers > 0) node.health.worse();
       if (action.evidence === 'gone' || !isLossyItself(node))
         accuse(node, action.subject, action.evidence, nowMs);
       break;
@@ -83,9 +83,9 @@ export function tcpProbed(node: LocalNode, id: string, outcome: TcpProbeOutcome,
 }
 
 /** Evaluates the link to `id`, and publishes the list of lossy links if it has changed. */
-export function judgeLink(node: LocalNode, id: string, nowMs: number): void {
+export function evaluateLink(node: LocalNode, id: string, nowMs: number): void {
   const { prober, streams, table } = node;
-  // The loss of a silent link cannot be measured.
+  // The loss rate of a silent link cannot be measured.
   if (nowMs - prober.heardAtMs(id) > silenceJudgedMs) return;
   prober.quality(id)?.judge(nowMs);
   const lossy = [...streams.edges()].filter(each => prober.quality(each)?.lossy).sort();
@@ -93,8 +93,8 @@ export function judgeLink(node: LocalNode, id: string, nowMs: number): void {
 }
 
 /**
- * True if the fault is probably on this node: it still hears some members, but fewer than half of its neighbours, or it is itself in bad
- * health.
+ * True if the fault is probably on this node: it still hears some members, but fewer than half of its neighbours, or its local health
+ * is poor.
  */
 export function isDeaf(node: LocalNode, nowMs: number): boolean {
   const { heardAtMs, heardAnyoneAtMs, health } = node;

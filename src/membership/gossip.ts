@@ -84,7 +84,7 @@ export class Gossip {
     return taken;
   }
 
-  /** Sends the waiting updates to all neighbours. */
+  /** Sends the pending updates to all neighbours. */
   flush(): void {
     this.#flushAtMs = Number.POSITIVE_INFINITY;
     for (const neighbour of this.#neighbours.keys()) this.flushTo(neighbour);
@@ -113,7 +113,7 @@ export class Gossip {
     this.#streams.send(neighbour, { kind: 'buckets', digests });
   }
 
-  /** Answers a neighbour that asks for buckets. The rate is limited, because each answer needs a pass over the whole table. */
+  /** Responds to a neighbour's bucket request. Rate-limited, because each response needs a pass over the whole table. */
   answer(neighbour: string, digests: readonly number[], nowMs: number): void {
     const state = this.#neighbours.get(neighbour);
     if (!state || nowMs < state.comparableAtMs) return;
@@ -150,7 +150,7 @@ export class Gossip {
   /**
    * Distributes the `wanted` records in `buckets` over as many messages as needed.
    * @param isWhole whether the messages contain all records in these buckets. If so, the last message with records from a bucket also lists
-   * that bucket, which tells the neighbour to answer with the records that this node lacks
+   * that bucket, which tells the neighbour to reply with the records that this node lacks
    */
   #recordsIn(
     buckets: readonly number[],

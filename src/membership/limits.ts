@@ -12,175 +12,175 @@ export const ringsByMembers: readonly { readonly membersMax: number; readonly ri
 export const fullMeshMembersMax = 7;
 /** Maximum number of open streams per node: 18 to ring neighbours, up to 6 for Raft, and 8 short-lived ones. */
 export const streamsMax = 32;
-/** A stream that is not needed permanently is closed after it has been unused for this long. Such streams remain after joins, after indirect probes, and when neighbours change. */
+/** Idle timeout for temporary streams. These are left over from joins, indirect probes and neighbour changes. */
 export const streamIdleMs = 30_000;
-/** A stream to a dead member is closed only if nothing has arrived on it for this long. The member may still be alive, because a lossy path can be silent for a minute. */
+/** Idle timeout for streams to dead members. The member may still be alive, because a lossy path can be silent for a minute. */
 export const deadStreamMs = 120_000;
-/** Interval at which a node looks for idle streams to close. */
+/** Interval between checks for idle streams. */
 export const streamSweepMs = 5000;
 
 // --- probing ---
 
-/** Shortest interval between two probes of one neighbour. */
+/** Minimum interval between probes of the same neighbour. */
 export const probeIntervalMinMs = 1000;
-/** Average interval between the probes that a node sends, across all its links. It limits the CPU time of an idle agent, which is about 0.065 % of a core for each message received per second. */
+/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage, which is about 0.065% of a core for each message received per second. */
 export const probeSpacingMs = 200;
-/** Random share of the probe interval, so that nodes do not all probe at the same time. */
+/** Jitter as a fraction of the probe interval, so that nodes do not all probe at the same time. */
 export const probeJitter = 0.2;
-/** If a node receives no ping from a neighbour for this many probe intervals, it sends its own ping. Normally, only one end of a link sends pings. */
+/** Number of probe intervals a node waits for a neighbour's ping before sending its own. Normally, only one end of a link sends pings. */
 export const probeYield = 1.3;
 /** Delay before the first probe of a new neighbour. By then, the stream to the neighbour is normally open. */
 export const firstProbeDelayMs = 1500;
-/** Shortest ping timeout. It prevents a garbage collection from looking like a failure. Above this minimum, the timeout is srtt + 4·rttvar (RFC 6298). */
+/** Shortest ping timeout. This prevents a garbage collection pause from looking like a failure. Above this minimum, the timeout is srtt + 4·rttvar (RFC 6298). */
 export const probeTimeoutMinMs = 200;
-/** Longest ping timeout. It ensures that a probe ends within its interval. */
+/** Longest ping timeout. This ensures that a probe finishes within its interval. */
 export const probeTimeoutMaxMs = 1000;
-/** Longest ping timeout of a node with a bad local health score (Lifeguard, section IV-A). */
+/** Longest ping timeout on a node with a poor local health score (Lifeguard, section IV-A). */
 export const slowTimeoutMaxMs = 3000;
 /** Ping timeout before a round trip has been measured. A round trip through a DERP relay can take 300 ms. */
 export const probeTimeoutFirstMs = 500;
-/** Maximum number of members that a node asks for an indirect probe (SWIM's k). */
+/** Maximum number of members asked to perform an indirect probe (SWIM's k). */
 export const helpersMax = 3;
 /** Timeout for an indirect probe. It leaves time for a helper to open a stream to the member first. */
 export const helperTimeoutMs = 600;
-/** Maximum number of indirect probes that a node runs for other members at the same time. */
+/** Maximum number of concurrent indirect probes a node runs on behalf of other members. */
 export const relaysMax = 64;
-/** If a TCP probe gets no answer within this time, the machine counts as silent. A slightly longer timeout would not help, because TCP sends its second SYN only after 1 s. */
+/** TCP probe timeout, after which the machine counts as silent. A slightly longer timeout would not help, because TCP waits 1 s before retransmitting a SYN. */
 export const tcpProbeTimeoutMs = 500;
-/** Interval at which an unanswered ping is sent again. If only the return path is broken, these pings show the other node that this node is alive. */
+/** Retry interval for unanswered pings. If only the return path is broken, these pings show the other node that this node is alive. */
 export const pingAgainMs = 500;
-/** A node accuses a member of being `silent` only if nothing has arrived from that member for this long. Even a member that receives nothing sends at least two messages in this time. */
+/** How long a member must send nothing before a node reports it as `silent`. Even a member that receives nothing sends at least two messages in this time. */
 export const silentAfterMs = 1500;
-/** If the machine of a silent member still accepts TCP connections, a node accuses the member of being `stalled` only after this long. The machine may just be overloaded: when 48 agents start on two cores, they take 3 s to answer. */
+/** How long a node waits before reporting a silent member as `stalled` if its machine still accepts TCP connections. The machine may just be overloaded: when 48 agents start on two cores, they take 3 s to respond. */
 export const stalledAfterMs = 5000;
-/** If a member's machine accepts this many TCP probes in a row while nothing arrives on the stream, the stream is dead. The node closes it and dials again (compare openraft#1770). */
+/** A stream is considered dead if nothing arrives on it while the member's machine accepts this many consecutive TCP probes. The node then closes it and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
-/** Replaces `stallsPerStream` on a deaf node. With heavy packet loss, a machine rarely accepts this many TCP probes in a row. */
+/** Used instead of `stallsPerStream` on a deaf node (see `deafAfterMs`). With heavy packet loss, this many consecutive TCP probes rarely succeed. */
 export const stallsPerStreamDeaf = 6;
 
 // --- link quality ---
 
-/** Weight of one probe in the smoothed loss. With this weight, the value reflects about the last twelve probes. */
+/** Weight of each probe in the smoothed loss rate, which therefore reflects roughly the last twelve probes. */
 export const lossWeight = 1 / 8;
-/** If nothing arrives on a good link for this long, the path was probably interrupted or the other process was stopped, so the lost probes do not make the link lossy. */
+/** If a good link is silent for this long, the path was probably interrupted or the other process was stopped, so the lost probes do not mark the link as lossy. */
 export const brokenAfterMs = 5_000;
-/** Number of consecutive probes that must be answered in time after an interruption before earlier losses are forgotten. With 80 % packet loss, this almost never happens. */
-export const pardonAnswers = 4;
-/** Number of probes that can fail before `pardonAnswers` is reached. They may have been sent during the interruption. */
-export const pardonMisses = 3;
-/** If a link has been silent for longer than this, a node does not evaluate its loss. Shorter silences are normal on a lossy link: with 80 % packet loss, one in four TCP segments is lost six times in a row, which takes 12.8 s (RFC 6298). */
+/** Number of consecutive successful probes needed to reset a link's loss rate after an interruption. With 80% packet loss, this almost never happens. */
+export const lossResetProbes = 4;
+/** Number of failed probes tolerated before `lossResetProbes` is reached. They may have been sent during the interruption. */
+export const lossResetMissesMax = 3;
+/** A node stops evaluating a link's loss rate once the link has been silent for this long. Shorter gaps are normal on a lossy link: with 80% packet loss, one in four TCP segments is lost six times in a row, which takes 12.8 s (RFC 6298). */
 export const silenceJudgedMs = 15_000;
-/** Smoothed loss above which a link is probed at the shortest interval. */
+/** Smoothed loss rate above which a link is probed at the minimum interval. */
 export const doubtfulLoss = 0.1;
-/** Smoothed loss above which silence counts only as evidence of a stall. On a good path, two lost probes in a row stay below this value, and three exceed it. */
+/** Smoothed loss rate above which silence counts only as evidence of a stall. On a good path, it takes three consecutive lost probes to exceed this value. */
 export const weakSilenceLoss = 0.3;
-/** Smoothed loss above which a link becomes lossy, after `lossyAfterMs`. */
+/** Smoothed loss rate above which a link is marked as lossy, after `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** A link becomes lossy only if its loss stays above `lossyFrom` for this long. With 20 % packet loss, two observers measured such a loss simultaneously for 6 s in only one of 1282 two-minute runs. */
+/** How long a link's loss rate must stay above `lossyFrom` before it is marked as lossy. With 20% packet loss, two observers both measured such a rate for 6 s in only one of 1282 two-minute runs. */
 export const lossyAfterMs = 10_000;
-/** Smoothed loss below which a lossy link becomes good again, after `lossyQuarantineMs`. */
+/** Smoothed loss rate below which a lossy link is marked as good again, after `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
-/** A lossy link becomes good again only if its loss stays below `lossyUntil` for this long. The time doubles with each relapse, so that the link does not flap. */
+/** How long a lossy link's loss rate must stay below `lossyUntil` before it is marked as good again. The time doubles with each relapse to prevent flapping. */
 export const lossyQuarantineMs = 30_000;
-/** Maximum value to which `lossyQuarantineMs` grows after several relapses. */
+/** Upper limit for `lossyQuarantineMs` after repeated relapses. */
 export const lossyQuarantineMaxMs = 16 * 60_000;
-/** A node forgets the relapses of a link after this long without a new one. */
+/** A link's relapse count is reset after this long without a relapse. */
 export const lossyForgetMs = 60 * 60_000;
 
 // --- suspicion ---
 
-/** Share of a member's observers that must accuse the member to confirm a suspicion: ceil(2K/3) of 2K observers on K rings. */
+/** Fraction of a member's observers that must accuse it to confirm a suspicion: ceil(2K/3) of 2K observers on K rings. */
 export const observersShare = 1 / 3;
 /** Minimum number of observers that must accuse a member to confirm a suspicion, if that many are alive. */
 export const observersMin = 2;
-/** Time that a member has to refute a confirmed suspicion if its machine refuses connections, which means that the process is gone. This is enough for several round trips, even over a relay. */
+/** Time a member is given to refute a confirmed suspicion if its machine refuses connections, which means that the process has exited. This is enough for several round trips, even over a relay. */
 export const goneHoldMs = 400;
-/** Time that a member has to refute a confirmed suspicion if its machine does not answer. */
+/** Time a member is given to refute a confirmed suspicion if its machine is not responding. */
 export const silentHoldMs = 1000;
-/** Time that a member has to refute a confirmed suspicion if its machine still accepts connections. Its process may be stopped, swapping or in a long garbage collection. */
+/** Time a member is given to refute a confirmed suspicion if its machine still accepts connections. Its process may be stopped, swapping or in a long garbage collection pause. */
 export const stalledHoldMs = 8000;
-/** Minimum time that a degraded member has to refute a suspicion, unless its process is gone. With heavy packet loss, a TCP connection can be silent for a minute. */
+/** Minimum time a degraded member is given to refute a suspicion, unless its process has exited. With heavy packet loss, a TCP connection can be silent for a minute. */
 export const degradedHoldMs = 60_000;
-/** If the time to refute ends for several suspects within this period, they are declared dead together. Each link is probed about once in this period. */
+/** Suspects whose suspicion timeouts expire within this window are declared dead together. Each link is probed about once in this time. */
 export const verdictBatchMs = 2000;
-/** Minimum duration of an unconfirmed suspicion. It is multiplied by max(1, log10 N) for N members. The value is half of Lifeguard's minimum, because probes run over streams. */
+/** Minimum timeout for an unconfirmed suspicion, multiplied by max(1, log10 N) for N members. This is half of Lifeguard's minimum, because probes run over streams. */
 export const suspicionMinMs = 2000;
-/** Maximum duration of an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
+/** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
-/** If a node still receives messages from a suspect after this long, it vouches for the suspect. The suspect has probably not received the accusation, because a refutation takes only a few round trips. */
+/** If a node is still receiving messages from a suspect after this long, it vouches for the suspect. The suspect has probably not received the accusation, because a refutation takes only a few round trips. */
 export const vouchAfterMs = 1000;
-/** A node is deaf if more than half of its neighbours have sent it nothing for this long. */
+/** A node considers itself deaf (unable to receive reliably) if it has received nothing from more than half of its neighbours for this long. */
 export const deafAfterMs = 4000;
-/** A node that has heard from nobody for this long counts as isolated, not as deaf. */
+/** A node that has received nothing from any member for this long considers itself isolated rather than deaf. */
 export const isolatedAfterMs = 30_000;
 /** Maximum number of accusations kept with a record. Even in the largest clusters, six accusations confirm a suspicion. */
 export const accusationsMax = 8;
 
 // --- local health ---
 
-/** If a tick is delayed by more than this, the node was stalled, and the silence of other members during the delay does not count against them. */
+/** If a timer fires more than this late, the node assumes that it was stalled and does not count the delay against other members. */
 export const lateToleranceMs = 150;
 /** Highest (worst) local health score. Timeouts grow with the score (Lifeguard, section IV-A). */
 export const awarenessMax = 8;
 
 // --- gossip and anti-entropy ---
 
-/** A node collects changes for this long, and then sends them together. */
+/** How long a node batches changes before sending them. */
 export const gossipWindowMs = 50;
-/** Number of consecutive digests from a neighbour that must differ before the tables are compared. A single difference may only mean that an update is still on its way. */
+/** Number of consecutive digest mismatches with a neighbour that trigger a table comparison. A single mismatch may just mean that an update is still in transit. */
 export const digestMissesMax = 2;
 /** Number of buckets in the table digest. If one record differs, only 1/32 of the table is transferred. */
 export const digestBuckets = 32;
-/** Minimum interval between two table comparisons with the same neighbour. An honest neighbour waits longer, because it asks only after two probes with different digests. */
+/** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour waits longer, because it requests one only after two digest mismatches. */
 export const comparisonIntervalMs = 500;
 /** Maximum number of records in one message: 256 records of about 500 bytes stay far below gRPC's limit of 4 MiB. */
 export const recordsPerMessageMax = 256;
-/** Maximum total size of the records in one message, in bytes. It keeps messages far below gRPC's limit, even if the records are large. */
+/** Maximum total size of the records in one message, in bytes. This keeps messages far below gRPC's limit, even if the records are large. */
 export const recordBytesPerMessageMax = 1024 * 1024;
 
 // --- dialling ---
 
-/** Delay before the first retry of an address. */
+/** Delay before the first retry of a failed connection attempt. */
 export const dialRetryMinMs = 250;
-/** Maximum delay between two attempts to dial an address. A node never stops dialling, so it reaches a machine at most this long after the machine has come back. */
+/** Maximum delay between connection attempts to an address. A node never stops retrying, so it reconnects within this time once a machine is back online. */
 export const dialRetryMaxMs = 3000;
-/** A dial that has neither succeeded nor failed after this long counts as failed. This is only a safeguard, because the transport has a shorter timeout. */
+/** Timeout for a connection attempt. This is only a safeguard, because the transport has a shorter timeout. */
 export const dialGiveUpMs = 25_000;
-/** A node waits this long before it dials a new ring neighbour. While many members join at once, the neighbours change with each new member. */
+/** Delay before connecting to a new ring neighbour. When many members join at once, each one changes the set of neighbours. */
 export const edgeSettleMs = 500;
-/** Of two members, the one with the lower ID dials first. The other member dials only if there is still no stream after this long. */
+/** How long the member with the higher ID waits for the other member to connect before opening the stream itself. */
 export const higherIdDialDelayMs = 400;
-/** Maximum number of handshakes that a node starts per second, after a burst of `dialBurst`. */
+/** Maximum number of handshakes a node starts per second, after a burst of `dialBurst`. */
 export const dialsPerSecond = 5;
-/** Maximum number of handshakes that a node starts in a burst. A small cluster can form immediately, but a rebooting network switch does not cause a storm of handshakes. */
+/** Maximum number of handshakes a node starts in a burst. This lets a small cluster form immediately but prevents a handshake storm when a network switch reboots. */
 export const dialBurst = 10;
-/** Maximum number of simultaneous dials. If busy machines make handshakes slow, additional dials would only add load. */
+/** Maximum number of concurrent connection attempts. When handshakes are slow because machines are busy, more attempts would only add load. */
 export const dialsInFlightMax = 5;
-/** Interval at which each node dials one absent member, chosen at random, so that partitions heal. */
+/** Interval at which each node tries to connect to a randomly chosen absent member, so that partitions heal. */
 export const healIntervalMs = 5000;
 
 // --- table ---
 
-/** Maximum number of members in one table. A node rejects further members, to limit its memory use. */
+/** Maximum size of the member table. A node rejects further members to limit its memory use. */
 export const membersMax = 4096;
-/** A member that was never admitted is forgotten this long after its death. A machine that is off for a weekend is still remembered. */
+/** How long a dead member stays in the table if it was never admitted. This is long enough for a machine that is off for a weekend. */
 export const reapDeadMs = 7 * 24 * 3600_000;
-/** A member that was never admitted is forgotten this long after it has left. */
+/** How long a member that has left stays in the table if it was never admitted. */
 export const reapLeftMs = 24 * 3600_000;
-/** Maximum number of members that ended and were never admitted. The oldest are forgotten first, because each needs about 35 kB with its accusations, and a node with the cluster key could invent thousands. */
+/** Maximum number of dead or departed members kept in the table if they were never admitted. The oldest are dropped first. Each takes about 35 kB with its accusations, and a node with the cluster key could forge thousands. */
 export const endedStrangersMax = 256;
-/** Interval at which a node looks for members to forget. */
+/** Interval between checks for expired member records. */
 export const reapIntervalMs = 60_000;
-/** Maximum number of forgotten members whose last epoch is kept, so that old records do not bring them back. The oldest are dropped first. */
+/** Maximum number of tombstones. A tombstone stores a forgotten member's last epoch, so that old records cannot bring the member back. The oldest are dropped first. */
 export const tombstonesMax = 4096;
 
 // --- contents of a record ---
 
 /** Maximum size of one signed claim, in bytes. */
 export const claimBytesMax = 16 * 1024;
-/** Maximum size of all tags of one member as JSON, in bytes. */
+/** Maximum total size of a member's tags as JSON, in bytes. */
 export const tagBytesMax = 4096;
-/** Maximum length of a single text in a claim, in characters. */
+/** Maximum length of a string in a claim, in characters. */
 export const textLengthMax = 512;
 /** Maximum number of capabilities in one claim. */
 export const capabilitiesMax = 64;
@@ -188,15 +188,15 @@ export const capabilitiesMax = 64;
 export const servicesMax = 32;
 /** Maximum number of evidence entries in one service report. */
 export const evidenceMax = 16;
-/** Maximum number of lossy links that one node can report. It is the same as the maximum number of streams. */
+/** Maximum number of lossy links a node can report. This equals the maximum number of streams. */
 export const lossyMax = streamsMax;
 /** Maximum number of problems in one claim. */
 export const problemsMax = 8;
-/** Maximum number of previous clusters in one claim. If a cluster has been recovered more often, the claim leaves out the oldest ones. */
+/** Maximum number of previous clusters in one claim. If a cluster has been recovered more times than this, the oldest are omitted. */
 export const formerClustersMax = 8;
-/** Largest epoch, incarnation or size that is accepted. At one change per millisecond, a counter would take three centuries to reach this value. */
+/** Largest accepted epoch, incarnation or size. At one change per millisecond, a counter would take three centuries to reach this value. */
 export const absurdCount = 10 ** 13;
-/** Maximum amount by which an incarnation may exceed the last known one of the same epoch. This allows one change per second for a year. */
+/** Maximum increase over the last known incarnation within an epoch. This allows one change per second for a year. */
 export const incarnationJumpMax = 40_000_000;
-/** Maximum number of duplicate identities that a node remembers, so that it reports each only once. */
+/** Maximum number of duplicate identities a node remembers to avoid reporting them twice. */
 export const duplicatesRememberedMax = 1000;

@@ -1,6 +1,8 @@
-// Measures the quality of one link: its round-trip time (RFC 6298, section 2), its smoothed loss, and whether it is lossy. `lossy` changes
+// Measures a link's quality: its round-trip time (RFC 6298, section 2), its smoothed loss rate, and whether it is lossy. `lossy` changes
 // slowly in both directions, so that links do not flap.
 import {
+  lossResetMissesMax,
+  lossResetProbes,
   lossWeight,
   lossyAfterMs,
   lossyForgetMs,
@@ -8,8 +10,6 @@ import {
   lossyQuarantineMaxMs,
   lossyQuarantineMs,
   lossyUntil,
-  pardonAnswers,
-  pardonMisses,
   probeTimeoutFirstMs,
   probeTimeoutMaxMs,
   probeTimeoutMinMs,
@@ -19,23 +19,23 @@ export class LinkQuality {
   #srttMs: number | undefined;
   #varianceMs = 0;
   #loss = 0;
-  #lossThere = 0;
+  #remoteLoss = 0;
   #sinceMs: number | undefined;
   #lossy = false;
-  /** Number of probes that must still be answered in a row before earlier losses are forgotten. */
-  #toProve = 0;
-  /** Number of probes that may still fail before earlier losses are forgotten. */
-  #chances = 0;
+  /** Consecutive successful probes still needed to reset the loss rate. */
+  #successesNeeded = 0;
+  /** Failed probes still tolerated before the pending reset is cancelled. */
+  #missesLeft = 0;
   #relapses = 0;
   #lastRelapseMs = Number.NEGATIVE_INFINITY;
 
-  /** Smoothed round-trip time in milliseconds; undefined before the first answer. */
+  /** Smoothed round-trip time in milliseconds; undefined before the first reply. */
   get rttMs(): number | undefined {
     return this.#srttMs;
   }
-  /** Share of late or lost probes, from 0 to 1. The two ends of the link measure separately, and the higher value counts. */
+  /** Fraction of late or lost probes, from 0 to 1. The two ends of the link measure separately, and the higher value counts. */
   get loss(): number {
-    return Math.max(this.#loss, this.#lossThere);
+    return Math.max(this.#loss, this.#remoteLoss);
   }
   /** The loss that this end has measured. It is sent to the other end. */
   get ownLoss(): number {
@@ -53,13 +53,13 @@ export class LinkQuality {
 
   answered(rttMs: number): void {
     this.#measure(rttMs);
-    this.#prove();
+    this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
     // The other end has probably stopped probing, because this end is probing. Reduce the loss that the other end measured earlier.
-    this.#lossThere -= this.#lossThere * lossWeight;
+    this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 
-  /** Called when an answer has arrived after the timeout. The probe counts as lost, but the next timeouts are longer. */
+  /** Called when a reply arrives after the timeout. The probe counts as lost, but the next timeouts are longer. */
   answeredLate(rttMs: number): void {
     this.#measure(rttMs);
   }
@@ -76,8 +76,8 @@ export class LinkQuality {
 
   missed(): void {
     // Probes that were sent before the path recovered may still fail.
-    if (this.#toProve > 0) this.#toProve = this.#chances > 0 ? pardonAnswers : 0;
-    this.#chances -= 1;
+    if (this.#successesNeeded > 0) this.#successesNeeded = this.#missesLeft > 0 ? lossResetProbes : 0;
+    this.#missesLeft -= 1;
     this.#loss += (1 - this.#loss) * lossWeight;
   }
 
@@ -87,33 +87,33 @@ export class LinkQuality {
       if (this.#srttMs === undefined) this.#varianceMs = rttMs / 2;
       this.#srttMs = rttMs;
     }
-    this.#lossThere = loss;
+    this.#remoteLoss = loss;
   }
 
-  /** Called when a ping from the other end has arrived. Reduces the loss that this end has measured. */
+  /** Called when a ping arrives from the other end. Reduces the loss that this end has measured. */
   heard(): void {
-    this.#prove();
+    this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
   }
 
-  /** Called after the path was probably interrupted. The losses are forgotten once enough consecutive probes have been answered. */
-  pardon(): void {
-    this.#toProve = pardonAnswers;
-    this.#chances = pardonMisses;
+  /** Called after the path was probably interrupted. The loss rate is reset once enough consecutive probes succeed. */
+  scheduleLossReset(): void {
+    this.#successesNeeded = lossResetProbes;
+    this.#missesLeft = lossResetMissesMax;
   }
 
-  #prove(): void {
-    if (this.#toProve === 0) return;
-    this.#toProve -= 1;
-    if (this.#toProve === 0) this.forgive();
+  #countSuccess(): void {
+    if (this.#successesNeeded === 0) return;
+    this.#successesNeeded -= 1;
+    if (this.#successesNeeded === 0) this.resetLoss();
   }
 
-  /** Forgets all losses and the `lossy` state, because the member or the path was gone and the losses say nothing about the link. */
-  forgive(): void {
+  /** Resets the loss rate and the `lossy` state, because the member or the path was down and the losses say nothing about the link. */
+  resetLoss(): void {
     if (this.#lossy) this.#relapses = Math.max(0, this.#relapses - 1);
     this.#lossy = false;
     this.#loss = 0;
-    this.#lossThere = 0;
+    this.#remoteLoss = 0;
     this.#sinceMs = undefined;
   }
 

@@ -49,7 +49,7 @@ export class LocalHealth {
     return attendedMs + this.#shiftMs;
   }
 
-  /** Raises the score after a stall, a missing answer from a helper, or an accusation. */
+  /** Raises the score after a stall, a missing reply from a helper, or an accusation. */
   worse(): void {
     this.#score = Math.min(awarenessMax, this.#score + 1);
   }

@@ -14,7 +14,7 @@ export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
 export function isEnded(state: MemberState): boolean {
   return state === 'dead' || state === 'left';
 }
-/** True for members that answer, even over lossy links. */
+/** True for members that respond, even over lossy links. */
 export function isReachable(state: MemberState): boolean {
   return state === 'alive' || state === 'degraded';
 }
@@ -68,7 +68,7 @@ export interface Claim extends MemberDescription {
   readonly id: string;
   /** Boot counter. The agent saves it before it sends the first packet. */
   readonly epoch: number;
-  /** Random text for each boot, which distinguishes two machines with the same identity. */
+  /** Random string for each boot, which distinguishes two machines with the same identity. */
   readonly boot: string;
   /** Increases with each change and each refutation, and starts at 1 in each epoch. */
   readonly incarnation: number;
@@ -89,8 +89,8 @@ export interface SignedClaim {
  * The evidence that an observer can report about a member, weakest first.
  * - `heard`: the observer still receives messages from the member, and vouches for it.
  * - `stalled`: the member is silent, but its machine accepts connections, or the link was already lossy.
- * - `silent`: neither the member nor its machine answers.
- * - `gone`: the machine refuses connections, so the process is gone.
+ * - `silent`: neither the member nor its machine responds.
+ * - `gone`: the machine refuses connections, so the process has exited.
  */
 export const evidences = ['heard', 'stalled', 'silent', 'gone'] as const;
 export type Evidence = (typeof evidences)[number];

@@ -1,7 +1,7 @@
 // The membership state machine of one node, which includes failure detection, gossip and anti-entropy.
 
 import { Counters } from './counters.ts';
-import { heard, isDeaf, judgeLink, perform, tcpProbed } from './failure-detection.ts';
+import { evaluateLink, heard, isDeaf, perform, tcpProbed } from './failure-detection.ts';
 import { reapIntervalMs } from './limits.ts';
 import { LocalNode } from './local-node.ts';
 import type { MemberDescription, MemberRecord } from './member.ts';
@@ -15,7 +15,7 @@ export interface MembershipOptions {
   readonly id: string;
   /** Boot epoch, which the caller has already increased and saved. */
   readonly epoch: number;
-  /** Random text that identifies this boot. */
+  /** Random string that identifies this boot. */
   readonly boot: string;
   readonly description: Omit<MemberDescription, 'lossy'>;
   /** The saved table; empty at the first start. */
@@ -31,7 +31,7 @@ export interface Contact {
   /** True if this node monitors the member. */
   readonly watched: boolean;
   readonly rttMs: number | undefined;
-  /** Share of late or lost answers, 0 to 1. */
+  /** Fraction of late or lost replies, 0 to 1. */
   readonly loss: number;
   readonly lossy: boolean;
   /** Milliseconds since the last sign of life, direct or reported by a helper; undefined if there was none. */
@@ -196,8 +196,8 @@ export class Membership {
   #tick(nowMs: number): void {
     const node = this.#node;
     const { gossip, health, prober, streams, table } = node;
-    const buried = table.bury(() => isDeaf(node, nowMs), nowMs);
-    announce(node, buried, nowMs);
+    const deaths = table.expireSuspects(() => isDeaf(node, nowMs), nowMs);
+    announce(node, deaths, nowMs);
     const healthMultiplier = 1 + health.score;
     for (const action of prober.tick(streams.ids(), healthMultiplier, nowMs)) perform(node, action, nowMs);
     for (const id of streams.tick(healthMultiplier, nowMs)) node.disconnect(id);
@@ -256,7 +256,7 @@ export class Membership {
     for (const id of table.at(address)) {
       if (streams.has(id) || !prober.watches(id)) continue;
       prober.hurry(id, nowMs);
-      // The machine refuses connections, so the process is gone.
+      // The machine refuses connections, so the process has exited.
       if (refused) accuse(this.#node, id, 'gone', nowMs);
     }
   }
@@ -272,7 +272,7 @@ export class Membership {
         hearRecords(node, message.records, from, nowMs);
         const records = gossip.take(from);
         streams.send(from, { kind: 'ack', seq: message.seq, digest: this.digest, records });
-        judgeLink(node, from, nowMs);
+        evaluateLink(node, from, nowMs);
         this.#compare(from, message.digest);
         break;
       }
@@ -282,7 +282,7 @@ export class Membership {
         if (rttMs !== undefined) {
           this.counters.probed(rttMs);
           health.better();
-          judgeLink(node, from, nowMs);
+          evaluateLink(node, from, nowMs);
         }
         this.#compare(from, message.digest);
         break;

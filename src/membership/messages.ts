@@ -8,7 +8,7 @@ export type MembershipMessage =
       readonly seq: number;
       /** Digest of the sender's table. */
       readonly digest: number;
-      /** The sender's measurements of the link: the round-trip time in milliseconds (0 if unknown), and the share of lost probes. */
+      /** The sender's measurements of the link: the round-trip time in milliseconds (0 if unknown), and the fraction of lost probes. */
       readonly rttMs: number;
       readonly loss: number;
       readonly records: readonly CarriedRecord[];
@@ -29,8 +29,8 @@ export type MembershipMessage =
       readonly reached: boolean;
     }
   /**
-   * Gossip, or an answer in anti-entropy. `buckets` lists the buckets whose records the sender has now sent completely; the receiver
-   * answers with the records that the sender lacks. In gossip messages, `buckets` is empty.
+   * Gossip, or an anti-entropy response. `buckets` lists the buckets whose records the sender has now sent completely; the receiver
+   * replies with the records that the sender lacks. In gossip messages, `buckets` is empty.
    */
   | {
       readonly kind: 'records';
@@ -51,7 +51,7 @@ export type MembershipInput =
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
   /** A process with the identity `id` and an earlier boot epoch is running, although a stream to a later boot is open. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
-  /** A dial failed. `refused` means that the machine is up but nothing listens on the port. */
+  /** A dial failed. `refused` means that the machine is up but nothing is listening on the port. */
   | { readonly kind: 'unreachable'; readonly address: string; readonly refused: boolean }
   | { readonly kind: 'tcp-probed'; readonly address: string; readonly outcome: TcpProbeOutcome }
   /** This node has dialled one of its own addresses. */

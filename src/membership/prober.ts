@@ -29,16 +29,16 @@ interface Probe {
   /** Sequence number of the current probe; 0 if there is none. */
   seq: number;
   sentAtMs: number;
-  /** The last direct ping. Even a late answer to it is used to measure the round-trip time. */
+  /** The last direct ping. Even a late reply to it is used to measure the round-trip time. */
   last: { readonly seq: number; readonly sentAtMs: number };
   deadlineMs: number;
   helpersAsked: number;
-  /** Number of helpers that have not answered yet. */
+  /** Number of helpers that have not replied yet. */
   helpersLeft: number;
   probeTcp: TcpProbeOutcome | undefined;
   /** Time at which an unanswered ping is sent again (see `pingAgainMs`). */
   againAtMs: number;
-  /** Time at which monitoring started. It counts as a sign of life, so that a new neighbour has the full time to answer. */
+  /** Time at which monitoring started. It counts as a sign of life, so that a new neighbour has the full time to reply. */
   readonly watchedSinceMs: number;
   /** Time of the last message from the member. */
   heardAtMs: number;
@@ -78,8 +78,8 @@ export type ProbeAction =
       readonly kind: 'silent';
       readonly subject: string;
       readonly evidence: Evidence;
-      /** Number of helpers that have not answered, not even with a NACK. Silent helpers suggest that this node is faulty (Lifeguard). */
-      readonly muteHelpers: number;
+      /** Number of helpers that have not replied, not even with a NACK. Silent helpers suggest that this node is faulty (Lifeguard). */
+      readonly silentHelpers: number;
     };
 
 export class Prober {
@@ -143,14 +143,14 @@ export class Prober {
     else if (probe && probe.helpersAsked === 0) probe.deadlineMs = nowMs;
   }
 
-  /** Called when a message has arrived from a member. The message also answers pending indirect probes of this member. */
+  /** Called when a message arrives from a member. The message also answers pending indirect probes of this member. */
   heard(from: string, nowMs: number): ProbeAction[] {
     const probe = this.#probes.get(from);
     if (probe) {
       // A good link that was silent for this long was probably interrupted, so its recent losses can be forgotten. This does not apply to a
       // lossy link, which can be silent for just as long because of TCP retransmissions.
       const wasGood = probe.lossWhenHeard < doubtfulLoss;
-      if (wasGood && nowMs - probe.heardAtMs > brokenAfterMs) probe.quality.pardon();
+      if (wasGood && nowMs - probe.heardAtMs > brokenAfterMs) probe.quality.scheduleLossReset();
       probe.heardAtMs = nowMs;
       probe.lossWhenHeard = probe.quality.loss;
       probe.stalls = 0;
@@ -166,7 +166,7 @@ export class Prober {
   }
 
   /**
-   * Called when a ping has arrived from the other end of the link. The ping proves that the member is alive, so this node postpones its own
+   * Called when a ping arrives from the other end of the link. The ping proves that the member is alive, so this node postpones its own
    * next probe.
    */
   pinged(from: string, rttMs: number, loss: number, nowMs: number): void {
@@ -178,7 +178,7 @@ export class Prober {
     probe.nextAtMs = nowMs + this.#intervalMs(probe) * probeYield;
   }
 
-  /** Called when a ping has been answered. Returns the round-trip time, or undefined if the answer was late. */
+  /** Called when a ping is acknowledged. Returns the round-trip time, or undefined if the reply was late. */
   acked(from: string, seq: number, nowMs: number): number | undefined {
     const probe = this.#probes.get(from);
     if (!probe || probe.last.seq !== seq || seq === 0) return undefined;
@@ -191,7 +191,7 @@ export class Prober {
     return late ? undefined : rttMs;
   }
 
-  /** Called when a helper has reported its result. Returns true if this ended a probe, because the helper has reached the member. */
+  /** Called when a helper reports its result. Returns true if this ended a probe because the helper reached the member. */
   reported(subject: string, seq: number, reached: boolean, nowMs: number): boolean {
     const probe = this.#probes.get(subject);
     if (!probe || probe.seq !== seq) return false;
@@ -204,7 +204,7 @@ export class Prober {
     return true;
   }
 
-  /** Called when a TCP probe has ended. Returns the number of consecutive TCP probes that were accepted while the stream was silent. */
+  /** Called when a TCP probe finishes. Returns the number of consecutive TCP probes that were accepted while the stream was silent. */
   tcpProbed(subject: string, outcome: TcpProbeOutcome, nowMs: number): number {
     const probe = this.#probes.get(subject);
     if (!probe) return 0;
@@ -224,7 +224,7 @@ export class Prober {
     return connected ? { kind: 'ping', to: subject, seq: this.#seq } : { kind: 'reach', subject };
   }
 
-  /** Called when a stream to `id` has opened. Starts the indirect probes that were waiting for it. */
+  /** Called when a stream to `id` opens. Starts the indirect probes that were waiting for it. */
   met(id: string): ProbeAction[] {
     return [...this.#relays].flatMap(([seq, { subject }]) =>
       subject === id ? [{ kind: 'ping', to: id, seq } as const] : [],
@@ -320,9 +320,9 @@ export class Prober {
     // Silence on a lossy link is weaker evidence than silence on a good link.
     const weak = probeTcp === 'accepted' || probe.quality.loss > weakSilenceLoss;
     const evidence = probeTcp === 'refused' ? 'gone' : weak ? 'stalled' : 'silent';
-    const muteHelpers = probeTcp === 'refused' ? 0 : Math.max(0, helpersLeft);
+    const silentHelpers = probeTcp === 'refused' ? 0 : Math.max(0, helpersLeft);
     this.#rest(probe, nowMs);
-    actions.push({ kind: 'silent', subject: id, evidence, muteHelpers });
+    actions.push({ kind: 'silent', subject: id, evidence, silentHelpers });
   }
 
   #rest(probe: Probe, nowMs: number): void {

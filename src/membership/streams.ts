@@ -189,8 +189,7 @@ export class Streams {
   }
 
   /**
-   * If there are too many streams, returns the one to close: the stream that is not needed permanently and has been unused for the longest
-   * time.
+   * If there are too many streams, returns the one to close: the least recently used temporary stream.
    */
   spare(): string | undefined {
     if (this.#open.size <= streamsMax) return undefined;

@@ -1,4 +1,4 @@
-// Computes how much time a suspect has to refute the accusations before it is declared dead (SWIM, section 4.2; Lifeguard, section IV-B).
+// Computes how long a suspect is given to refute the accusations before it is declared dead (SWIM, section 4.2; Lifeguard, section IV-B).
 import {
   degradedHoldMs,
   goneHoldMs,

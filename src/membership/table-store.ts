@@ -18,7 +18,7 @@ export interface TableStore {
   close(): Promise<void>;
 }
 
-/** Converts a record to the format on disk. */
+/** Converts a record to its on-disk format. */
 export function savedFrom({ signed, accusations, state }: MemberRecord): SavedRecord {
   return { signed, accusations, dead: state === 'dead' };
 }

@@ -77,7 +77,7 @@ export class Table {
   readonly #endedAtMs = new Map<string, number>();
   readonly #lossy = new LossyReports();
   #held: ReadonlySet<string> = new Set();
-  /** Members that have been forgotten since the last call of `reap`. */
+  /** Members that have been forgotten since the last call to `reap`. */
   readonly #forgotten: string[] = [];
 
   constructor(id: string, seal: Seal) {
@@ -167,10 +167,10 @@ export class Table {
 
   /**
    * Declares suspects dead if they have not refuted the accusations in time.
-   * @param isDeaf whether this node probably has a fault itself. If so, the time to refute starts again for each suspect that only this
+   * @param isDeaf whether this node probably has a fault itself. If so, the suspicion timer restarts for each suspect that only this
    * node accuses
    */
-  bury(isDeaf: () => boolean, nowMs: number): readonly Change[] {
+  expireSuspects(isDeaf: () => boolean, nowMs: number): readonly Change[] {
     const changes: Change[] = [];
     if (nowMs < this.nextDeathMs()) return changes;
     for (const id of this.#suspectedAtMs.keys()) {
@@ -184,8 +184,8 @@ export class Table {
   }
 
   /**
-   * Time at which `bury` must be called next; infinity if there are no suspects. A failed network switch should cause a single event, not
-   * one per member (Rapid, section 4.2). `bury` therefore waits up to `verdictBatchMs` for other suspects whose time ends soon, and for
+   * When to call `expireSuspects` next; infinity if there are no suspects. A failed network switch should cause a single event, not one per
+   * member (Rapid, section 4.2). `expireSuspects` therefore waits up to `verdictBatchMs` for other suspects about to time out, and for
    * members that have just become silent.
    */
   nextDeathMs(): number {
@@ -205,8 +205,8 @@ export class Table {
 
   /** True if any observer reports the member as silent or gone. */
   #isCalledSilent(id: string): boolean {
-    const words = this.#records.get(id)?.accusations ?? [];
-    return words.some(({ evidence }) => evidence === 'silent' || evidence === 'gone');
+    const reports = this.#records.get(id)?.accusations ?? [];
+    return reports.some(({ evidence }) => evidence === 'silent' || evidence === 'gone');
   }
 
   /** Marks a member from the saved table as dead again, if it is still accused. */
@@ -340,9 +340,9 @@ export class Table {
   }
 
   #deathMs(id: string): number {
-    const words = this.#records.get(id)?.accusations.map(each => each.evidence) ?? [];
+    const reports = this.#records.get(id)?.accusations.map(each => each.evidence) ?? [];
     const needed = this.#observersNeeded();
-    const lifeMs = suspicionLifeMs(words, needed, this.#records.size, this.#isDegraded(id));
+    const lifeMs = suspicionLifeMs(reports, needed, this.#records.size, this.#isDegraded(id));
     return (this.#suspectedAtMs.get(id) ?? Number.POSITIVE_INFINITY) + lifeMs;
   }
 

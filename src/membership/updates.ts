@@ -84,7 +84,7 @@ export function accuse(node: LocalNode, id: string, evidence: Evidence, nowMs: n
 /** Saves changed records, gossips them to all neighbours except `from`, and reports them to the agent. */
 export function announce(node: LocalNode, changes: readonly Change[], nowMs: number, from?: string): void {
   for (const { before, after } of changes) {
-    if (before?.state === 'dead' && after.state !== 'dead') node.prober.quality(after.id)?.forgive();
+    if (before?.state === 'dead' && after.state !== 'dead') node.prober.quality(after.id)?.resetLoss();
     node.effects.push({ kind: 'save', records: [after] }, { kind: 'changed', before, after });
     if (before?.signed !== after.signed || before.accusations !== after.accusations)
       node.gossip.news(after.id, from, nowMs);

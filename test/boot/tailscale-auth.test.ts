@@ -112,7 +112,7 @@ const temporary: readonly Case[] = [
     'an unreachable API',
     () => {},
     1,
-    /127\.0\.0\.1:9 cannot be reached \(.+\); retrying/,
+    /cannot reach 127\.0\.0\.1:9 \(.+\); retrying/,
     ...['--timeout', '2s', '--api-url', 'http://127.0.0.1:9'],
   ],
   [
@@ -122,7 +122,7 @@ const temporary: readonly Case[] = [
       tailscaled.state = 'Starting';
     },
     1,
-    /no answer from its control server/,
+    /waiting for a response from its control server/,
     ...['--timeout', '1s'],
   ],
   [
@@ -136,19 +136,19 @@ const temporary: readonly Case[] = [
     'rate limiting (429), after which the next attempt succeeds',
     api({ tokens: [complaint(429, 'slow down'), goodToken] }),
     0,
-    /is limiting requests \(HTTP 429: slow down\); retrying/,
+    /is rate-limiting requests \(HTTP 429: slow down\); retrying/,
   ],
   [
     'a server error (500), after which the next attempt succeeds',
     api({ keys: [complaint(500, 'internal server error'), complaint(503, 'no'), goodKey] }),
     0,
-    /has an internal error \(HTTP 500: internal server error\); retrying[\s\S]*503/,
+    /returned a server error \(HTTP 500: internal server error\); retrying[\s\S]*503/,
   ],
   [
     'an invalid answer, after which the next attempt succeeds',
     api({ tokens: [{ status: 200, body: '<html>sign in to the hotel, canary</html>' }, goodToken] }),
     0,
-    /bytes that are not an access token; retrying/,
+    /bytes\): expected an access token; retrying/,
   ],
 ];
 

@@ -39,7 +39,7 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
 
   const stages: readonly [Status['BackendState'], RegExp][] = [
     ['NoState', /tailscaled has just started/],
-    ['Starting', /no answer from its control server yet\nhint: check the network of this machine/],
+    ['Starting', /waiting for a response from its control server\nhint: check this machine's network/],
     ['NeedsLogin', /not signed in to a tailnet \(NeedsLogin\)\nhint: run "tailscale-auth"/],
     ['NeedsMachineAuth', /waiting for approval .*\nhint: approve it in the admin console/],
     ['Stopped', /switched off \(Stopped.*\nhint: run "tailscale-auth" or "tailscale up"/],
@@ -71,7 +71,7 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
     assert.equal(exitCode, 7);
     assert.match(
       stderr,
-      /tailscaled is not running: nothing listens on .*\nhint: check "systemctl status tailscaled"/,
+      /tailscaled is not running: nothing is listening on .*\nhint: check "systemctl status tailscaled"/,
     );
   });
 
@@ -79,7 +79,10 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
     bench.tailscaled.broken = { status: 200, body: '{"Version": 3}' };
     const { exitCode, stderr } = await wait(bench, '--timeout', '200ms');
     assert.equal(exitCode, 7);
-    assert.match(stderr, /status request has an unexpected format \(Version: .*\)\nhint: check the version/);
+    assert.match(
+      stderr,
+      /unexpected response from tailscaled to the status request \(Version: .*\)\nhint: check the version/,
+    );
   });
 
   onBench('it is an error if no interface has the tailnet address', async bench => {
@@ -105,7 +108,7 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
     const { exitCode, stderr } = await run;
     assert.equal(exitCode, 0, stderr);
     assert.equal(stderr.match(/NeedsLogin\)/g)?.length, 1);
-    assert.equal(stderr.match(/no answer from/g)?.length, 1);
+    assert.equal(stderr.match(/waiting for a response from/g)?.length, 1);
   });
 
   onBench('an invalid duration is a usage error', async bench => {

@@ -57,7 +57,7 @@ test('the job waits while the NFS server is off, and the agent keeps responding'
   const before = await lines();
   await server.powerOff();
   await until(member, { what: 'the agent to report that the server does not respond' }, async () => {
-    return (await clusterctl(member, ['service', 'show', 'home'])).stdout.includes('/home does not respond');
+    return (await clusterctl(member, ['service', 'show', 'home'])).stdout.includes('/home is not responding');
   });
   assert.match(await control('members'), /alive/);
   await server.powerOn();

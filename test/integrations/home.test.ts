@@ -65,7 +65,7 @@ test('the volume is created once all members that are alive have joined the pool
 
 test('no empty volume is created while the files are on a machine that is off', () => {
   const steps = stepsOfA({ copies: ['c'], states: { c: 'dead' }, peers: ['b'] });
-  assert.deepEqual(steps, ['waiting for c to return, with a copy of the files']);
+  assert.deepEqual(steps, ['waiting for c to come back online with a copy of the files']);
 });
 
 test('the volume is not changed before GlusterFS has noticed that a machine is off', () => {

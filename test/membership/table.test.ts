@@ -76,8 +76,8 @@ test('a healthy member can refute a single false accusation in time', () => {
   const table = tableOf(4);
   const claim = claimOf(idOf(1));
   table.hear(carried(claim, [accusation(claim, idOf(2), 'gone')]), 0);
-  const buried = table.bury(() => false, silentHoldMs);
-  assert.deepEqual(buried, []);
+  const deaths = table.expireSuspects(() => false, silentHoldMs);
+  assert.deepEqual(deaths, []);
   table.hear(carried({ ...claim, incarnation: 2 }), silentHoldMs);
   assert.equal(table.get(claim.id)?.state, 'alive');
 });
@@ -91,7 +91,7 @@ test('suspects are declared dead together if their time to refute ends almost si
   };
   const dead = (nowMs: number) =>
     table
-      .bury(() => false, nowMs)
+      .expireSuspects(() => false, nowMs)
       .filter(({ after }) => after.state === 'dead')
       .map(({ after }) => after.id);
   suspect(1, 'silent', 0);
@@ -195,7 +195,7 @@ test('a dead member that was never admitted is forgotten after a while, and old 
   };
   die(1);
   die(2);
-  table.bury(() => false, silentHoldMs);
+  table.expireSuspects(() => false, silentHoldMs);
   assert.deepEqual([table.get(idOf(1))?.state, table.get(idOf(2))?.state], ['dead', 'dead']);
   table.hold([idOf(2)]);
   assert.deepEqual(table.reap(silentHoldMs + reapDeadMs - 1), []);

@@ -168,7 +168,7 @@ test('after tailscaled is killed and started again, the node and its address are
   await b.kill();
   const waited = await b.boot('wait-for-tailscale', '--timeout', '300ms');
   assert.equal(waited.exitCode, 7);
-  assert.match(waited.stderr, /tailscaled is not running: nothing listens/);
+  assert.match(waited.stderr, /tailscaled is not running: nothing is listening/);
   await b.start();
   assert.equal((await b.boot('wait-for-tailscale', '--timeout', '30s')).exitCode, 0);
   const { Self: self } = await tailnet.seenBy(b);

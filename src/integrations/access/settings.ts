@@ -1,4 +1,4 @@
-// The settings of the service `access`: who may look at the cluster or change it over the tailnet. Pure.
+// The settings of the service `access`: who may view or change the cluster over the tailnet. Pure.
 import { z } from 'zod';
 import { accessEntriesMax } from '../limits.ts';
 import { readable, settingsError } from '../settings-file.ts';

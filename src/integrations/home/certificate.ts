@@ -1,4 +1,4 @@
-// The certificate with which GlusterFS proves that a machine belongs to the cluster. All members create the same certificate from a key in
+// The certificate that GlusterFS uses to prove that a machine belongs to the cluster. All members create the same certificate from a key in
 // the cluster state.
 import 'reflect-metadata';
 import { createPrivateKey, createPublicKey } from 'node:crypto';
@@ -15,11 +15,11 @@ import { systemctl } from './systemctl.ts';
 const keyStart = Buffer.from('302e020100300506032b657004220420', 'hex');
 const algorithm = { name: 'Ed25519' };
 /** The roles `storage` and `mount` run in parallel, and both create the certificate if it is missing. */
-const turn = new SerialQueue();
+const queue = new SerialQueue();
 
 /** @throws Waiting while the leader has not created the key yet */
 export function ensureCertificate(host: Host, view: ClusterView): Promise<void> {
-  return turn.run(async () => {
+  return queue.run(async () => {
     if (await hasCertificate(host, view)) return;
     const { key, certificate } = await credentialsIn(view);
     await host.ensureFolder('/var/lib/glusterd', { mode: 0o755 });

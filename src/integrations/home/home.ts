@@ -90,12 +90,13 @@ async function capabilities(host: Host): Promise<string[]> {
   return ['home-storage', `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
 }
 
-/** Adds to the report that files are being copied, or that this is unknown. */
+/** Marks the report if files are still being copied, or if the copy status is unknown. */
 async function withCopying(host: Host, report: ServiceReport): Promise<ServiceReport> {
   if (report.state !== 'ready') return report;
   const count = await filesToHeal(host).catch(() => undefined);
   if (count === 0) return report;
-  const detail = count === undefined ? report.detail : 'copying changed files to the members that lack them';
+  const detail =
+    count === undefined ? report.detail : 'copying changed files to the members that are missing them';
   return { ...report, detail, evidence: [...(report.evidence ?? []), incompleteMark] };
 }
 
@@ -108,7 +109,7 @@ function missingCopies(view: ClusterView): string {
     .map(({ name }) => name)
     .sort()
     .join(' and ');
-  return `nobody can change files in /home, because ${names} and their copies are unavailable: start at least one of these machines`;
+  return `files in /home cannot be changed because ${names} and their copies are unavailable: start at least one of these machines`;
 }
 
 const settings: SettingsChecker = {
@@ -127,17 +128,20 @@ const settings: SettingsChecker = {
     if (before.storage === after.storage) return { settings: { ...after }, changes: [], harms: [] };
     const changes = [`home folders: ${after.storage} (was: ${before.storage})`];
     if (before.storage === 'none')
-      changes.push('this hides the files that are now in /home on each member, including SSH keys');
-    else changes.push('this takes effect on each member when no job or login there uses /home any more');
+      changes.push('this will hide the files currently in /home on each member, including SSH keys');
+    else
+      changes.push(
+        'this will take effect on each member once its jobs and login sessions have stopped using /home',
+      );
     if (after.storage === 'replicated' && able < homeCopies)
       changes.push(
-        `there will be only one copy, because ${able} of the ${homeCopies} necessary members have glusterfs-server`,
+        `there will be only one copy, because glusterfs-server is installed on only ${able} of the ${homeCopies} members required`,
       );
     return { settings: { ...after }, changes, harms: [] };
   },
 };
 
-/** Evidence that some files are missing in one of the copies, or that this is unknown. */
+/** Evidence that some files are missing from one of the copies, or that this is unknown. */
 const incompleteMark = 'incomplete';
 
 /**

@@ -39,7 +39,7 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, files.mountUnit))) return;
-  // Stop the unit first. If somebody uses the folders, the unit stays enabled, in case the operator changes the settings back.
+  // Stop the unit first. If the folders are in use, the unit stays enabled, in case the operator changes the settings back.
   await systemctl(host, 'stop', unit);
   await systemctl(host, 'disable', unit);
   await host.removeFile(files.mountUnit);
@@ -119,9 +119,9 @@ async function mount(host: Host, text: string): Promise<void> {
     await host.writeFile(volumesFolder, hint, { mode: 0o600 });
     return systemctl(host, 'start', unit);
   }
-  // If the client process of GlusterFS has exited (ENOTCONN), the folders have to be mounted again.
+  // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted.
   const isBroken = (await statHome(host)).stderr.includes('not connected');
-  // A restart fails while somebody uses the folders, and the next pass tries again.
+  // A restart fails while the folders are in use, and the next pass tries again.
   if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
 }
 
@@ -141,21 +141,21 @@ function isWanted({ source, type }: Present, text: string): boolean {
   return text.replace(/^What=(.+)\/$/m, 'What=$1').includes(`\nWhat=${source.replace(/(.)\/$/, '$1')}\n`);
 }
 
-/** Asks the mounted file system for its size. Fails if the storage does not answer. */
+/** Asks the mounted file system for its size. Fails if the storage is not responding. */
 function statHome(host: Host): Promise<Outcome> {
   // The error message must not be translated.
   const command = ['LC_ALL=C', 'stat', '--file-system', '--format', '%a %b %S', homeFolder];
   return host.run('env', command, { timeoutMs: homeAnswerTimeoutMs });
 }
 
-/** The free space as text for the operator, rounded so that the report rarely changes. @throws ServiceError if the storage does not answer */
+/** The free space for display, rounded so that the report rarely changes. @throws ServiceError if the storage is not responding */
 async function freeSpace(host: Host): Promise<string> {
   const { exitCode, stdout } = await statHome(host);
   if (exitCode !== 0)
     throw new ServiceError(
       'home-unavailable',
       false,
-      `${homeFolder} does not respond, so programs that use it hang: check the machines that store the home folders`,
+      `${homeFolder} is not responding, so programs that use it will hang: check the machines that store the home folders`,
     );
   const [free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   const gib = (blocks: number) => Number(((blocks * blockBytes) / 2 ** 30).toPrecision(2));

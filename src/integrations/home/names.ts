@@ -8,7 +8,7 @@ export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volu
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */
 export const glusterdPort = 24_007;
-/** The folder for the volumes of Kubernetes, within the shared home folders. */
+/** The folder for Kubernetes volumes, within the shared home folders. */
 export const volumesFolder = '/home/.kubernetes';
 export const files = {
   /** This member's copy of the home folders. It contains ordinary files, which can be recovered without GlusterFS. */

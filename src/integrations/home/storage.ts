@@ -34,7 +34,7 @@ interface Observed {
   readonly volume: Volume | undefined;
   /** Addresses of the machines in the GlusterFS pool. */
   readonly peers: readonly string[];
-  /** Addresses of the machines that GlusterFS considers connected, although they do not respond. */
+  /** Addresses of the machines that GlusterFS considers connected, although they are not responding. */
   readonly silent: readonly string[];
   readonly hasFolder: boolean;
   /** Addresses of the other storage members whose glusterd accepts connections. */
@@ -86,7 +86,7 @@ export const storageReconciler: Reconciler<Desired, Observed> = {
       return [action('certificate', 'create the certificate', host => ensureCertificate(host, desired.view))];
     if (!observed.hasFolder)
       return [
-        // Let every user create a folder here, as in /tmp, because root on a member has no rights in the volume.
+        // Let every user create a folder here, as in /tmp, because root on a member has no privileges in the volume.
         action('volume', `create ${files.copy}`, host => host.ensureFolder(files.copy, { mode: 0o1777 })),
       ];
     if (!observed.isRunning)
@@ -112,7 +112,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     'client.ssl': 'on',
     'server.ssl': 'on',
     'server.root-squash': 'on',
-    // Number of seconds for which writes hang when a storage member dies. The default is 42.
+    // How many seconds writes hang when a storage member dies. The default is 42.
     'network.ping-timeout': '10',
     // Number of seconds between searches for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
@@ -140,7 +140,10 @@ function planVolume(
   // A change would wait for the unreachable machines, and GlusterFS would reject all other changes for minutes.
   if (silent.length > 0)
     return [
-      waiting('volume', `waiting for GlusterFS to detect the loss of contact with ${silent.join(' and ')}`),
+      waiting(
+        'volume',
+        `waiting for GlusterFS to detect that it has lost contact with ${silent.join(' and ')}`,
+      ),
     ];
   const change = (summary: string, command: string) =>
     action('volume', summary, host => gluster(host, command));
@@ -150,7 +153,10 @@ function planVolume(
     // Never create an empty volume while the files exist on a machine that is off.
     if (copiesAway.length > 0)
       return [
-        waiting('volume', `waiting for ${copiesAway.join(' or ')} to return, with a copy of the files`),
+        waiting(
+          'volume',
+          `waiting for ${copiesAway.join(' or ')} to come back online with a copy of the files`,
+        ),
       ];
     if (isIncomplete || awaited.some(each => !peers.includes(each)))
       return [waiting('volume', 'waiting for GlusterFS on the other members')];

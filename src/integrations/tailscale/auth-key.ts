@@ -71,7 +71,7 @@ const tokenShape = z.object({
   tags: z.string().default(''),
 });
 const keyShape = z.object({ id: z.string().default(''), key: z.string().min(1) });
-const complaintShape = z.object({ message: z.string().optional(), error: z.string().optional() });
+const errorShape = z.object({ message: z.string().optional(), error: z.string().optional() });
 
 /**
  * Creates a single-use key for one machine. The node will have these tags and will not be ephemeral.
@@ -92,10 +92,10 @@ export async function createAuthKey({
     shape: tokenShape,
     what: 'an access token',
     signal,
-    refusal: (host, said) =>
+    refusal: (host, detail) =>
       new AuthKeyError(
         'bad-client',
-        `${host} rejected the OAuth client (${said})`,
+        `${host} rejected the OAuth client (${detail})`,
         'create an OAuth client with the scope auth_keys in the admin console, and set its ID and secret as TAILSCALE_OAUTH_CLIENT_ID and TAILSCALE_OAUTH_CLIENT_SECRET',
       ),
   });
@@ -110,9 +110,9 @@ export async function createAuthKey({
     shape: keyShape,
     what: 'a key',
     signal,
-    refusal: (host, said, status) => {
-      const message = `${host} refused to create a key (${said})`;
-      if (/\btags?\b/i.test(said)) {
+    refusal: (host, detail, status) => {
+      const message = `${host} refused to create a key (${detail})`;
+      if (/\btags?\b/i.test(detail)) {
         const has = token.tags === '' ? '' : `; this client has ${token.tags}`;
         const fix = `in the admin console, give the OAuth client exactly the requested tags (${tags.join(', ')}) or a tag that owns them, and list them in tagOwners in the tailnet policy${has}`;
         return new AuthKeyError('tag-not-owned', message, fix);
@@ -132,11 +132,11 @@ interface Post<Shape extends z.ZodType> {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string | URLSearchParams;
   readonly shape: Shape;
-  /** Description of the expected answer. */
+  /** Description of the expected response. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
-  /** Returns the error for an answer other than 200. */
-  readonly refusal: (host: string, said: string, status: number) => AuthKeyError;
+  /** Returns the error for a status other than 200. */
+  readonly refusal: (host: string, detail: string, status: number) => AuthKeyError;
 }
 
 async function post<Shape extends z.ZodType>(
@@ -157,33 +157,33 @@ async function post<Shape extends z.ZodType>(
     const { message } = ((error as Error).cause ?? error) as Error;
     throw new AuthKeyError(
       'unavailable',
-      `${host} cannot be reached (${message})`,
-      `check the internet connection and the DNS server of this machine with "tailscale netcheck", and its clock (it shows ${new Date().toISOString()})`,
+      `cannot reach ${host} (${message})`,
+      `check this machine's internet connection and DNS with "tailscale netcheck", and check its clock (currently ${new Date().toISOString()})`,
     );
   }
-  const said = saidIn(status, text);
+  const detail = errorDetail(status, text);
   if (status === 429 || status >= 500) {
-    const why = status === 429 ? 'is limiting requests' : 'has an internal error';
-    throw new AuthKeyError('unavailable', `${host} ${why} (${said})`, 'wait a few minutes, then try again');
+    const why = status === 429 ? 'is rate-limiting requests' : 'returned a server error';
+    throw new AuthKeyError('unavailable', `${host} ${why} (${detail})`, 'wait a few minutes, then try again');
   }
-  if (status !== 200) throw refusal(host, said, status);
+  if (status !== 200) throw refusal(host, detail, status);
   try {
     return shape.parse(JSON.parse(text));
   } catch {
-    // Do not show the answer: it may contain a secret in an unknown format.
+    // Do not show the response: it may contain a secret in an unknown format.
     throw new AuthKeyError(
       'unavailable',
-      `${host} sent an invalid answer: ${text.length} bytes that are not ${what}`,
-      'check the URL of the API, and whether a captive portal or a proxy answers instead',
+      `${host} sent an invalid response (${text.length} bytes): expected ${what}`,
+      'check the API URL, and make sure that a captive portal or proxy is not intercepting the request',
     );
   }
 }
 
 /** The HTTP status and the server's error message. */
-function saidIn(status: number, text: string): string {
+function errorDetail(status: number, text: string): string {
   let words = '';
   try {
-    const { message, error } = complaintShape.parse(JSON.parse(text));
+    const { message, error } = errorShape.parse(JSON.parse(text));
     words = message ?? error ?? '';
   } catch {}
   words = words.replace(/\s+/g, ' ').slice(0, apiMessageLengthMax);

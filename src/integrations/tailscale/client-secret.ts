@@ -1,11 +1,11 @@
-// Parses the secret of an OAuth client. As in Tailscale's own programs, options may follow the secret:
+// Parses an OAuth client secret. As in Tailscale's own programs, options may follow the secret:
 // "tskey-client-…?ephemeral=false&preauthorized=true" (tailscale.com/kb/1215). The options apply when a key is created, and are not part of
 // the secret.
 import { isPrivateWay } from './auth-key.ts';
 
 export interface ClientSecret {
   readonly secret: string;
-  /** False if an administrator has to approve each new device; true by default. */
+  /** False if an administrator must approve each new device; true by default. */
   readonly isPreauthorized: boolean;
   /** URL of the API; undefined unless the option baseURL sets it. */
   readonly apiUrl: string | undefined;

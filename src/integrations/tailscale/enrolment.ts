@@ -64,7 +64,7 @@ export type EnrolmentVerdict =
   /** There is no usable record, or the hardware has no serial number. */
   | 'unknown'
   | 'same'
-  /** The state of tailscaled was created on another machine. */
+  /** tailscaled's state was created on another machine. */
   | 'cloned'
   /** The machine is the same, but it has since become a different tailnet node. */
   | 'renewed';

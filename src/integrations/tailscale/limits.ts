@@ -1,22 +1,22 @@
 // Limits for tailscaled and Tailscale's API, with their units and reasons.
 
-/** Timeout for a request to tailscaled. tailscaled answers from memory, so if it takes longer, it is hanging. */
+/** Timeout for requests to tailscaled. It serves them from memory, so a longer delay means that it has hung. */
 export const localApiTimeoutMs = 5000;
-/** Maximum number of characters of an invalid answer to include in an error message. */
+/** Maximum number of characters of an invalid response to include in an error message. */
 export const shownAnswerLength = 120;
-/** Issue a notice this many days before the node key expires. */
+/** Number of days before node key expiry at which a notice is shown. */
 export const keyExpiryNoticeDays = 30;
-/** Turn the notice into a warning this many days before the node key expires. A week gives the operator time to react. */
+/** Number of days before node key expiry at which the notice becomes a warning. A week gives the operator time to react. */
 export const keyExpiryWarningDays = 7;
-/** Turn the warning into an error this many days before the node key expires. Without a valid key, nobody can reach the node through the tailnet. */
+/** Number of days before node key expiry at which the warning becomes an error. Without a valid key, the node is unreachable over the tailnet. */
 export const keyExpiryErrorDays = 1;
 /** Maximum number of peers to name in one warning. */
 export const peersNamedMax = 5;
-/** Timeout for a request to Tailscale's API. It is long enough for a slow connection. */
+/** Timeout for Tailscale API requests. This is long enough for a slow connection. */
 export const apiTimeoutMs = 15_000;
-/** Maximum number of characters of an API error message to include in our own error message. */
+/** Maximum number of characters to quote from a Tailscale API error message. */
 export const apiMessageLengthMax = 200;
-/** Lifetime of an auth key, in seconds. Each key is created for one machine that is waiting for it. The value is from Tailscale's own example. */
+/** Auth key lifetime, in seconds. Each key is created on demand for a single machine. The value comes from Tailscale's own example. */
 export const authKeyLifeS = 300;
-/** Maximum length of a key's description, in characters. Tailscale's API rejects longer ones. */
+/** Maximum length of a key description, in characters. The Tailscale API rejects longer ones. */
 export const keyDescriptionLengthMax = 50;

@@ -11,12 +11,12 @@ import type { Stage } from './stage.ts';
 /** Socket path in Debian's and Tailscale's packages. */
 export const defaultSocket = '/run/tailscale/tailscaled.sock';
 
-/** tailscaled did not answer, or its answer was invalid. */
+/** tailscaled did not respond, or its response was invalid. */
 export class LocalApiError extends Error {
   override readonly name = 'LocalApiError';
-  /** What this means for the machine's way to the tailnet, with the fix. */
+  /** The tailnet connection stage that this error implies, with the fix. */
   readonly stage: Stage;
-  /** HTTP status, if there was an answer. */
+  /** HTTP status, if there was a response. */
   readonly status: number | undefined;
 
   constructor(name: Stage['name'], message: string, fix: string, status?: number) {
@@ -38,7 +38,7 @@ export interface WhoIs {
 /** If a method fails, it rejects with a {@link LocalApiError}. */
 export interface LocalApi {
   readonly socket: string;
-  /** @param options with `peers: false`, the answer is small even in a large tailnet */
+  /** @param options with `peers: false`, the response is small even in a large tailnet */
   status(options?: { readonly peers?: boolean }): Promise<Status>;
   /** Finds the device for an `IP` or `IP:port`; undefined if no device in this tailnet has that address. */
   whois(address: string): Promise<WhoIs | undefined>;
@@ -66,7 +66,7 @@ export function tailscaleLocalApi(socket: string = defaultSocket): LocalApi {
 }
 
 const seeLog =
-  'check "journalctl -u tailscaled -n 30"; if tailscaled hangs, run "systemctl restart tailscaled"';
+  'check "journalctl -u tailscaled -n 30"; if tailscaled is hung, run "systemctl restart tailscaled"';
 
 async function get<T extends z.ZodType>(socketPath: string, path: string, shape: T): Promise<z.infer<T>> {
   const what = `the ${path.split('?')[0]} request`;
@@ -88,14 +88,14 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     if (signal.aborted)
       throw new LocalApiError(
         'not-answering',
-        `tailscaled at ${socketPath} did not answer ${what} within ${localApiTimeoutMs / 1000} s`,
+        `tailscaled at ${socketPath} did not respond to ${what} within ${localApiTimeoutMs / 1000} s`,
         seeLog,
       );
     throw unreachable(socketPath, error as NodeJS.ErrnoException);
   }
   const shown = answer.replace(/\s+/g, ' ').trim().slice(0, shownAnswerLength) || '(empty)';
   if (status !== 200) {
-    const message = `tailscaled at ${socketPath} answered ${what} with HTTP ${status}: ${shown}`;
+    const message = `tailscaled at ${socketPath} responded to ${what} with HTTP ${status}: ${shown}`;
     if (status === 401 || status === 403) throw new LocalApiError('denied', message, asRoot, status);
     throw new LocalApiError('not-answering', message, seeLog, status);
   }
@@ -106,7 +106,7 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     const why = issue ? `${issue.path.join('.')}: ${issue.message}` : `not JSON: ${shown}`;
     throw new LocalApiError(
       'not-answering',
-      `tailscaled's answer to ${what} has an unexpected format (${why})`,
+      `unexpected response from tailscaled to ${what} (${why})`,
       'check the version with "tailscale version": ClusterOS supports 1.80 to 1.102',
     );
   }
@@ -119,17 +119,13 @@ function unreachable(socket: string, { code, message }: NodeJS.ErrnoException): 
     return new LocalApiError(
       'no-socket',
       `tailscaled is not running: socket ${socket} does not exist`,
-      'install tailscale and run "systemctl enable --now tailscaled"; if its socket has another path, set it with --socket or integrations.tailscale.socket',
+      'install tailscale and run "systemctl enable --now tailscaled"; if it uses a different socket, set the path with --socket or integrations.tailscale.socket',
     );
   if (code === 'EACCES' || code === 'EPERM')
-    return new LocalApiError(
-      'denied',
-      `this user has no permission to access tailscaled at ${socket}`,
-      asRoot,
-    );
+    return new LocalApiError('denied', `cannot access tailscaled at ${socket}: permission denied`, asRoot);
   return new LocalApiError(
     'not-answering',
-    `tailscaled is not running: nothing listens on ${socket} (${code ?? message})`,
+    `tailscaled is not running: nothing is listening on ${socket} (${code ?? message})`,
     'check "systemctl status tailscaled" and "journalctl -u tailscaled -n 30"',
   );
 }

@@ -1,4 +1,4 @@
-// Shapes of the answers from tailscaled's LocalAPI, with only the fields that are used here (ipn/ipnstate, ipn and tailcfg of tailscale.com
+// Schemas for tailscaled's LocalAPI responses, with only the fields that are used here (ipn/ipnstate, ipn and tailcfg of tailscale.com
 // v1.102.3). Additional fields are ignored; a field of the wrong type is an error. Go writes an empty list as null, and omits empty fields.
 import { z } from 'zod';
 

@@ -31,8 +31,8 @@ const stagesBefore: Readonly<
   NoState: ['starting', 'tailscaled has just started', ''],
   Starting: [
     'starting',
-    'tailscaled has no answer from its control server yet',
-    `check the network of this machine ("ip route", "tailscale netcheck") and ${seeLog}`,
+    'tailscaled is waiting for a response from its control server',
+    `check this machine's network ("ip route", "tailscale netcheck") and ${seeLog}`,
   ],
   InUseOtherUser: ['needs-login', 'tailscaled is in use by another user of this machine', seeLog],
   NeedsLogin: [
@@ -79,13 +79,13 @@ export function stageOf(
       `tailscaled is running, but its address ${first} is not assigned to any interface of this machine`,
       TUN
         ? 'check "ip address show tailscale0" and "journalctl -u tailscaled -n 30"'
-        : 'remove --tun=userspace-networking from the flags of tailscaled (/etc/default/tailscaled): with it, no program can listen on the address',
+        : 'remove --tun=userspace-networking from the tailscaled flags in /etc/default/tailscaled: it prevents programs from listening on the address',
     );
   if (tag !== undefined && !Self.Tags.includes(tag))
     return stage(
       'untagged',
       `this machine ${Self.Tags.length > 0 ? `has ${Self.Tags.join(', ')}` : 'has no tag'}: without ${tag}, the other members reject it`,
-      `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, with a key or an OAuth client that may assign it, and run "tailscale-auth --renew"`,
+      `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
     );
   const addresses = Self.TailscaleIPs.filter(address => bound.has(address));
   return { name: 'ready', text: `on the tailnet as ${first}`, fix: '', addresses };

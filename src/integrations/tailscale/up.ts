@@ -11,7 +11,7 @@ export interface UpRequest {
   readonly hostname: string;
   /** Empty for Tailscale's control server. */
   readonly loginServer: string;
-  /** Whether to sign in again although the machine is already on the tailnet. */
+  /** Whether to sign in again even if the machine is already on the tailnet. */
   readonly isRenewal: boolean;
   /** Maximum time that the command waits for the connection to the tailnet, in seconds. */
   readonly timeoutS: number;
@@ -37,13 +37,13 @@ export function upArguments(request: UpRequest): string[] {
 /**
  * When `tailscale up` fails with "requires mentioning all non-default flags", extracts the flags that must be passed again. Returns
  * undefined for any other error.
- * @param said the arguments of the failed command, which the error message repeats
+ * @param args the arguments of the failed command, which the error message repeats
  */
-export function settingsToKeep(refusal: string, said: readonly string[]): string[] | undefined {
+export function settingsToKeep(refusal: string, args: readonly string[]): string[] | undefined {
   const [, line] =
     /requires mentioning all\s+non-default flags[\s\S]*?\n\s*tailscale up ([^\n]*)/.exec(refusal) ?? [];
   if (line === undefined) return undefined;
-  const names = new Set(said.map(nameOf));
+  const names = new Set(args.map(nameOf));
   return wordsOf(line).filter(word => word.startsWith('--') && !names.has(nameOf(word)));
 }
 

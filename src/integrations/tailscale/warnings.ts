@@ -39,14 +39,14 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
     warnings.push({
       code: 'cloned-state',
       severity: 'error',
-      text: 'tailscaled has the state of another machine: both machines are the same tailnet node and compete for its address',
+      text: 'tailscaled has the state of another machine: both machines are the same tailnet node and are competing for its address',
       fix: 'on the copy, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", which would also sign out the original',
     });
   if (enrolment === 'renewed')
     warnings.push({
       code: 'ephemeral',
       severity: 'warning',
-      text: 'the tailnet node of this machine has changed since it signed in: the old node was removed from the tailnet, or its key was for ephemeral nodes',
+      text: "this machine's tailnet node has changed since it signed in: the old node was removed from the tailnet or used an ephemeral key",
       fix: 'sign in with a key that is not ephemeral, for example with an OAuth client in /etc/clusteros/tailscale.env, and remove the old node in the admin console',
     });
   if (self) warnings.push(...keyWarnings(self, nowMs));
@@ -55,7 +55,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'untagged',
       severity: 'error',
       text: `${nameOf(self)} ${self.Tags.length === 0 ? 'belongs to a user and has no tag' : `has ${self.Tags.join(', ')}`}: without ${tag}, the other members cannot find it`,
-      fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, with a key or an OAuth client that may assign it, and run "tailscale-auth"`,
+      fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth"`,
     });
   // `Relay` is the device's home region, even if no packets go there.
   const relayed = membersIn(status, tag).filter(
@@ -68,7 +68,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'relay-only',
       severity: 'notice',
       text: `no direct connection to ${names.join(', ')}${more}: traffic goes through a relay, which is slower`,
-      fix: 'allow UDP port 41641 in both directions on both ends; "tailscale netcheck" and "tailscale ping NAME" show what blocks it',
+      fix: 'allow UDP port 41641 in both directions on both ends; "tailscale netcheck" and "tailscale ping NAME" show what is blocking it',
     });
   }
   for (const text of Health)
@@ -91,7 +91,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
       {
         code: 'key-expired',
         severity: 'error',
-        text: `the tailnet key of ${nameOf(self)} has expired: no peer can reach it through the tailnet`,
+        text: `the tailnet key for ${nameOf(self)} has expired: no peer can reach it through the tailnet`,
         fix: 'run "tailscale-auth" on this machine, from its console if necessary; disabling key expiry now does not help',
       },
     ];
@@ -101,7 +101,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
       code: 'key-expires',
       severity:
         leftDays <= keyExpiryErrorDays ? 'error' : leftDays <= keyExpiryWarningDays ? 'warning' : 'notice',
-      text: `the tailnet key of ${nameOf(self)} expires on ${self.KeyExpiry.slice(0, 10)}`,
+      text: `the tailnet key for ${nameOf(self)} expires on ${self.KeyExpiry.slice(0, 10)}`,
       fix: 'give the node a tag with "tailscale-auth" (keys of tagged nodes do not expire), or disable key expiry for it in the admin console before the key expires',
     },
   ];

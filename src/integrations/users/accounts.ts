@@ -143,7 +143,7 @@ async function updateUser(host: Host, { name, home, shell, groups }: User): Prom
 
 async function deleteUser(host: Host, name: string, uid: number): Promise<void> {
   if ((await localUser(host, name))?.uid !== uid) return;
-  // userdel rejects a user with running processes. pkill exits with 1 if there are none.
+  // userdel refuses to delete a user with running processes. pkill exits with 1 if there are none.
   await run(host, 'pkill', ['--signal', 'KILL', '--uid', String(uid)], [0, 1]);
   await host.pause(processEndMs);
   await run(host, 'userdel', [name]);
@@ -166,7 +166,7 @@ async function localGroups(host: Host) {
   );
 }
 
-/** @throws Error with the output of the program if it fails */
+/** @throws Error with the program's output if it fails */
 async function run(host: Host, program: string, args: readonly string[], expected: readonly number[] = [0]) {
   const { exitCode, stdout, stderr } = await host.run(program, args, { timeoutMs: accountTimeoutMs });
   if (!expected.includes(exitCode))

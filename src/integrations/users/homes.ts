@@ -6,7 +6,7 @@ import type { User } from './settings.ts';
 
 /**
  * Only the user may read a new home folder. The user's own group may enter it, because SLURM reads containers in shared home folders with
- * the rights of this group.
+ * this group's permissions.
  */
 const umask = '0067';
 

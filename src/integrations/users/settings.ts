@@ -119,7 +119,7 @@ export function changesBetween(before: UserSettings, after: UserSettings): reado
   return [...new Set([...was.keys(), ...is.keys()])].flatMap(each => {
     const [then, now] = [was.get(each), is.get(each)];
     if (then === now) return [];
-    if (now === undefined) return [`${each} is removed, and the files stay`];
+    if (now === undefined) return [`${each} is removed (files are kept)`];
     return [then === undefined ? `${each} is new: ${now}` : `${each}: ${now} (was: ${then})`];
   });
 }

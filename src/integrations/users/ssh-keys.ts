@@ -33,7 +33,7 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
   await reloadSshd(host);
   return (await keyFiles(host))?.includes(folder) === false
     ? [
-        `sshd ignores the SSH keys from ClusterOS: add ${folder}/%u to AuthorizedKeysFile in /etc/ssh/sshd_config, then run "systemctl reload ssh"`,
+        `sshd is ignoring the SSH keys managed by ClusterOS: add ${folder}/%u to AuthorizedKeysFile in /etc/ssh/sshd_config, then run "systemctl reload ssh"`,
       ]
     : [];
 }

@@ -69,7 +69,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
     // Remove the keys of removed users first, so that they cannot log in again. The second call reports the problems.
     await matchSshKeys(host, await withTheirId(host, wanted.users));
     const accountProblems = await matchAccounts(host, listFile, wanted);
-    // An account with the same name but another ID belongs to somebody else.
+    // An account with the same name but a different ID belongs to somebody else.
     const users = await withTheirId(host, wanted.users);
     const problems = [...accountProblems, ...(await matchSshKeys(host, users))];
     const storage = homeSettingsIn(view)?.storage ?? 'none';

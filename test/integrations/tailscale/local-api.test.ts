@@ -18,11 +18,11 @@ for (const [what, broken, stage, message] of [
     'with a field of the wrong type',
     answer('{"Version":"1","BackendState":"Running","Self":{"ID":7}}'),
     'not-answering',
-    /the status request has an unexpected format .*Self\.ID/,
+    /unexpected response from tailscaled to the status request .*Self\.ID/,
   ],
   ['without permission', answer('status access denied', 403), 'denied', /HTTP 403: status access denied/],
   ['with an error', answer('', 500), 'not-answering', /HTTP 500: \(empty\)/],
-  ['missing', 'silent', 'not-answering', /did not answer the status request within 5 s/],
+  ['missing', 'silent', 'not-answering', /did not respond to the status request within 5 s/],
 ] as const)
   test(`an answer that is ${what} is an error`, { timeout: 30_000 }, async () => {
     const fake = await FakeTailscaled.start();
