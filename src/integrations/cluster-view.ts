@@ -50,8 +50,8 @@ export interface ViewNode {
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];
   /**
-   * Set while an operator is draining the node, so that no new work starts there. Work that is still running at `requeueAtMs` (wall clock;
-   * 0 for never) moves to other nodes.
+   * Set while an operator is draining the node, so that it stops accepting new work. Work that is still running at `requeueAtMs` (wall
+   * clock; 0 for never) moves to other nodes.
    */
   readonly drain?: { readonly reason: string; readonly requeueAtMs: number };
 }
@@ -129,7 +129,7 @@ export interface ClusterView {
   readonly wallMs: number;
   /**
    * Whether the leader has confirmed within the last few seconds that this view contained all log entries that were committed at that time.
-   * False until the first confirmation after the agent has started. Always false on observers, which do not hear from the leader.
+   * False until the first confirmation after the agent has started. Always false on observers, which the leader does not contact.
    */
   readonly isCurrent: boolean;
   readonly operations: readonly OperationView[];

@@ -1,4 +1,4 @@
-// The interface for copying a role's state folder to nodes that may have to take over the role. The agent implements it
+// The interface for copying a role's state folder to nodes that may need to take over the role. The agent implements it
 // (agent/replication/state-copies.ts).
 
 import type { Counterpart } from './counterparts.ts';

@@ -10,7 +10,7 @@ import { ServiceError } from './service-error.ts';
 
 export interface Fence {
   /**
-   * Saves the token of `assignment` on the disk, if it is the newest token for the role.
+   * Saves the token of `assignment` to disk, if it is the newest token for the role.
    * @throws ServiceError `stale-token` for an older token
    */
   admit(host: Host, assignment: Assignment): Promise<void>;
@@ -18,10 +18,10 @@ export interface Fence {
 
 /** Creates a fence that stores its tokens in `file`. The folder of `file` must exist. */
 export function fenceIn(file: string): Fence {
-  const turn = new SerialQueue();
+  const mutex = new SerialQueue();
   return {
     // Roles are reconciled in parallel and share this file, so change it for one role at a time.
-    admit: (host, assignment) => turn.run(() => admitNext(host, file, assignment)),
+    admit: (host, assignment) => mutex.run(() => admitNext(host, file, assignment)),
   };
 }
 
@@ -30,7 +30,7 @@ async function admitNext(host: Host, file: string, { service, role, token }: Ass
   const key = `${service}/${role}`;
   const newest = tokens[key] ?? 0;
   if (token < newest) {
-    const detail = `rejected an outdated assignment of the role ${service} ${role}: its token is ${token}, but this node has already used token ${newest}`;
+    const detail = `rejected an outdated ${service} ${role} role assignment: its token is ${token}, but this node has already used token ${newest}`;
     throw new ServiceError('stale-token', true, detail);
   }
   if (token > newest)

@@ -49,10 +49,10 @@ export interface Host {
    * for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
-  /** PID from a pid file; undefined if no process has this PID, or if another program has reused it. */
+  /** PID from a PID file; undefined if no process has this PID, or if another program has reused it. */
   runningPid(pidFile: string, program: string): Promise<number | undefined>;
   /**
-   * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because a daemon removes its pid file before it
+   * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because a daemon removes its PID file before it
    * exits.
    */
   isRunning(pid: number, program: string): Promise<boolean>;

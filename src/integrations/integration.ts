@@ -40,7 +40,7 @@ export interface SettingsChecker {
    * who then changed a single setting would reset all others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /** Checks requested settings, as far as this machine can. Returns their effect, or the reason why they are rejected. */
+  /** Checks requested settings, as far as this machine can. Returns their effect, or why they were rejected. */
   judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
 }
 

@@ -47,7 +47,7 @@ function joinOf(
   const open: Decision = { kind: 'open-operation', operation: 'join', service, role, node, token, steps };
   const report = reportOf(nodes, assignment);
   if (!latest) {
-    // The log keeps only a limited number of ended operations, so the join of a ready node may be missing. Do not open it again.
+    // The log keeps only a limited number of finished operations, so the join of a ready node may be missing. Do not open it again.
     const history = operations.filter(({ outcome }) => outcome !== 'running').length;
     return report && report.state !== 'starting' && history >= joinHistoryMin ? [] : [open];
   }
@@ -84,7 +84,7 @@ function progressOf({ steps }: Progress): number {
   return steps.findLastIndex(({ state }) => state !== 'pending');
 }
 
-/** A text that changes whenever the join needs a new log entry. Ignores numbers, because process IDs and times change with every pass. */
+/** A string that changes whenever the join needs a new log entry. Ignores numbers, because process IDs and times change with every pass. */
 function newsIn({ steps, outcome }: Progress): string {
   return JSON.stringify([
     outcome,

@@ -43,8 +43,8 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
     ...gpus.map(({ vendor, model }): [string, string] => ['gpu', `${vendor}:${model}`]),
   ];
   const texts = facts.flatMap(([name, value]) => {
-    const said = printable(String(value || ''));
-    return said === '' ? [] : [`${name}=${said}`.slice(0, machineCapabilityLengthMax).trim()];
+    const cleaned = printable(String(value || ''));
+    return cleaned === '' ? [] : [`${name}=${cleaned}`.slice(0, machineCapabilityLengthMax).trim()];
   });
   // GPU models come last, so that the limit never cuts off other facts.
   return [...new Set(texts)].slice(0, machineCapabilitiesMax).sort();
@@ -87,7 +87,7 @@ async function gpusByDriver(host: Host): Promise<Gpu[]> {
 async function gpusOnPci(host: Host): Promise<Gpu[]> {
   const folder = '/sys/bus/pci/devices';
   const found: Gpu[] = [];
-  // Check the devices one at a time. A machine can have thousands of virtual devices, which would exceed the limit for open files.
+  // Check the devices one at a time. A machine can have thousands of virtual devices, which would exceed the open file limit.
   for (const device of await host.listFolder(folder)) {
     const [, vendorId = '', deviceId, kind = ''] =
       /^pci:v0000(\w{4})d0000(\w{4})sv.*bc(\w\wsc\w\w)/.exec(

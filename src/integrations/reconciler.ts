@@ -19,7 +19,7 @@ export interface Reconciler<Desired, Observed> {
   plan(desired: Desired, observed: Observed): readonly Step[];
 }
 
-/** The role has to wait until other nodes have acted, which is not an error. `desired` returns this, and steps throw it. */
+/** The role must wait for other nodes to act, which is not an error. `desired` returns this, and steps throw it. */
 export class Waiting extends Error {
   override readonly name = 'Waiting';
   readonly part: string;
@@ -49,7 +49,7 @@ export const retryWithBackoff: Retry = (attempt, again) =>
 
 /**
  * Runs one pass for a role that is assigned to this node. If the service has a problem, the promise still resolves, and the report
- * describes the problem. `before` is the report from the previous pass. It is needed to recognise a problem that continues.
+ * describes the problem. `before` is the report from the previous pass. It is needed to recognise a persistent problem.
  */
 export async function reconcile<Desired, Observed>(
   reconciler: Reconciler<Desired, Observed>,

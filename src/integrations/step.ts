@@ -1,4 +1,4 @@
-// The steps with which a reconciler reaches the desired state.
+// The steps that a reconciler takes to reach the desired state.
 import type { Host } from './host.ts';
 import type { ServiceError } from './service-error.ts';
 

@@ -12,7 +12,7 @@ const job = z.object({
   user: z.string(),
   /** SLURM's name for the state, such as `RUNNING`. */
   state: z.string(),
-  /** Why the job waits, as SLURM reports it; empty if it does not wait. */
+  /** Why the job is pending, according to SLURM; empty if it is not pending. */
   reason: z.string(),
   partition: z.string(),
   /** Compute nodes of a running job, such as `node-[a-c]`. */
@@ -32,7 +32,7 @@ const workload = z.object({
   jobs: z.array(job).default([]),
   /** All jobs, including those that `jobs` omits. */
   jobCounts: z.array(jobCount).default([]),
-  /** When the job that has waited longest for free resources was submitted; 0 if no job waits for them. */
+  /** When the job that has waited longest for free resources was submitted; 0 if there is no such job. */
   waitingSinceMs: count.default(0),
   /** Why some of the data is missing, as text for the operator. */
   problem: z.string().default(''),
@@ -44,7 +44,7 @@ export type Job = z.infer<typeof job>;
 export type Allocation = z.infer<typeof allocation>;
 export type Workload = z.infer<typeof workload>;
 
-/** Parses the answer of another member. @throws Error if the answer is invalid */
+/** Parses another member's response. @throws Error if it is invalid */
 export function workloadFrom(text: string): Workload {
   const { data, error } = workload.safeParse(JSON.parse(text));
   if (!data) throw new Error(`invalid workload: ${error.issues[0]?.message}`);

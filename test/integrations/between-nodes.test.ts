@@ -61,7 +61,10 @@ test("the worker reports that its munged uses the wrong key, and restarts it wit
   await pass();
   const { state, reason, detail } = worker();
   assert.deepEqual([state, reason], ['failing', 'munge-key-differs']);
-  assert.match(detail, /uses a different key on this machine than on atlas: the agent is restarting munged$/);
+  assert.match(
+    detail,
+    /is using a different key on this machine than on atlas: the agent is restarting munged$/,
+  );
   await pass();
   assert.equal(worker().state, 'ready');
   assert.equal(borea.host.mungedKey?.[0], 7);
@@ -80,7 +83,7 @@ test("the worker reports that the controller's munged uses the wrong key, and re
   assert.equal(worker().reason, 'munge-key-differs');
   assert.match(
     worker().detail,
-    /^munged on atlas does not use .*"kill \$\(cat \/run\/munge\/munged\.pid\)" there/,
+    /^munged on atlas is not using .*"kill \$\(cat \/run\/munge\/munged\.pid\)" there/,
   );
   bench.isConnected = false;
   await bench.pass(borea);
@@ -133,7 +136,10 @@ test('the controller reports a user that is unknown on its machine, but the work
   await pass(aMinute);
   const { state, reason, detail } = reportOf(atlas, 'controller');
   assert.deepEqual([state, reason], ['ready', 'uid-unknown']);
-  assert.match(detail, /^slurmctld starts no jobs for users that this machine does not know \(UID 3001\)/);
+  assert.match(
+    detail,
+    /^slurmctld will not start jobs for users that do not exist on this machine \(UID 3001\)/,
+  );
   assert.equal(worker().reason, '');
 });
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   formerIdIn,
-  hindrance,
   jobRequestFrom,
   remapDependency,
+  resubmitBlocker,
   sbatchOptions,
 } from '../../src/integrations/slurm/unsaved-jobs/job-request.ts';
 import { exportFileText } from '../../src/integrations/slurm/unsaved-jobs/resubmit.ts';
@@ -112,8 +112,8 @@ test("only a comment with ClusterOS's prefix names a previous job", () => {
 });
 
 test('a component of a heterogeneous job is not resubmitted', () => {
-  assert.match(hindrance(request('het_job_offset=0\n')) ?? '', /heterogeneous job/);
-  assert.equal(hindrance(request('het_job_offset=4294967294\ncron_job=false\n')), undefined);
+  assert.match(resubmitBlocker(request('het_job_offset=0\n')) ?? '', /heterogeneous job/);
+  assert.equal(resubmitBlocker(request('het_job_offset=4294967294\ncron_job=false\n')), undefined);
 });
 
 test('the environment is passed on, including the variables that sbatch would overwrite', () => {

@@ -179,7 +179,7 @@ test('a member without SLURM only reports that SLURM is absent, and only if anot
   const other = await bench.add('eos');
   other.capabilities = ['cores=2'];
   await bench.settle(a);
-  assert.match(other.reports[0]?.detail ?? '', /^SLURM was installed after the agent had started/);
+  assert.match(other.reports[0]?.detail ?? '', /^SLURM was installed after the agent started/);
 });
 
 test('a slurmd with an incompatible version is not started, and the report names the version to install', async () => {

@@ -241,7 +241,7 @@ test('if slurmctld stops answering, the jobs resubmitted so far are recorded, an
   machine.job(5, 'name=x\ndependency=afterok:2\n');
   await setAside(machine.host);
   machine.refusal = rejection('Unable to contact slurm controller (connect failure)');
-  await assert.rejects(machine.offer(), /does not answer/);
+  await assert.rejects(machine.offer(), /is not responding/);
   assert.deepEqual(newIds(), [10_001]);
   machine.refusal = '';
   await machine.offer();

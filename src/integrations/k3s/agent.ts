@@ -61,7 +61,7 @@ export class K3sAgent {
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
     if (isLeaving) throw new Waiting('ready', 'this node is losing its role');
-    // A node that was ready counts as ready while the coordinator does not answer.
+    // A node that was ready counts as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;
     const life = { running, key, words: await logOf(host, 'agent'), nowMs: view.wallMs };
@@ -78,7 +78,7 @@ export class K3sAgent {
     if (status?.isThere === false && restarts.lacksNode(life))
       return action('ready', 'restart k3s: the node was deleted from Kubernetes', this.#stop);
     const why = status?.isThere ? `the node is not ready: ${status.why}` : 'the node is not registered yet';
-    throw new Waiting('ready', restarts.progress(life, status ? why : 'the coordinator does not answer'));
+    throw new Waiting('ready', restarts.progress(life, status ? why : 'the coordinator is not responding'));
   }
 
   /** Stops k3s, so that the next pass starts it again. */

@@ -29,7 +29,9 @@ export function idleReason(view: ClusterView): string {
   if (able.length === 0) return missingK3s().message;
   const problems = able.map(member => versionProblem(view, member));
   const [first = ''] = problems;
-  return problems.includes('') ? 'the leader has assigned no role yet: see "clusterctl operations"' : first;
+  return problems.includes('')
+    ? 'the leader has not assigned any roles yet: see "clusterctl operations"'
+    : first;
 }
 
 /**

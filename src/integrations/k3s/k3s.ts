@@ -79,14 +79,16 @@ export function k3sIntegration(options: K3sOptions): Integration {
             await operatorAnswer(host, { ...view, wallMs: wallMs() }, markFile, [argument, rest.join(' ')]),
           );
         default:
-          throw new Error(`unknown request "${question}": the member that sent it may run a newer ClusterOS`);
+          throw new Error(
+            `unknown request "${question}": the member that sent it may be running a newer version of ClusterOS`,
+          );
       }
     },
     roleGroups: [nodeRoles, coordinator],
   };
 }
 
-/** Lists the Kubernetes nodes and their pods. @throws ServiceError when the Kubernetes API does not answer */
+/** Lists the Kubernetes nodes and their pods. @throws ServiceError when the Kubernetes API does not respond */
 async function workloadOf(kube: Kube): Promise<Partial<Workload>> {
   const nodes = await kube.nodes();
   const kubernetesNodes = await Promise.all(

@@ -2,17 +2,17 @@
 
 /** Maximum time for k3s to become ready. It unpacks itself, creates certificates and waits for etcd, which takes minutes on a slow disk. */
 export const startDeadlineMs = 300_000;
-/** Time after the start of k3s before its node or flannel's interface counts as missing. A small machine may need this long to create them. */
+/** Grace period after k3s starts before its node is considered missing. A small machine may need this long to register it. */
 export const settleMs = 120_000;
-/** Delay between the restarts of two servers when several have lost flannel's interface, for example because tailscaled was updated on all of them. */
+/** Delay between server restarts when several servers have lost their flannel interface, for example because tailscaled was updated on all of them. */
 export const flannelStaggerMs = 90_000;
-/** Delay before the agent restarts k3s after its first exit. The delay doubles with each further exit. */
+/** Delay before the agent restarts k3s after its first exit. The delay doubles with each subsequent exit. */
 export const restartFirstMs = 5000;
 /** Maximum delay before the agent restarts k3s after an exit. */
 export const restartMaxMs = 300_000;
-/** If k3s has run this long, it counts as healthy: after the next exit, the restart delay starts from its minimum again. */
+/** How long k3s must run to be considered healthy, which resets the restart delay to its minimum. */
 export const healthyAfterMs = 600_000;
-/** Maximum time for k3s to stop. k3s leaves its pods running, but etcd has to sync its data to the disk. */
+/** Maximum time for k3s to stop. k3s leaves its pods running, but etcd has to sync its data to disk. */
 export const stopTimeoutMs = 60_000;
 /** Polling interval while waiting for k3s to stop. */
 export const stopPollMs = 250;
@@ -28,17 +28,17 @@ export const fatalLines = 10;
 export const apiTimeoutMs = 10_000;
 /** Maximum number of old server tokens that a server keeps for its snapshots. */
 export const formerTokensMax = 8;
-/** Timeout for creating the folder for volumes. It covers the time that writes hang when a storage member dies. */
+/** Timeout for creating the volumes folder. It allows for writes hanging when a storage member fails. */
 export const volumesTimeoutMs = 15_000;
-/** Lifetime of a join token. This is long enough for one start of k3s. The k3s default is one day. */
+/** Lifetime of a join token. This is long enough for k3s to start once. The k3s default is one day. */
 export const joinTokenLifeMs = 900_000;
-/** A member that asks again within this time gets the same join token, because the first answer may have been lost. */
+/** A member that asks again within this time gets the same join token, because the first response may have been lost. */
 export const joinTokenReuseMs = 600_000;
-/** A node whose lease is older than this is gone: a kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
+/** Lease age after which a node is considered stopped. A kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
 export const leaseGoneMs = 60_000;
 /** A server whose lease is older than this does not count towards etcd's majority when another server is removed. A healthy kubelet may miss one or two renewals. */
 export const leaseLateMs = 30_000;
-/** How long to wait before replacing a server whose machine died before it had joined, and before removing an etcd member that has no Node and does not belong to a ClusterOS server. A machine that is only restarting needs less time, and so does a server that an operator adds manually. */
+/** How long to wait before replacing a server whose machine failed before it joined, or before removing an etcd member that has no Node and does not belong to a ClusterOS server. This is long enough for a machine to reboot, or for a manually added server to join. */
 export const lostWaitMs = 300_000;
 /** Maximum number of remaining pods to name in a report. */
 export const podsShownMax = 5;
@@ -46,15 +46,15 @@ export const podsShownMax = 5;
 export const heldPodsShownMax = 3;
 /** Maximum number of evidence entries in one report. A member record cannot hold more (membership, `evidenceMax`). */
 export const evidenceMax = 16;
-/** Interval at which the coordinator reads the nodes. It is long enough to keep the load on the Kubernetes API low. */
+/** Interval at which the coordinator polls the nodes. It is long enough to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;
-/** Interval at which the coordinator reads the nodes while a member joins, leaves or is drained. */
+/** Interval at which the coordinator polls the nodes while a member is joining, leaving or draining. */
 export const keepBusyMs = 1000;
 /** How long an admitted server may take to join before another one is admitted. k3s drops a stalled learner after 5 minutes. */
 export const joinWaitMs = 600_000;
 /** Maximum number of taint rules in the settings. */
 export const taintsMax = 64;
-/** First patch version, by minor version, in which flannel recreates its interface when tailscaled restarts (k3s#12436). */
+/** For each minor version, the first patch release in which flannel recreates its interface when tailscaled restarts (k3s#12436). */
 export const flannelFixedIn: Readonly<Record<string, number>> = {
   '1.33': 13,
   '1.34': 9,
@@ -71,5 +71,5 @@ export const snapshotTimeoutMs = 120_000;
 export const credentialLifeMaxMs = 365 * 86_400_000;
 /** New credentials are backdated by this amount, because the clocks of two machines may differ. */
 export const credentialBackdateMs = 300_000;
-/** How long before its end an expiring certificate is reported. k3s renews certificates at its next start from this time on. */
+/** How far in advance to warn that a certificate will expire. Within this period, k3s renews certificates when it starts. */
 export const certificateWarningMs = 120 * 86_400_000;

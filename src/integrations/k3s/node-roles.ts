@@ -154,7 +154,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
 /** The progress of a drain, which a member reports instead of `ready`. */
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
-  if (!status) return draining('cannot list the pods on this node: the coordinator does not answer');
+  if (!status) return draining('cannot list the pods on this node: the coordinator is not responding');
   if (!status.isCordoned) return draining('not cordoned yet');
   if (status.podsLeft.length === 0) return { state: 'drained' };
   return draining(`pods still on this node: ${status.podsLeft.join(', ')}`);

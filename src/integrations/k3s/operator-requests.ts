@@ -23,7 +23,7 @@ export function calleesOf(view: ClusterView, verb: string): readonly string[] | 
 }
 
 /**
- * Carries out a command and returns the answer.
+ * Carries out a command and returns the result.
  * @throws Error with a message for the operator
  */
 export async function operatorAnswer(

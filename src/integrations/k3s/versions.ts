@@ -1,4 +1,4 @@
-// k3s versions, such as `v1.34.9+k3s1`: which are supported, which can run together, and which lose flannel's interface.
+// k3s versions, such as `v1.34.9+k3s1`: which are supported, which can run together, and which lose the flannel interface.
 import { flannelFixedIn } from './limits.ts';
 
 /** Supported minor versions of Kubernetes: the version that the tests run, the previous version and the next version. */
@@ -44,7 +44,7 @@ export function skewOf(own: Version | undefined, server: Version | undefined): s
   return '';
 }
 
-/** Why a machine with this k3s gets no role, and the fix; empty for a supported or unknown version. */
+/** Why a machine with this k3s version cannot get a role, and the fix; empty for a supported or unknown version. */
 export function unsupportedText(version: Version | undefined): string {
   if (!version || supportedMinors.includes(version.minor)) return '';
   const supported = `v1.${supportedMinors[0]} to v1.${supportedMinors.at(-1)}`;

@@ -57,7 +57,7 @@ export function mayStay(view: ClusterView, member: ViewNode): boolean {
   return wanted === undefined || wanted === 'server';
 }
 
-/** Why a member gets no role with its version of k3s, and the fix; empty for a supported or unknown version. */
+/** Why a member cannot get a role with its k3s version, and the fix; empty for a supported or unknown version. */
 export function versionProblem(
   view: Pick<ClusterView, 'settings'>,
   member: Pick<ViewNode, 'capabilities'>,

@@ -20,14 +20,14 @@ export async function outputOf(
   return stdout;
 }
 
-/** Runs scontrol, SLURM's administration command. @throws ServiceError when slurmctld refuses the request or does not answer */
+/** Runs scontrol, SLURM's administration command. @throws ServiceError when slurmctld refuses the request or does not respond */
 export function scontrol(host: Host, args: readonly string[], ignored?: RegExp): Promise<string> {
   return outputOf(host, `"scontrol ${args.join(' ')}"`, ['scontrol', ...args], slurmQueryTimeoutMs, ignored);
 }
 
-/** Lists jobs, without a header line. @throws ServiceError when slurmctld refuses the request or does not answer */
+/** Lists jobs, without a header line. @throws ServiceError when slurmctld refuses the request or does not respond */
 export function squeue(host: Host, ...args: readonly string[]): Promise<string> {
-  return outputOf(host, 'asking slurmctld for its queue', ['squeue', '--noheader', ...args]);
+  return outputOf(host, 'querying the slurmctld queue', ['squeue', '--noheader', ...args]);
 }
 
 /** A compute node as slurmctld lists it. */
@@ -53,7 +53,7 @@ export function commentOf(id: string): string {
   return `${memberMark}${id}`;
 }
 
-/** The reasons of all drains that ClusterOS has set begin with this text. */
+/** Prefix of every drain reason that ClusterOS sets. */
 export const drainMark = 'ClusterOS: ';
 
 export function isDrained({ words }: SlurmNode): boolean {

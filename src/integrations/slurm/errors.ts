@@ -20,17 +20,17 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   {
     code: 'lease-ended',
     pattern: new RegExp(leaseEndText),
-    fix: 'this node lost contact with a majority of the voters, or its agent did not respond in time; the agent starts slurmctld again',
+    fix: 'this node lost contact with a majority of the voters, or its agent did not respond in time; the agent will restart slurmctld',
   },
   {
     code: 'munge-missing',
     pattern: /munge\.socket|Did you start munged|Munge encode failed/i,
-    fix: 'munged does not answer; the agent is restarting it',
+    fix: 'munged is not responding; the agent is restarting it',
   },
   {
     code: 'clock-skew',
     pattern: /Rewound credential|Expired credential/i,
-    fix: 'the clocks of this node and the controller differ by minutes; synchronise them with NTP ("timedatectl set-ntp true")',
+    fix: 'the clocks on this node and the controller are several minutes apart; synchronise them with NTP ("timedatectl set-ntp true")',
   },
   {
     code: 'munge-key-rejected',
@@ -51,7 +51,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
     code: 'port-in-use',
     // SLURM 24.11 prints the second message.
     pattern: /Address already in use|already is listening on the ports/i,
-    fix: 'another program uses SLURM\'s port (6817 or 6818); find the program with "ss -ltnp", and stop it',
+    fix: 'another program is using SLURM\'s port (6817 or 6818); find the program with "ss -ltnp", and stop it',
   },
   {
     code: 'version-mismatch',
@@ -63,15 +63,15 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
     // SLURM's commands retry for a long time, so a timeout has the same cause.
     pattern:
       /Unable to contact slurm controller|failed to fetch remote configs|Connection refused|Unable to establish|(scontrol|squeue) did not finish/i,
-    fix: 'slurmctld does not answer; see "clusterctl operations", and /var/log/slurm/slurmctld.log on the controller',
+    fix: 'slurmctld is not responding; see "clusterctl operations", and /var/log/slurm/slurmctld.log on the controller',
   },
 ];
 
 /** Builds the error from `words`, a program's error message. `what` describes the action that failed. */
 export function errorFrom(what: string, words: string): ServiceError {
-  const said = oneLine(words) || 'no error message';
+  const message = oneLine(words) || 'no error message';
   const { code, fix } = reasons.find(({ pattern }) => pattern.test(words)) ?? { code: 'unexpected' };
-  const detail = fix === undefined ? said : `${fix} (${said})`;
+  const detail = fix === undefined ? message : `${fix} (${message})`;
   // SLURM's commands have already retried for several seconds when they report that they cannot reach slurmctld.
   return new ServiceError(
     code,

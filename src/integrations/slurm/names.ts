@@ -2,7 +2,7 @@
 import type { SecretKey } from '../integration.ts';
 
 export const service = 'slurm';
-/** munged accepts keys of 32 to 1024 bytes (munged(8)). A long key has no disadvantage. */
+/** munged accepts keys of 32 to 1024 bytes (munged(8)). There is no downside to a long key. */
 export const mungeKey: SecretKey = { name: 'slurm/munge.key', bytes: 1024 };
 /** The parts of a join, in order. */
 const parts: Readonly<Record<string, readonly string[]>> = {

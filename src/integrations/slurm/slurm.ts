@@ -58,8 +58,8 @@ export interface SlurmOptions {
 
 /** What the role groups share. */
 interface Parts extends SlurmOptions {
-  /** Lets only one role of this machine at a time change munged. */
-  readonly turn: SerialQueue;
+  /** Keeps two roles from changing munged at once. */
+  readonly mutex: SerialQueue;
   /** Runs tasks on the accounting database one at a time. */
   readonly accounting: SerialQueue;
   isEnding: boolean;
@@ -71,7 +71,7 @@ interface Parts extends SlurmOptions {
 export function slurmIntegration(options: SlurmOptions): Integration {
   const parts: Parts = {
     ...options,
-    turn: new SerialQueue(),
+    mutex: new SerialQueue(),
     accounting: new SerialQueue(),
     isEnding: false,
     lease: new ControllerLease(),
@@ -108,7 +108,9 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       if (question === workloadQuestion) return JSON.stringify(await workloadOn(host));
       const cancelled = await cancelAnswer(host, question);
       if (cancelled !== undefined) return cancelled;
-      throw new Error(`unknown request "${question}": the node that sent it may run a newer ClusterOS`);
+      throw new Error(
+        `unknown request "${question}": the node that sent it may be running a newer version of ClusterOS`,
+      );
     },
     roleGroups: [controllerGroup(parts), workerGroup(parts), accountingGroup(parts)],
   };
@@ -117,7 +119,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
 /** Returns the next step that a role still needs on this machine; undefined if it needs none. */
 type MissingStep = (host: Host, view: ClusterView, assignment: Assignment) => Promise<Step | undefined>;
 
-/** Returns a function that creates the passes of a role. The passes remember the last report, to recognise a problem that continues. */
+/** Returns a function that creates the passes of a role. The passes remember the last report, to recognise a persistent problem. */
 function passesWith({ fencingFile, retry }: SlurmOptions) {
   const fence = fenceIn(fencingFile);
   return (role: string, missingStep: MissingStep) => {
@@ -183,9 +185,9 @@ function controllerGroup(parts: Parts): RoleGroup {
 }
 
 function workerGroup(parts: Parts): RoleGroup {
-  const { turn, counterparts, passOf } = parts;
+  const { mutex, counterparts, passOf } = parts;
   const pass = passOf('worker', (host, view) => missingWorkerStep(host, view, parts));
-  const mungeCause = mungeCheck(counterparts, turn);
+  const mungeCause = mungeCheck(counterparts, mutex);
   const userProblem = userWatch(counterparts);
   return {
     name: 'worker',
@@ -211,12 +213,12 @@ function workerGroup(parts: Parts): RoleGroup {
 }
 
 function accountingGroup(parts: Parts): RoleGroup {
-  const { takenFile, accounting: turn, passOf } = parts;
+  const { takenFile, accounting: mutex, passOf } = parts;
   const role = 'accounting';
   const pass = passOf(role, async (host, view, assignment) =>
-    missingAccountingStep(host, view, assignment, { stateToken: await takenBy(host, takenFile), turn }),
+    missingAccountingStep(host, view, assignment, { stateToken: await takenBy(host, takenFile), mutex }),
   );
-  const dump = regularDumps(turn);
+  const dump = regularDumps(mutex);
   return {
     name: role,
     async pass(host, view, onReport) {
@@ -228,7 +230,7 @@ function accountingGroup(parts: Parts): RoleGroup {
       if ((!holds && (await pidOf(host, slurmctld)) !== undefined) || parts.isEnding) return [];
       if (!holds || !settingsIn(view).accounting.enabled) {
         const mark = holds ? assignmentMark(view.clusterId, controller.token) : undefined;
-        const lost = await withoutAccounting(host, turn, mark).catch(messageOf);
+        const lost = await withoutAccounting(host, mutex, mark).catch(messageOf);
         if (lost === '') return [];
         const problem = { step: 'slurmdbd', reason: 'unexpected', detail: oneLine(lost) };
         return [{ service, role, token: controller?.token ?? 0, state: 'failing', ...problem }];
@@ -252,10 +254,10 @@ function accountingGroup(parts: Parts): RoleGroup {
  * @param mark identifies the role assignment if this node is the controller
  * @returns why accounting data may be lost; empty if the data is complete
  */
-async function withoutAccounting(host: Host, turn: SerialQueue, mark: string | undefined): Promise<string> {
+async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string | undefined): Promise<string> {
   await endRecording(host);
-  const lost = mark === undefined ? '' : await writeLastAccounts(host, turn, mark);
-  await turn.run(() => endAccounting(host));
+  const lost = mark === undefined ? '' : await writeLastAccounts(host, mutex, mark);
+  await mutex.run(() => endAccounting(host));
   return lost;
 }
 
@@ -286,12 +288,12 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
   const restart = 'run "systemctl restart node-agent"';
   const detail =
     missing.length === 0
-      ? `SLURM was installed after the agent had started: ${restart}`
+      ? `SLURM was installed after the agent started: ${restart}`
       : `install ${missing.join(' and ')}, then ${restart}`;
   return [{ service, role: 'worker', token: 0, state: 'absent', step: '', reason: '', detail }];
 }
 
-/** Adds the version of the settings that slurmctld uses, or the reason why slurmctld rejects the latest settings. */
+/** Adds the version of the settings that slurmctld uses, or why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
   const detail = `slurmctld rejects the latest settings (${why}): correct them with "clusterctl service configure slurm"`;

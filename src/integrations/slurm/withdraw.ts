@@ -45,7 +45,7 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   const command = pid === undefined ? '' : await textOrEmpty(host, `/proc/${pid}/cmdline`);
   const name = /\0-N\0([^\0]+)/.exec(command)?.[1];
   if (name === undefined) return [];
-  // Each step has a socket with the name NODE_JOB.STEP. After a crash, the folder may contain sockets from before a change of the name.
+  // Each step has a socket with the name NODE_JOB.STEP. After a crash, the folder may contain sockets from before the node was renamed.
   const isStep = (file: string) => file.startsWith(`${name}_`) && /_\d+\.\S+$/.test(file);
   const steps = async () => (await host.listFolder(folders.spool)).filter(isStep);
   if ((await steps()).length === 0) return [];

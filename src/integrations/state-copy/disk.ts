@@ -39,7 +39,7 @@ export const realDisk = {
       return { path, mode: Number.parseInt(mode, 8), bytes: Number(bytes), version: `${changed} ${bytes}` };
     });
   },
-  /** Returns a text that changes when a file is created, replaced or deleted in a folder or one of its direct subfolders. */
+  /** Returns a string that changes when a file is created, replaced or deleted in a folder or one of its direct subfolders. */
   async changesIn(folder: string): Promise<string> {
     const entries = await readdir(folder, { withFileTypes: true });
     const folders = entries.filter(entry => entry.isDirectory()).map(({ name }) => join(folder, name));
@@ -62,7 +62,7 @@ export const realDisk = {
   },
   exists: (path: string) => statSync(path, { throwIfNoEntry: false }) !== undefined,
   names: (folder: string) => readdir(folder),
-  /** Free space on the disk with this folder, in bytes. */
+  /** Free space on the disk containing this folder, in bytes. */
   async roomIn(folder: string): Promise<number> {
     const { bavail, bsize } = await statfs(folder);
     return bavail * bsize;
@@ -74,7 +74,7 @@ export const realDisk = {
     await file.writeFile(content);
     await file.chmod(mode);
   },
-  /** Gives a folder with everything in it to a user and the user's group. */
+  /** Recursively changes a folder's owner to a user and that user's group. */
   own: (folder: string, user: string) =>
     run('chown', ['--recursive', '--no-dereference', `${user}:`, folder]),
   /** Syncs the contents of files and the names in folders, so that they survive a power cut. All paths must be on the same disk. */

@@ -130,7 +130,7 @@ export class StateSource {
     return files;
   }
 
-  /** Files of the top level that were there before, or whose previous version is there. */
+  /** Missing top-level files that existed before, or whose previous version exists. */
   #missingIn(files: Files): readonly string[] {
     const { store, rules } = this.#options;
     const former = [...files.keys()].filter(path => path.endsWith(rules.formerSuffix));
@@ -161,7 +161,7 @@ export class StateSource {
       await store.put(sha256, read.content);
       const file = { path, mode, bytes: read.content.length, sha256 };
       files.set(path, file);
-      // Another change in the same tick of the clock does not change the timestamp, so read the file again next time.
+      // Another change in the same clock tick does not change the timestamp, so read the file again next time.
       if (startedMs - read.changedMs > changeTimeGrainMs) known.set(read.version, file);
     });
     this.#known = known;

@@ -11,7 +11,7 @@ import { sha256Of } from './time-slices.ts';
 /** The only key that is not the hash of its value. */
 const manifestKey = 'manifest';
 const hashLength = 64;
-/** Errors of a copy that may be complete: the disk is full, another process uses the copy, or the system has too few resources. */
+/** Errors that do not mean the copy is damaged: the disk is full, another process uses the copy, or the system has too few resources. */
 const notDamage =
   /No space left|quota exceeded|\/LOCK: |Too many open files|Cannot allocate memory|Read-only file system/;
 
@@ -22,7 +22,7 @@ export class CopyStore {
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #db: Level<string, Uint8Array>;
-  readonly #turn = new SerialQueue();
+  readonly #mutex = new SerialQueue();
   #manifest: Manifest | undefined;
   #damage: string | undefined;
   /** Hashes of the stored contents, including the pending ones. */
@@ -139,12 +139,12 @@ export class CopyStore {
   /** Waits for running changes. Later changes fail. */
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#turn.run(() => this.#db.close());
+    return this.#mutex.run(() => this.#db.close());
   }
 
   /** Runs one change at a time. */
   #change<Result>(act: () => Promise<Result>): Promise<Result> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       if (this.#isClosed) throw new Error('the store is closed');
       if (this.#isBroken) await this.#reopen();
       return act();
@@ -163,7 +163,7 @@ export class CopyStore {
   /** LevelDB needs space to open. On a full disk, leave it open, so that other nodes can still read the copy. */
   async #reopen(): Promise<void> {
     if (this.#db.status === 'open' && (await this.#disk.roomIn(this.#folder)) < storeRoomBytesMin)
-      throw new Error(`the disk with ${this.#folder} is full`);
+      throw new Error(`the disk containing ${this.#folder} is full`);
     await this.#open();
   }
 

@@ -66,7 +66,7 @@ test('a removed node that is still running keeps its name until it is switched o
   await bench.rounds(100);
   assert.equal(former.machine.life, life, 'its k3s keeps running');
   assert.equal(bench.k3s.kube.nodes.get('doris')?.labels['clusteros.io/member'], former.id);
-  assert.match(bench.report(fresh, 'agent')?.detail ?? '', /still runs in Kubernetes: switch it off/);
+  assert.match(bench.report(fresh, 'agent')?.detail ?? '', /is still running in Kubernetes: switch it off/);
   bench.k3s.powerOff(former.machine);
   await bench.settle();
   assert.equal(bench.k3s.kube.nodes.get('doris')?.labels['clusteros.io/member'], fresh.id);

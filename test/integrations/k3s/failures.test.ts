@@ -107,7 +107,7 @@ test('an unknown message counts as a temporary failure, and is reported unchange
   );
   assert.equal(error.reason, 'unexpected');
   assert.equal(error.message, 'k3s agent has ended: something new happened');
-  assert.match(errorFrom('k3s agent has ended', '').message, /k3s logged no reason/);
+  assert.match(errorFrom('k3s agent has ended', '').message, /k3s did not log a reason/);
 });
 
 test('the last of several failures is reported', () => {

@@ -101,7 +101,7 @@ type Access = RequestOptions & { readonly server: string };
 
 export type Kube = ReturnType<typeof kubeClient>;
 
-/** @param root folder that contains the files of k3s */
+/** @param root folder that contains the k3s files */
 export function kubeClient(root = '') {
   const api = <Value = unknown>(what: string, shape?: z.ZodType<Value>, body?: object) =>
     ask(() => administratorIn(root), what, { shape, body });
@@ -197,7 +197,7 @@ const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const pathOf = ({ namespace, name }: KubePod) => `/api/v1/namespaces/${namespace}/pods/${name}`;
 const listOf = <Item>(item: z.ZodType<Item>) => z.object({ items: z.array(item) });
 
-/** The Kubernetes API, with the administrator credentials of k3s. */
+/** The Kubernetes API, with the k3s administrator credentials. */
 async function administratorIn(root: string): Promise<Access> {
   const { clusters, users } = parse(await readFile(`${root}${files.kubeconfig}`, 'utf8'));
   const [{ cluster }, { user }] = [clusters[0], users[0]];
@@ -270,7 +270,7 @@ function exchange(
     const call = request(url, { ...options, timeout: apiTimeoutMs }, response => {
       textOf(response).then(text => resolve({ status: response.statusCode ?? 0, text }), reject);
     });
-    call.on('timeout', () => call.destroy(new Error(`no answer within ${apiTimeoutMs} ms`)));
+    call.on('timeout', () => call.destroy(new Error(`no response within ${apiTimeoutMs} ms`)));
     call.on('error', reject);
     call.end(body && JSON.stringify(body));
   });

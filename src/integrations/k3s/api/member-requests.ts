@@ -1,6 +1,6 @@
 // Requests that members send each other about Kubernetes, over the streams between their agents. A node asks the coordinator for admission
-// and for its own status. Join tokens are sent only in these answers, and never appear in logs, gossip or command arguments. Answers are
-// JSON, and an invalid answer counts as no answer.
+// and for its own status. Join tokens are sent only in the responses, and never appear in logs, gossip or command arguments. Responses are
+// JSON, and an invalid one counts as no response.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
@@ -32,7 +32,7 @@ export const admissionFrom = (text: string) => parsed(admission, text);
 export const askForAdmission = (view: ClusterView, counterparts: Counterparts, role: string) =>
   askCoordinator(view, counterparts, `admit ${role}`, admission);
 
-/** The status of this member's node, according to the coordinator; undefined when the coordinator does not answer. */
+/** The status of this member's node, according to the coordinator; undefined when the coordinator does not respond. */
 export const ownStatus = (view: ClusterView, counterparts: Counterparts) =>
   askCoordinator(view, counterparts, 'node', nodeStatus);
 
@@ -58,7 +58,7 @@ function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined
 /**
  * True when a leader has confirmed that the role assignment with this token still exists. After a restart, a node knows only the cluster
  * state from before it stopped. If two servers acted on that old state, they could form a majority of a datastore that has since been
- * replaced. Observers do not hear from the leader, so they ask members that do.
+ * replaced. The leader does not contact observers, so they ask a voter or learner.
  */
 export async function isRoleConfirmed(
   view: ClusterView,
@@ -80,6 +80,6 @@ export async function isRoleConfirmed(
  * @throws Error while no leader has confirmed the cluster state to this member
  */
 export function hasRole(view: ClusterView | undefined, asker: string, token: number): boolean {
-  if (!view?.isCurrent) throw new Error('no leader has confirmed the cluster state of this member yet');
+  if (!view?.isCurrent) throw new Error("no leader has confirmed this member's cluster state yet");
   return view.assignments.some(each => each.node === asker && each.token === token);
 }

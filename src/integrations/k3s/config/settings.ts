@@ -37,7 +37,7 @@ const names = z.strictObject({
   servers: z.literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5').default('auto'),
   /** The roles that an operator chose, keyed by member name. The leader chooses the roles of all other members. */
   roles: z.record(member, z.enum(['server', 'agent', 'none'])).default({}),
-  /** Members with an older k3s version get no role. Empty means that there is no minimum version. */
+  /** Members with an older k3s version are not assigned a role. Empty means no minimum. */
   minimumVersion: z
     .string()
     .regex(/^(v1\.\d{1,3}\.\d{1,3})?$/, 'expected a version such as v1.33.13')
@@ -127,7 +127,7 @@ const shape = names
     const { clusterCidr, serviceCidr, clusterDns } = value;
     for (const [path, range] of Object.entries({ clusterCidr, serviceCidr }))
       if (overlaps(range, tailnetRange))
-        refuse(path, `${range} overlaps ${tailnetRange}, the range of the members' addresses`);
+        refuse(path, `${range} overlaps ${tailnetRange}, the members' address range`);
     if (overlaps(clusterCidr, serviceCidr))
       refuse('serviceCidr', `${serviceCidr} overlaps clusterCidr, ${clusterCidr}`);
     if (!overlaps(serviceCidr, clusterDns))
@@ -168,7 +168,7 @@ export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<
   return clusterDns === usualDns(rest.serviceCidr) ? rest : { clusterDns, ...rest };
 }
 
-/** The parsed settings, keyed by their object in the cluster state. One decision of the leader reads them many times. */
+/** The parsed settings, keyed by their object in the cluster state. The leader reads them many times per decision. */
 const parsed = new WeakMap<object, K3sSettings>();
 
 /** The settings in the cluster state. If this version of ClusterOS cannot read them, the defaults apply. */

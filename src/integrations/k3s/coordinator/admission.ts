@@ -26,7 +26,7 @@ export class Admissions {
   }
 
   /**
-   * Answers a member that asks for its admission. If the member asks again during the admission, it gets the same answer, because a second
+   * Handles a member's admission request. A repeated request during the admission gets the same response, because a second
    * admission could mistake the node that has just joined for the previous node.
    */
   async answer(host: Host, view: ClusterView, asker: string, role: string): Promise<Admission> {
@@ -49,7 +49,7 @@ export class Admissions {
   /** Resolves with a join token; empty for a server. */
   async #admit(host: Host, view: ClusterView, asker: string, role: string): Promise<string> {
     const member = holdersOf(view, role).find(({ node }) => node === asker)?.member;
-    if (!member) throw wait(`the coordinator does not know yet that this member has the role ${role}`);
+    if (!member) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
     // k3s exits on a server that etcd has removed. If the coordinator admitted the server again now, the `leave` operation would never
     // finish.
     if (leaveOf(view, asker)) throw wait('this node is losing its role');
@@ -90,7 +90,7 @@ export class Admissions {
     return etcd;
   }
 
-  /** Creates a join token. A member that soon asks again gets the same token, because the first answer may have been lost. */
+  /** Creates a join token. A member that soon asks again gets the same token, because the first response may have been lost. */
   async #joinToken(host: Host, view: ClusterView, { id, name }: ViewNode): Promise<string> {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
@@ -113,17 +113,17 @@ function assertCoordinator(view: ClusterView): void {
 }
 
 /**
- * @throws Waiting while etcd has a member that is no longer a server: if it is unreachable, etcd accepts no new members until it is removed
+ * @throws Waiting while etcd has a member that is no longer a server: if it is unreachable, etcd rejects new members until it is removed
  */
 function assertNoneStale(view: ClusterView, { members, nodes }: Etcd): void {
   const servers = holdersOf(view, roles.server).map(({ member }) => member.name);
   const byHand = nodes.filter(node => memberOf(node) === '').map(({ name }) => name);
-  // A member that has never started has no name. It may be left over from an earlier attempt of the asking server to join. k3s recognises
+  // A member that has never started has no name. It may be left over from the requesting server's earlier join attempt. k3s recognises
   // such a member by its address.
   const stale = members.find(each => !['', ...servers, ...byHand].includes(nodeNameOf(each)));
   if (stale)
     throw wait(
-      `${stale.name} is no longer a server, and has to be removed from etcd before another server joins`,
+      `${stale.name} is no longer a server and must be removed from etcd before another server can join`,
     );
 }
 
@@ -137,14 +137,14 @@ function assertReplaceable(view: ClusterView, node: KubeNode): void {
   if (former === '' || nodeOf(view, former)) {
     const why =
       former === '' ? 'was added to Kubernetes manually' : 'in Kubernetes belongs to another member';
-    const fix = `if that node is gone for good, run "k3s kubectl delete node ${name}" on a server`;
+    const fix = `if that node no longer exists, run "k3s kubectl delete node ${name}" on a server`;
     throw new ServiceError('name-in-use', false, `the node ${name} ${why}; ${fix}`);
   }
   if (isGone(node)) return;
   // A removed machine stops k3s when it learns of its removal. If a machine has just died, Kubernetes needs some time to notice.
   throw wait(
     node.ready
-      ? `the previous node ${name} was removed from the cluster but still runs in Kubernetes: switch it off`
-      : `the previous node ${name} may still be running: Kubernetes last heard from it less than a minute ago`,
+      ? `the previous node ${name} was removed from the cluster but is still running in Kubernetes: switch it off`
+      : `the previous node ${name} may still be running: its last heartbeat was less than a minute ago`,
   );
 }

@@ -71,8 +71,7 @@ export class Coordinator implements RoleGroup {
     const starting = (detail: string) => [
       reportWith(assignment, { state: 'starting', step: 'answering', detail }),
     ];
-    if (beginsInMs(view, assignment) > 0)
-      return starting('waiting until the previous coordinator has stopped');
+    if (beginsInMs(view, assignment) > 0) return starting('waiting for the previous coordinator to stop');
     try {
       await this.#fence.admit(host, assignment);
       if (!hasJoined(ownRole(view, roles.server)?.report))
@@ -91,7 +90,7 @@ export class Coordinator implements RoleGroup {
     }
   }
 
-  /** Answers a member that asks for its admission. */
+  /** Handles a member's admission request. */
   admit(host: Host, asker: string, role: string): Promise<Admission> {
     return this.#admissions.answer(host, this.#viewOrThrow(), asker, role);
   }
@@ -171,7 +170,7 @@ export class Coordinator implements RoleGroup {
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }
 
-  /** Runs the tasks one after another. Resolves with the reasons why tasks could not be done, keyed by the name of the node. */
+  /** Runs the tasks one after another. Resolves with the reason for each failed task, keyed by node name. */
   async #workOn(
     view: ClusterView,
     tasks: readonly { readonly name: string; readonly run: () => Promise<void> }[],
@@ -226,7 +225,7 @@ export class Coordinator implements RoleGroup {
   }
 
   /**
-   * Returns the progress of a `leave` operation as evidence for the leader: that the node is gone or drained, or what the operation is
+   * Returns the progress of a `leave` operation as evidence for the leader: that the node is removed or drained, or what the operation is
    * waiting for.
    */
   #progressOf(
@@ -262,7 +261,7 @@ function followed(view: ClusterView): Pick<ServiceReport, 'settingsVersion'> {
     : {};
 }
 
-/** True while a member joins, leaves or is drained. During this time, the coordinator checks the nodes more often. */
+/** True while a member is joining, leaving or draining. During this time, the coordinator checks the nodes more often. */
 function isBusy(view: ClusterView): boolean {
   const holders = [...holdersOf(view, roles.server), ...holdersOf(view, roles.agent)];
   return (

@@ -16,7 +16,7 @@ export async function etcdOf(kube: Kube): Promise<Etcd> {
   return { members: await kube.etcdMembers(), nodes: await kube.nodes() };
 }
 
-/** The suffix that k3s appends to a node's name to get the name of its etcd member (k3s, pkg/etcd). */
+/** The suffix that k3s appends to a node's name to form its etcd member name (k3s, pkg/etcd). */
 const suffix = /-[0-9a-f]{8}$/;
 
 /** The name of the node that an etcd member belongs to; empty if the member has never started. */

@@ -39,9 +39,9 @@ export async function resetDatastore(host: Host, label: string, snapshot: string
   const restore = snapshot === '' ? [] : [`--cluster-reset-restore-path=${folders.snapshots}/${snapshot}`];
   const command = ['k3s', 'server', '--cluster-reset', ...restore];
   const { exitCode, stdout, stderr } = await runFreely(host, 'reset', command, resetTimeoutMs);
-  const said = `${stdout}${stderr}`;
-  if (exitCode !== 0 || !/membership has been reset|cluster-reset was successfully performed/i.test(said))
-    throw errorFrom('k3s server --cluster-reset', said);
+  const output = `${stdout}${stderr}`;
+  if (exitCode !== 0 || !/membership has been reset|cluster-reset was successfully performed/i.test(output))
+    throw errorFrom('k3s server --cluster-reset', output);
 }
 
 /**

@@ -89,12 +89,12 @@ function coordinatorMoves(view: ClusterView): Decision[] {
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
   if (server && !isAway(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
-  const heirs = readyServers(view).filter(
+  const successors = readyServers(view).filter(
     member => member.id !== coordinator?.node && member.state === 'alive' && mayCoordinate(member),
   );
-  const heir = heirs.find(({ id }) => !leaveOf(view, id)) ?? heirs[0];
+  const successor = successors.find(({ id }) => !leaveOf(view, id)) ?? successors[0];
   const from = coordinator?.token ?? 0;
-  return heir ? [{ kind: 'move', service, role: roles.coordinator, node: heir.id, from }] : [];
+  return successor ? [{ kind: 'move', service, role: roles.coordinator, node: successor.id, from }] : [];
 }
 
 const leave = ({ role, node, token }: Assignment): Decision => {
@@ -123,7 +123,7 @@ function serverChanges(view: ClusterView): Decision[] {
 
 /**
  * Returns the servers to remove: all servers to which an operator has given another role or, if there are none, one surplus server, or one
- * that has to be replaced. Prefers a surplus server that will not join, then an unreachable one. Never returns the coordinator.
+ * that must be replaced. Prefers a surplus server that will not join, then an unreachable one. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -140,7 +140,7 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 
 /**
  * The members that will soon become servers. Members that have failed as servers come last. Members without a role come before agents,
- * because an agent has to be drained first. Empty while a server that cannot be replaced keeps the others from joining.
+ * because an agent must be drained first. Empty while a server that cannot be replaced keeps the others from joining.
  */
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);
@@ -180,8 +180,8 @@ function agentChanges(view: ClusterView): Decision[] {
 }
 
 /**
- * Advances a `leave` operation. The leader revokes the role when the coordinator reports that the node is gone. The operation ends when the
- * node has stopped k3s.
+ * Advances a `leave` operation. The leader revokes the role when the coordinator reports that it has removed the node. The operation ends
+ * when the node has stopped k3s.
  */
 function leaveProgress(view: ClusterView, operation: OperationView): Decision[] {
   const { id, steps, role, node, token } = operation;
@@ -228,5 +228,5 @@ export function forgetHarm(view: ClusterView): string {
   const names = readyServers(view).map(({ name }) => name);
   return names.length === 0
     ? ''
-    : `Kubernetes still works on ${names.join(', ')}: run "clusterctl k3s forget" only if Kubernetes is permanently lost`;
+    : `Kubernetes is still running on ${names.join(', ')}: run "clusterctl k3s forget" only if Kubernetes is permanently lost`;
 }

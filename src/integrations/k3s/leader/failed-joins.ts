@@ -46,7 +46,7 @@ export function hopelessServers(view: ClusterView): readonly Holder[] {
   });
 }
 
-/** True when, according to the log, the member's last attempt to become a server failed or the member was replaced before it had joined. */
+/** True when, according to the log, the member's last attempt to become a server failed or the member was replaced before it joined. */
 export function hasFailedBefore(view: ClusterView, id: string): boolean {
   const ended = serverJoins(view).findLast(({ node, outcome }) => node === id && outcome !== 'running');
   // When an operator discards a cluster, all its joins end as failed, which says nothing about the members.

@@ -1,6 +1,6 @@
 // The leader's decisions in a recovery, which resets the datastore on one server or restores a snapshot there. All other reachable servers
 // leave their role first, because previous etcd members would otherwise join again with the old data (k3s#7841). A server that was
-// unreachable has lost its role by the time it returns, so it has to join again. Pure.
+// unreachable has lost its role by the time it returns, so it must rejoin. Pure.
 import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { roles, service } from '../names.ts';
 import { evidence } from '../reports.ts';

@@ -10,7 +10,7 @@ import { type Kind, unitOf } from './service-unit.ts';
 /** Returns a message about the expiring certificates and the fix; empty when there are none. */
 export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string> {
   const folder = `${folders.data}/${kind === 'server' ? 'server/tls' : 'agent'}`;
-  // A restart does not renew the certificates of the certificate authorities.
+  // A restart does not renew CA certificates.
   const names = (await host.listFolder(folder)).filter(name => name.endsWith('.crt') && !/-ca\./.test(name));
   const ending: string[] = [];
   for (const name of names)
@@ -19,11 +19,11 @@ export async function certificateProblem(host: Host, kind: Kind, nowMs: number):
     ? ''
     : oneLine(
         // The fix comes first, because long lines are truncated.
-        `k3s certificates expire soon or have expired: run "systemctl restart ${unitOf(kind)}" to renew them; pods keep running (${ending.join(', ')})`,
+        `k3s certificates have expired or will expire soon: run "systemctl restart ${unitOf(kind)}" to renew them; pods keep running (${ending.join(', ')})`,
       );
 }
 
-/** When a certificate expires; infinity if k3s is just writing it. */
+/** When a certificate expires; infinity if k3s is still writing it. */
 function endOf(pem: Uint8Array | undefined): number {
   try {
     return new X509Certificate(pem ?? '').validToDate.getTime();

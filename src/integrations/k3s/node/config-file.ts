@@ -67,7 +67,7 @@ export function joinLineOf(text: string): string | undefined {
 }
 
 /**
- * Returns only the settings that require a restart of k3s when they change. k3s uses the others only once: the server to join, and the
+ * Returns only the settings that require a k3s restart when they change. k3s uses the others only once: the server to join, and the
  * labels and taints of a new node.
  */
 export function essenceOf(text: string): string {

@@ -1,4 +1,4 @@
-// Determines from the k3s log why k3s does not start, whether a retry can help, and how to fix the problem. The tests use log messages from
+// Determines from the k3s log why k3s fails to start, whether a retry can help, and how to fix the problem. The tests use log messages from
 // the real k3s (test/k3s/recorded.ts). The patterns are loose, because messages differ between versions. An unknown message counts as a
 // temporary failure.
 import { oneLine, ServiceError } from '../../service-error.ts';
@@ -7,7 +7,7 @@ import { fatalLines } from '../limits.ts';
 export interface Failure {
   readonly code: string;
   readonly pattern: RegExp;
-  /** Set if restarts cannot help: the operator has to change something, or the coordinator has to admit the node again. */
+  /** Set if restarts cannot help: the operator must change something, or the coordinator must readmit the node. */
   readonly needs?: 'change' | 'admission';
   /** The cause and the fix, as text for the operator. */
   readonly fix: string;
@@ -19,14 +19,14 @@ const failures: readonly Failure[] = [
     code: 'ca-mismatch',
     pattern: /token CA hash does not match the Cluster CA certificate hash/i,
     needs: 'change',
-    fix: 'the certificate authority of the k3s servers has changed, probably because k3s was reinstalled manually',
+    fix: "the k3s servers' certificate authority has changed, probably because k3s was reinstalled manually",
   },
   {
     code: 'token-malformed',
     pattern:
       /token must not be empty|invalid token CA hash length|invalid token format|failed to normalize token/i,
     needs: 'change',
-    fix: 'a token file is damaged: run "systemctl restart node-agent", which writes it again',
+    fix: 'a token file is damaged: run "systemctl restart node-agent" to rewrite it',
   },
   {
     code: 'datastore-other-token',
@@ -38,48 +38,48 @@ const failures: readonly Failure[] = [
     code: 'bootstrap-incomplete',
     pattern: /no bootstrap data found in datastore/i,
     needs: 'change',
-    fix: 'the server stopped before it had stored the data that other servers need to join: the first server restarts automatically; for other servers, run "clusterctl k3s recover --dry-run"',
+    fix: 'the server stopped before storing the data that other servers need to join: the first server restarts automatically; for other servers, run "clusterctl k3s recover --dry-run"',
   },
   {
     code: 'stale-credentials',
     pattern: /newer than datastore and could cause a cluster outage/i,
     needs: 'change',
-    fix: 'files of an earlier server are in the way: move the folders cred and tls in /var/lib/rancher/k3s/server aside',
+    fix: 'files from an earlier server are in the way: move the cred and tls folders in /var/lib/rancher/k3s/server aside',
   },
   {
     code: 'node-password-rejected',
     pattern: /Node password rejected/i,
     needs: 'admission',
-    fix: 'Kubernetes still has an earlier node with this name: the coordinator removes it once that node has stopped',
+    fix: 'Kubernetes still has an earlier node with this name: the coordinator will remove it once that node has stopped',
   },
   {
     code: 'etcd-name-taken',
     pattern: /duplicate node name found/i,
     needs: 'admission',
-    fix: 'an earlier server with this name is still an etcd member: the coordinator removes it once that server is gone',
+    fix: 'an earlier server with this name is still an etcd member: the coordinator will remove it once that server has stopped',
   },
   {
     code: 'settings-differ',
     pattern: /critical configuration (value )?mismatch/i,
     needs: 'change',
-    fix: 'the settings of this server differ from those of the other servers: check the files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d',
+    fix: "this server's settings do not match the other servers: check the files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d",
   },
   {
     code: 'etcd-member-removed',
     pattern: /has been (permanently )?removed from the cluster|data-dir used by this member must be removed/i,
     needs: 'admission',
-    fix: 'this server was removed from etcd: the agent moves its datastore aside, and the server joins again if it still has this role',
+    fix: 'this server was removed from etcd: the agent will move its datastore aside, and the server will rejoin if it still has this role',
   },
   {
     code: 'address-changed',
     pattern: /this server is (a )?not a member of the etcd cluster/i,
     needs: 'admission',
-    fix: 'the address of this server has changed since it joined: the coordinator removes the old address, and the server joins again',
+    fix: "this server's address has changed since it joined: the coordinator will remove the old address, and the server will rejoin",
   },
   {
     code: 'clock-wrong',
     pattern: /server time isn't set properly|certificate has expired or is not yet valid/i,
-    fix: 'the clock of this machine or of a server is wrong: run "timedatectl set-ntp true"',
+    fix: 'the clock is wrong on this machine or on a server: run "timedatectl set-ntp true"',
   },
   {
     code: 'no-default-route',
@@ -103,13 +103,13 @@ const failures: readonly Failure[] = [
     pattern:
       /(configuration from server|bootstrap cluster data|kubelet\.crt): not authorized|kubelet\.crt\S* http: ContentLength=\d+ with Body length 0|\/(v1-k3s|cacerts)\S*: 40[13]/i,
     needs: 'admission',
-    fix: 'the servers do not accept the token of this node: the node asks the coordinator for a new token',
+    fix: "the servers rejected this node's token: the node will ask the coordinator for a new token",
   },
   {
     code: 'datastore-differs',
     pattern: /found data inconsistency with peers/i,
     needs: 'admission',
-    fix: 'the datastore of this server differs from that of the other servers: the agent moves it aside, and the server joins again',
+    fix: "this server's datastore is inconsistent with the other servers: the agent will move it aside, and the server will rejoin",
   },
   {
     code: 'etcd-busy',
@@ -137,18 +137,18 @@ const failures: readonly Failure[] = [
   {
     code: 'port-in-use',
     pattern: /address already in use/i,
-    fix: 'another program uses one of the k3s ports (6443, 2379, 2380, 10250): find it with "ss -ltnp" and stop it',
+    fix: 'another program is using one of the k3s ports (6443, 2379, 2380, 10250): find it with "ss -ltnp" and stop it',
   },
   {
     code: 'server-unreachable',
     // Do not match every refused connection: a server also logs refused connections to its own etcd until etcd has started.
     pattern:
       /failed to get CA certs|server is not ready: .*(connection refused|i\/o timeout|connection reset by peer|no route to host)/i,
-    fix: 'no k3s server responds: run "clusterctl service show k3s"',
+    fix: 'no k3s server is responding: run "clusterctl service show k3s"',
   },
 ];
 
-/** Matches the lines that k3s logs when it exits: a fatal error, or a controller that lost its lease because etcd does not answer. */
+/** Matches the lines that k3s logs when it exits: a fatal error, or a controller that lost its lease because etcd does not respond. */
 const endsBy = /level=fatal|Shutdown request received: |leaderelection lost/;
 /** etcd logs JSON, with warnings and errors during every normal start and join. Only more severe lines are failures. */
 const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.test(line);
@@ -181,8 +181,8 @@ export function errorFrom(what: string, words: string): ServiceError {
   const lines = words.split('\n').filter(line => line !== '' && !isEtcdChatter(line));
   const last =
     lines.findLast(line => endsBy.test(line)) ?? lines.findLast(line => /level=error|^[EF]\d{4} /.test(line));
-  const said = messageOf(last ?? lines.at(-1) ?? 'k3s logged no reason');
-  return new ServiceError('unexpected', false, `${what}: ${said}`, true);
+  const message = messageOf(last ?? lines.at(-1) ?? 'k3s did not log a reason');
+  return new ServiceError('unexpected', false, `${what}: ${message}`, true);
 }
 
 /** The message without time and level, so that the same failure always gives the same report. Tokens are removed. */

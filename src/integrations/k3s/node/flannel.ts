@@ -1,5 +1,5 @@
-// Detects that flannel has lost its interface. Some k3s versions lose the interface permanently when tailscaled restarts (k3s#12436). Only a
-// restart of k3s recreates the interface.
+// Detects that flannel has lost its interface. Some k3s versions lose the interface permanently when tailscaled restarts (k3s#12436). Only
+// restarting k3s recreates the interface.
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import { settingsIn } from '../config/settings.ts';
@@ -25,7 +25,7 @@ export class FlannelWatch {
       return false;
     }
     if (!isReady) {
-      // The node may need some more minutes to create the interface.
+      // The node may need a few more minutes to create the interface.
       if (Number.isFinite(this.#lostAtMs)) this.#lostAtMs = undefined;
       return false;
     }

@@ -26,7 +26,7 @@ export async function readMark(host: Host, file: string): Promise<Mark | undefin
   try {
     return shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    const detail = `the record of k3s on this machine, ${file}, is damaged. To join again, stop k3s, move /var/lib/rancher/k3s aside, delete the file and run "systemctl restart node-agent"`;
+    const detail = `the k3s installation record ${file} is damaged. To rejoin, stop k3s, move /var/lib/rancher/k3s aside, delete the file and run "systemctl restart node-agent"`;
     throw new ServiceError('mark-damaged', true, detail);
   }
 }
@@ -80,6 +80,6 @@ export function foreignK3s(): ServiceError {
   return new ServiceError(
     'foreign-k3s',
     true,
-    'k3s on this machine was not set up by ClusterOS, which leaves it unchanged: to add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
+    'k3s on this machine was not set up by ClusterOS and will not be changed: to add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
   );
 }

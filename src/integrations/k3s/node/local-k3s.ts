@@ -39,7 +39,7 @@ export async function inspect(host: Host, view: ClusterView, markFile: string, k
   return { ...placeOf(host, view), mark, traces, running, config };
 }
 
-/** @throws ServiceError while no interface has the address of this member */
+/** @throws ServiceError while no interface has this member's address */
 export function placeOf(host: Host, view: ClusterView): Place {
   const member = nodeOf(view, view.self.id);
   const device = host.interfaceWith(view.self.ip);
@@ -55,7 +55,7 @@ export function placeOf(host: Host, view: ClusterView): Place {
  */
 export async function letIn(view: ClusterView, counterparts: Counterparts, role: Kind): Promise<string> {
   const answer = await askForAdmission(view, counterparts, role);
-  if (!answer) throw new Waiting('admission', 'waiting for the coordinator to answer');
+  if (!answer) throw new Waiting('admission', 'waiting for the coordinator to respond');
   if (answer.kind === 'wait') throw new Waiting('admission', answer.detail);
   if (answer.kind === 'refused') throw new ServiceError(answer.reason, false, answer.detail, true);
   return answer.token;

@@ -1,4 +1,4 @@
-// Protects k3s against power cuts. Of all k3s components, only etcd syncs its files to the disk. After a power cut, other files that were
+// Protects k3s against power cuts. Of all k3s components, only etcd syncs its files to disk. After a power cut, other files that were
 // written in the last half minute may be empty. k3s mistakes an empty certificate for a valid one, and then exits at every start (k3s,
 // pkg/daemons/control/deps).
 import type { Host } from '../../host.ts';
@@ -24,10 +24,10 @@ export async function removeEmptied(host: Host): Promise<void> {
     }
 }
 
-/** Syncs the k3s files to the disk. Resolves with the problem, or with an empty string on success. */
+/** Syncs the k3s files to disk. Resolves with the problem, or with an empty string on success. */
 export async function syncFiles(host: Host): Promise<string> {
   const { exitCode, stderr } = await host.run('sync', ['--file-system', folders.data, folders.etc], {
     timeoutMs: copyTimeoutMs,
   });
-  return exitCode === 0 ? '' : `cannot sync the k3s files to the disk: ${oneLine(stderr)}`;
+  return exitCode === 0 ? '' : `cannot sync the k3s files to disk: ${oneLine(stderr)}`;
 }

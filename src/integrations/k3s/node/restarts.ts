@@ -4,7 +4,7 @@ import { action, failure, type Step } from '../../step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
 
-/** k3s on this machine, as a pass finds it. */
+/** The state of k3s on this machine, as observed by a pass. */
 export interface Life {
   readonly running: boolean;
   /** Identifies the settings. If they have changed, k3s may start immediately. */
@@ -22,7 +22,7 @@ export class Restarts {
   /** When k3s was last ready or started, or when this process first noticed a problem. */
   #soundAtMs: number | undefined;
   #wasReady = false;
-  /** The error of the last attempt to reset the datastore. */
+  /** The error from the last attempt to reset the datastore. */
   #failure: unknown;
   /** True if the next start does not have to wait, and the old log does not matter. */
   #isFixed = true;
@@ -45,7 +45,7 @@ export class Restarts {
     return Math.min(delayMs, Math.max(0, this.#startedAtMs + delayMs - nowMs));
   }
 
-  /** The start of k3s. While k3s must not start, the step fails with the reason for its exit. */
+  /** The step that starts k3s. If k3s may not start yet, the step fails with the reason it exited. */
   start(life: Life, summary: string, run: Step['run']): Step {
     const start = action('start', summary, run);
     if (life.key !== this.#key || this.#isFixed) return start;
@@ -60,7 +60,7 @@ export class Restarts {
     return isOld || this.waitMs(life) > 0 ? '' : (failureIn(life.words)?.failure.code ?? '');
   }
 
-  /** True when k3s has to restart because its Node was deleted: a kubelet registers its node only when it starts (kubernetes#92769). */
+  /** True when k3s must restart because its Node was deleted: a kubelet registers its node only when it starts (kubernetes#92769). */
   lacksNode(life: Life): boolean {
     // Every kubelet logs this message until it has registered its node.
     return life.nowMs - this.#startedAtMs >= settleMs && this.failure(life) === 'node-object-gone';

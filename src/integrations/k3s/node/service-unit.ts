@@ -192,7 +192,7 @@ export function missingK3s(): ServiceError {
   return new ServiceError(
     'k3s-missing',
     true,
-    'k3s is not installed: put its binary into /usr/local/bin (github.com/k3s-io/k3s/releases), then run "systemctl restart node-agent"',
+    'k3s is not installed: put the binary in /usr/local/bin (github.com/k3s-io/k3s/releases), then run "systemctl restart node-agent"',
   );
 }
 

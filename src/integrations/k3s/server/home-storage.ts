@@ -35,7 +35,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
 }
 
 /**
- * Creates the folder for all volumes. Everybody may create files in /home, so a user could have put a link to another folder there.
+ * Creates the folder for all volumes. Anyone can create files in /home, so a user could have put a link to another folder there.
  * @returns why the folder cannot be used; empty when there is no problem
  */
 async function prepareFolder(host: Host): Promise<string> {
@@ -45,7 +45,7 @@ async function prepareFolder(host: Host): Promise<string> {
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
   // The storage treats root on a member as the user nobody.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
-  return `cannot use ${volumesFolder} for Kubernetes, because it belongs to somebody else: remove it`;
+  return `cannot use ${volumesFolder} for Kubernetes, because it belongs to another user: remove it`;
 }
 
 /** @param helper an image with a shell, which creates and deletes the folders */

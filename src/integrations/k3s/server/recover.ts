@@ -29,7 +29,7 @@ async function assertRecoverable(
     if (traces.isMember && isOf(view, mark)) return;
     throw failure(
       'no-datastore',
-      'this server has no datastore of the cluster: choose another server ("clusterctl k3s recover")',
+      'this server has no datastore for this cluster: choose another server ("clusterctl k3s recover")',
     );
   }
   if (isForeign(traces, mark, view)) throw foreignK3s();
@@ -41,14 +41,14 @@ async function assertRecoverable(
   if ((await secretOfSnapshot(host, view, snapshot)) === undefined)
     throw failure(
       'snapshot-of-other-cluster',
-      `snapshot ${snapshot} belongs to another Kubernetes cluster, or to the cluster before "clusterctl k3s forget": its server token differs`,
+      `snapshot ${snapshot} belongs to another Kubernetes cluster, or predates "clusterctl k3s forget": its server token does not match`,
     );
 }
 
 /**
- * Makes one step of a recovery. After a crash, the recovery continues where it stopped. A failed reset is retried after increasing delays,
+ * Runs one recovery step. After a crash, the recovery continues where it stopped. A failed reset is retried after increasing delays,
  * because each attempt reads the whole datastore.
- * @returns the report while the leader has to act; undefined once the datastore was reset
+ * @returns the report while waiting for the leader; undefined once the datastore has been reset
  * @throws Waiting until all other servers have stopped
  * @throws ServiceError
  */
@@ -68,7 +68,7 @@ export async function recover(
   if (steps[1]?.state !== 'done') {
     const names = stillServing(view, view.self.id).map(({ name }) => name);
     const whom = names.length === 0 ? 'the leader' : names.join(', ');
-    throw new Waiting('fence', `waiting for ${whom}: all other servers have to stop first`);
+    throw new Waiting('fence', `waiting for ${whom}: all other servers must stop first`);
   }
   await restarts.attempt({ key: `recovery ${id}`, nowMs: view.wallMs }, async () => {
     if (snapshot !== '') await prepareServer(host, view, snapshot);

@@ -1,4 +1,4 @@
-// Reads and writes the files that a k3s server needs before its start: its settings and the cluster's tokens.
+// Reads and writes the files that a k3s server needs before it starts: its settings and the cluster's tokens.
 import { createHash } from 'node:crypto';
 import type { ClusterView } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';

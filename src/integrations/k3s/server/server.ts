@@ -33,7 +33,7 @@ interface Pass extends OwnK3s {
   readonly isFirst: boolean;
   readonly isCoordinator: boolean;
   readonly isLeaving: boolean;
-  /** Why the Kubernetes API on this machine does not work; empty when it works. */
+  /** Why the local Kubernetes API is unavailable; empty if it is available. */
   readonly problem: string;
   readonly node: KubeNode | undefined;
 }
@@ -59,7 +59,7 @@ export class K3sServer {
     const token = tokenFrom(view);
     const isFirst = !view.secret(caSecret);
     const isCoordinator = coordinatorOf(view)?.node === view.self.id;
-    if (token === undefined) throw new Waiting('admission', 'waiting for the join token of the cluster');
+    if (token === undefined) throw new Waiting('admission', "waiting for the cluster's join token");
     if (isFirst && !isCoordinator)
       throw new Waiting('admission', 'waiting for the first server, which creates the cluster');
     const own = await inspect(host, view, markFile, 'server');
@@ -82,7 +82,7 @@ export class K3sServer {
 
   async #look(host: Host, { self }: ClusterView): Promise<Pick<Pass, 'problem' | 'node'>> {
     if (!(await host.accepts(self.ip, apiPort, 1000)))
-      return { problem: 'the Kubernetes API does not accept connections yet', node: undefined };
+      return { problem: 'the Kubernetes API is not accepting connections yet', node: undefined };
     try {
       const problem = await this.#kube.readyz();
       return { problem, node: problem === '' ? await this.#kube.node(self.name) : undefined };
@@ -230,7 +230,7 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
   'datastore-differs',
 ]);
 
-/** Why the coordinator has to admit this server before k3s starts; empty when it does not. */
+/** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
 function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignment }: Pass): string {
   if (isFirst) return '';
   // A datastore from an earlier role lacks everything that has been stored since then.

@@ -43,14 +43,14 @@ const programs = [
 ] as const;
 
 /**
- * The next step until slurmdbd works on this node; undefined if it does.
+ * The next step needed to run slurmdbd on this node; undefined if none is needed.
  * @param stateToken token of the role assignment that the state folder belongs to; the folder contains the accounting dump
  */
 export async function missingAccountingStep(
   host: Host,
   view: ClusterView,
   { token }: Assignment,
-  { stateToken, turn }: { readonly stateToken: number; readonly turn: SerialQueue },
+  { stateToken, mutex }: { readonly stateToken: number; readonly mutex: SerialQueue },
 ): Promise<Step | undefined> {
   for (const [program, packageName] of programs)
     if ((await host.which(program)) === undefined)
@@ -62,7 +62,7 @@ export async function missingAccountingStep(
     );
   const step = (part: string, summary: string, run: () => Promise<unknown>) =>
     action(part, summary, () =>
-      turn.run(async () => {
+      mutex.run(async () => {
         if (view.roleLease.stands(token)) return run();
         throw new ServiceError('role-moved', false, 'accounting has moved to another node', true);
       }),
@@ -81,7 +81,7 @@ export async function missingAccountingStep(
     return step('slurmdbd', 'start slurmdbd', () => startAccounting(host, conf));
   const listens = () => accountingListens(host);
   if (await listens()) return undefined;
-  return step('slurmdbd', 'wait for slurmdbd to answer', () =>
+  return step('slurmdbd', 'wait for slurmdbd to respond', () =>
     awaitAnswer(host, slurmdbd, accountingAnswerTimeoutMs, listens),
   );
 }
@@ -101,7 +101,7 @@ async function accountingListens(host: Host): Promise<boolean> {
 
 /** Returns a function that dumps the accounting database regularly, if it has changed. The function rejects if a dump fails. */
 export function regularDumps(
-  turn: SerialQueue,
+  mutex: SerialQueue,
 ): (host: Host, view: Pick<ClusterView, 'wallMs' | 'roleLease'>, token: number) => Promise<void> {
   let dumped = '';
   let dumpedAtMs = Number.NEGATIVE_INFINITY;
@@ -109,7 +109,7 @@ export function regularDumps(
   return async (host, { wallMs, roleLease }, token) => {
     // A dump is also due after the clock has been set back.
     if (Math.abs(wallMs - dumpedAtMs) < pauseMs) return;
-    await turn.run(async () => {
+    await mutex.run(async () => {
       if (!roleLease.stands(token)) return;
       const changes = await changesSoFar(host);
       if (changes !== dumped) {
@@ -131,13 +131,13 @@ export async function endRecording(host: Host): Promise<void> {
  * Dumps the accounting data for the next controller, after slurmdbd has stopped and within a short time limit. Resolves with the reason why
  * data may be lost; empty when the dump succeeded or there is nothing to dump.
  */
-export async function writeLastAccounts(host: Host, turn: SerialQueue, mark: string): Promise<string> {
+export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
   if (!(await isOurs(host))) return '';
   // An earlier dump may still be running.
   const times = { timeoutMs: accountsLastWriteMs, pollMs: stopPollMs };
-  if (!(await waitUntil(host, times, () => turn.isFree)))
+  if (!(await waitUntil(host, times, () => mutex.isFree)))
     return 'accounting data from the last few minutes may be lost, because a dump was still running';
-  return turn.run(async () => {
+  return mutex.run(async () => {
     try {
       // If this node has not loaded the dump from the state folder yet, that dump is still the latest.
       if ((await contentMark(host)) === mark && (await databaseAnswers(host)))
@@ -159,7 +159,7 @@ export async function endAccounting(host: Host): Promise<void> {
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**
- * Whether slurmctld can start with accounting enabled. For this, slurmctld 22.05 needs either an answer from slurmdbd, or data from an
+ * Whether slurmctld can start with accounting enabled. For this, slurmctld 22.05 needs either a response from slurmdbd, or data from an
  * earlier start with accounting.
  */
 export async function canKeepAccounts(host: Host): Promise<boolean> {

@@ -56,7 +56,7 @@ export async function startDatabase(host: Host): Promise<void> {
     await host.writeFile(mariadbd.log, '', { mode: 0o640, owner: 'mysql' });
   // Write the options at every start, so that an update of ClusterOS can change them.
   await host.writeFile(conf, confText, { mode: 0o644 });
-  // mariadbd writes its own pid file only after it has replayed its log.
+  // mariadbd writes its own PID file only after it has replayed its log.
   const start = `echo $$ >${mariadbd.pidFile}; exec mariadbd --defaults-file=${conf}`;
   await startDaemon(host, mariadbd, ['sh', '-c', start]);
   await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => databaseAnswers(host));
@@ -76,7 +76,7 @@ async function makeDatabase(host: Host): Promise<void> {
 
 export async function databaseAnswers(host: Host): Promise<boolean> {
   if ((await pidOf(host, mariadbd)) === undefined) return false;
-  return ask(host, 'asking the database', ['--execute', 'SELECT 1']).then(
+  return ask(host, 'querying the database', ['--execute', 'SELECT 1']).then(
     () => true,
     () => false,
   );
@@ -178,11 +178,11 @@ function remove(host: Host, folder: string): Promise<string> {
   return outputOf(host, `deleting ${folder}`, ['rm', '-rf', '--', folder], commandTimeoutMs);
 }
 
-/** A text that changes whenever the database changes. */
+/** A string that changes whenever the database changes. */
 export function changesSoFar(host: Host): Promise<string> {
   const counters =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Handler_write', 'Handler_update', 'Handler_delete')";
-  return ask(host, 'asking the database for changes', ['--skip-column-names', '--execute', counters]);
+  return ask(host, 'checking the database for changes', ['--skip-column-names', '--execute', counters]);
 }
 
 /** Runs the database's client with these arguments. */

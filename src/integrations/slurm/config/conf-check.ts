@@ -1,4 +1,4 @@
-// Checks a configuration before a daemon has to use it. A SLURM command parses the configuration, and slurmd looks for settings that
+// Checks a configuration before a daemon uses it. A SLURM command parses the configuration, and slurmd looks for settings that
 // contradict each other. Other errors, such as a missing plugin, appear only when a daemon starts.
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs, confCheckTimeoutMs } from '../../limits.ts';

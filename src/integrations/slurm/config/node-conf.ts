@@ -32,14 +32,14 @@ export function confines(view: ClusterView): boolean {
 
 /**
  * Writes the configuration files that are missing or outdated.
- * @param serves whether the first controller in slurm.conf answers. If slurmd reads the file before this controller answers, it tries one
- * controller after another, and accepts no jobs for more than ten seconds (observed with 22.05)
+ * @param serves whether the first controller in slurm.conf is responding. If slurmd reads the file before then, it tries one
+ * controller after another, and stops accepting jobs for more than ten seconds (observed with 22.05)
  */
 export async function keepNodeConf(host: Host, view: ClusterView, serves: boolean): Promise<void> {
   await maskUnits(host);
   await ensureOperatorConf(host);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
-  // Jobs fail without the files to which slurm.conf refers, so write them first.
+  // Jobs fail without the files that slurm.conf refers to, so write them first.
   let isNew = false;
   for (const file of jobFiles(ips, host.interfaceWith(view.self.ip), confines(view)))
     if (await generate(host, file)) isNew = true;

@@ -31,7 +31,7 @@ export function jobMemoryMib(node: Pick<ViewNode, 'capabilities'> | undefined): 
 }
 
 /**
- * Memory per CPU, in MiB, for jobs that request no memory. Returns the operator's setting, if there is one. Otherwise, returns
+ * Memory per CPU, in MiB, for jobs that do not request memory. Returns the operator's setting, if there is one. Otherwise, returns
  * `memoryPerCpuMibDefault`, or less if a worker has less memory per CPU, so that each worker can run one such job per CPU. Without a
  * default, a job would get all the memory of a machine.
  */

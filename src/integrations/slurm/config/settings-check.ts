@@ -18,7 +18,7 @@ export const settingsChecker: SettingsChecker = {
   async judge(host, view, wanted) {
     const settings = settingsFrom(wanted);
     if ('refused' in settings) return settings;
-    const refused = await hindrance(host, view, settings);
+    const refused = await rejectionReason(host, view, settings);
     if (refused !== '') return { refused };
     const before = settingsIn(view);
     return {
@@ -30,7 +30,7 @@ export const settingsChecker: SettingsChecker = {
 };
 
 /** Why SLURM cannot use these settings; empty if it can. */
-async function hindrance(host: Host, view: ClusterView, settings: SlurmSettings): Promise<string> {
+async function rejectionReason(host: Host, view: ClusterView, settings: SlurmSettings): Promise<string> {
   const own = ownKeyIn(settings);
   if (own !== undefined) return `extra: ClusterOS sets ${own} itself`;
   const unable = settings.accounting.enabled ? withoutAccounting(view) : [];
@@ -89,7 +89,7 @@ async function harmsOf(
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;
-    const what = kept.has(name) ? 'whose machines change' : 'which is removed';
+    const what = kept.has(name) ? 'whose machines will change' : 'which is removed';
     return count === 0 ? [] : [`${counted(count, 'job')} in partition ${name}, ${what}`];
   });
 }

@@ -26,7 +26,7 @@ const partition = z.strictObject({
     .string()
     .regex(/^[A-Za-z0-9_-]{1,40}$/, 'must be 1 to 40 letters, digits, "_" or "-"')
     .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"'),
-  /** True if this partition runs the jobs that specify no partition. */
+  /** True if this partition runs jobs that do not specify a partition. */
   default: z.boolean().default(false),
   /** Selects the machines that have all of these tags; all machines when empty. */
   tags: z.record(tagName, textual.pipe(tagName)).default({}),
@@ -70,7 +70,7 @@ const shape = z.strictObject({
       all => all.filter(each => each.default).length === 1,
       'exactly one partition must be the default',
     ),
-  /** Memory per CPU, in MiB, for jobs that request no memory. 0 means 1 GiB, or less if a worker has less per CPU. */
+  /** Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a worker has less per CPU. */
   memoryPerCpuMib: z.int().min(0).max(memoryPerCpuMibMax).default(0),
   /** Extra lines for slurm.conf on all machines. */
   extra: z

@@ -1,5 +1,5 @@
-// The controller role: runs slurmctld on the one machine that has the role, with the state of the previous controller. Starts slurmctld
-// only when the previous slurmctld is certain to have ended, and only while this node's role lease is valid.
+// The controller role: runs slurmctld on the one machine that has the role, with the previous controller's state. Starts slurmctld
+// only when the previous slurmctld is certain to have exited, and only while this node's role lease is valid.
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
 import type { Counterparts } from '../../counterparts.ts';
@@ -48,21 +48,21 @@ export interface ControllerParts {
   readonly counterparts: Counterparts;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
-  /** Lets only one role of this machine at a time change munged. */
-  readonly turn: SerialQueue;
+  /** Keeps two roles from changing munged at once. */
+  readonly mutex: SerialQueue;
   readonly refusal: ConfRefusal;
   /** slurmctld stops when its lease is not renewed. */
   readonly lease: ControllerLease;
 }
 
-/** The next step until slurmctld serves on this node with the current settings; undefined if it does. */
+/** The next step needed to run slurmctld on this node with the current settings; undefined if none is needed. */
 export async function missingControllerStep(
   host: Host,
   view: ClusterView,
   assignment: Assignment,
   parts: ControllerParts,
 ): Promise<Step | undefined> {
-  const { turn, refusal, takenFile } = parts;
+  const { mutex, refusal, takenFile } = parts;
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
   const unreadable = unreadableSettings(view);
@@ -83,7 +83,7 @@ export async function missingControllerStep(
     return action('munge', 'restart slurmctld with the new munge key', async () => {
       // slurmctld must not run while the machines change their keys. If it sent a job to a machine with a different key, SLURM would delay
       // the job for three minutes.
-      const saved = await turn.run(async () => {
+      const saved = await mutex.run(async () => {
         const hasSaved = await stopDaemon(host, slurmctld);
         await restartMunged(host, key);
         return hasSaved;
@@ -92,7 +92,7 @@ export async function missingControllerStep(
       await start(usable, plain, saved);
     });
   const first =
-    (await missingMungeStep(host, key, turn)) ?? (await missingStateStep(host, view, assignment, parts));
+    (await missingMungeStep(host, key, mutex)) ?? (await missingStateStep(host, view, assignment, parts));
   if (first) return first;
   if (pid === undefined)
     return action('slurmctld', 'start slurmctld', async () => {
@@ -103,7 +103,7 @@ export async function missingControllerStep(
   if (await isSuspended(host, pid))
     return action('answering', 'resume slurmctld, which was suspended by a signal', () => resume(host, pid));
   if (!(await answers(host)))
-    return action('answering', 'wait for slurmctld to answer', async () => {
+    return action('answering', 'wait for slurmctld to respond', async () => {
       await awaitController(host);
       await squeue(host);
     });
@@ -118,7 +118,7 @@ export async function missingControllerStep(
   if (present === wanted) Object.assign(refusal, { text: '', why: '' });
   // Report a full disk only after slurmctld has started. If no other node can take over, a slurmctld with a full disk is better than none.
   const full = await diskProblem(host);
-  return full && failure('answering', 'the disk with the state folder is full', full);
+  return full && failure('answering', 'the disk containing the state folder is full', full);
 }
 
 /** The desired configuration of slurmctld, and the same configuration without the lines that an operator has added. */
@@ -172,7 +172,7 @@ async function resume(host: Host, pid: number): Promise<never> {
   throw new ServiceError('slurmctld-stopped', false, detail, true);
 }
 
-/** The next step until this node may start slurmctld with the state of the previous controller; undefined if it may. */
+/** The next step needed before slurmctld may start with the previous controller's state; undefined if none is needed. */
 async function missingStateStep(
   host: Host,
   view: ClusterView,
@@ -201,9 +201,9 @@ async function missingStateStep(
   if (previous && mayReturn && (await host.accepts(previous.ip, workerPort, slurmdAnswerTimeoutMs)))
     return waiting(
       'slurmctld',
-      `waiting for the agent on ${previous.name}, which has the latest state of the queue`,
+      `waiting for the agent on ${previous.name}, which has the latest queue state`,
     );
-  return action('slurmctld', 'take over the state of the previous controller', async () => {
+  return action('slurmctld', "take over the previous controller's state", async () => {
     await stopDaemon(host, slurmctld);
     await takeOver(view, previous, copies);
     await host.writeFile(takenFile, `${token}\n`, { mode: 0o600 });

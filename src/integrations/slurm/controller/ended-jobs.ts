@@ -1,6 +1,6 @@
 // Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it lists these jobs as running, and other jobs
 // cannot use their processors. slurmctld checks the jobs of a node when the node registers. It asks the nodes to register three seconds
-// after its start, which is too early to find these jobs, and then only every 20 pings, which takes almost seven minutes (ping_nodes.c).
+// after it starts, which is too early to find these jobs, and then only every 20 pings, which takes almost seven minutes (ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';

@@ -11,7 +11,7 @@ import { files, leaseEndText } from '../names.ts';
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
  * ID. The clock of /proc/uptime keeps running while a machine is suspended, so the lease can also end during that time (proc_uptime(5)).
  *
- * If the agent is gone, nothing replicates the state of slurmctld. The supervisor then sends SIGTERM, so that slurmctld saves its state and
+ * If the agent has exited, nothing replicates slurmctld's state. The supervisor then sends SIGTERM, so that slurmctld saves its state and
  * exits. The supervisor also sends SIGTERM shortly before the lease ends, because an agent that hangs does not renew it. slurmctld holds
  * the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and more than 128
  * after a timeout (bash(1)).
@@ -54,14 +54,14 @@ export const supervisedSlurmctld: readonly [string, ...string[]] = [
 
 /** The lease file of this machine. */
 export class ControllerLease {
-  readonly #turn = new SerialQueue();
+  readonly #mutex = new SerialQueue();
 
   /**
    * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock first, so that a delay can only shorten the lease.
    * @throws Error when /proc/uptime cannot be read
    */
   renew(host: Host, leftMs: () => number, agent = process.pid): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       const uptime = /^(\d+)\.(\d\d) /.exec(await textOrEmpty(host, '/proc/uptime'));
       if (!uptime) throw new Error('/proc/uptime does not contain the time since boot');
       const end = Number(`${uptime[1]}${uptime[2]}`) + Math.floor(leftMs() / 10);

@@ -1,4 +1,4 @@
-// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if its agent is gone, or if an operator has
+// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if its agent is down, or if an operator has
 // drained the member. It resumes these nodes afterwards, and deletes the nodes of removed members. It never changes a drain that was set
 // directly in SLURM.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
@@ -17,7 +17,7 @@ import { partitionFeature, selectsByTags, settingsIn } from '../config/node-reso
 
 /**
  * Updates slurmctld on this machine.
- * @throws ServiceError when slurmctld rejects a change or does not answer; the next pass makes the remaining changes
+ * @throws ServiceError when slurmctld rejects a change or does not respond; the next pass makes the remaining changes
  */
 export async function keepNodes(
   host: Host,
@@ -48,8 +48,8 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: n
 }
 
 /**
- * Why the node must be drained in SLURM; undefined if it must not. An operator's drain takes precedence, because it stays in place when the
- * machine returns.
+ * Why the node must be drained in SLURM; undefined if it need not be. An operator's drain takes precedence, because it stays in place when
+ * the machine returns.
  */
 function drainReason({ drain, state }: ViewNode): string | undefined {
   if (drain) return `${drainMark}${drain.reason}`;
@@ -83,7 +83,7 @@ async function keepPartitions(
   }
 }
 
-/** The jobs that are running or completing on a node, at most `nodeJobsMax`. @throws ServiceError when slurmctld does not answer */
+/** The jobs that are running or completing on a node, at most `nodeJobsMax`. @throws ServiceError when slurmctld does not respond */
 export async function jobsOn(
   host: Host,
   node: string,

@@ -8,7 +8,7 @@ import { scontrol, squeue } from '../commands.ts';
 /**
  * Reserves all nodes until they have registered with a slurmctld that has just started. The reservation ends automatically, even if the
  * agent crashes.
- * @throws ServiceError when slurmctld refuses the request or does not answer
+ * @throws ServiceError when slurmctld refuses the request or does not respond
  */
 export async function pauseScheduling(host: Host, wallMs: number): Promise<void> {
   if ((await squeue(host, '--states', 'pending', '--format', '%A')).trim() === '') return;

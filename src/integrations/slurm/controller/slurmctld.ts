@@ -70,7 +70,7 @@ async function startController(
   host: Host,
   { copies, beginsInMs: begins, renewLease, conf, saved = false }: Start,
 ): Promise<void> {
-  const why = 'this node has no contact with a majority of the voters, so slurmctld must not run here';
+  const why = 'this node cannot reach a majority of the voters, so slurmctld must not run here';
   const expired = () => new ServiceError('lease-expired', false, why, true);
   if (begins() > 0) throw expired();
   await copies.recover(folders.state);
@@ -90,20 +90,20 @@ async function startController(
 }
 
 /**
- * If a configuration file is missing, slurmctld waits for a minute and does not answer requests. Its log then ends with a line that matches
- * this pattern.
+ * If a configuration file is missing, slurmctld waits for a minute and does not respond to requests. Its log then ends with a line that
+ * matches this pattern.
  */
 const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
 
 /**
- * Waits until slurmctld answers, but not until it has read a large queue.
- * @throws ServiceError with the reason when slurmctld has exited or waits for a missing file
+ * Waits until slurmctld responds, but not until it has read a large queue.
+ * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file
  */
 export async function awaitController(host: Host): Promise<void> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
   await waitUntil(host, times, async () => {
-    // Check the port first. A SLURM command that gets no answer from this machine asks the other controllers, and waits several seconds for
-    // a dead one.
+    // Check the port first. A SLURM command that gets no response from this machine asks the other controllers, and waits several seconds
+    // for a dead one.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if (listens && (await answers(host))) return true;
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
@@ -118,7 +118,7 @@ export async function answers(host: Host): Promise<boolean> {
   return (await host.run('squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs })).exitCode === 0;
 }
 
-/** Whether a signal has suspended the process (proc(5): state T). A suspended process keeps its port but does not answer. */
+/** Whether a signal has suspended the process (proc(5): state T). A suspended process keeps its port but does not respond. */
 export async function isSuspended(host: Host, pid: number): Promise<boolean> {
   return /^\d+ \(.*\) T /s.test(await textOrEmpty(host, `/proc/${pid}/stat`));
 }
@@ -137,12 +137,12 @@ export async function ownController(host: Host): Promise<number | undefined> {
 
 /**
  * The error for a machine without disk space for slurmctld's state; undefined if there is enough, or if the free space is unknown. With a
- * full disk, slurmctld keeps running but accepts no batch jobs. When it exits, it loses the state that it could not save.
+ * full disk, slurmctld keeps running but rejects batch jobs. When it exits, it loses the state that it could not save.
  */
 export async function diskProblem(host: Host): Promise<ServiceError | undefined> {
   // On a node that has never been the controller, the state folder does not exist yet.
   const roomBytes = (await host.roomIn(folders.state)) ?? (await host.roomIn(folders.stateParent));
   if (roomBytes === undefined || roomBytes >= stateRoomBytesMin) return undefined;
-  const detail = `the disk with ${folders.state} is full, so slurmctld cannot save its queue: free some space`;
+  const detail = `the disk containing ${folders.state} is full, so slurmctld cannot save its queue: free some space`;
   return new ServiceError('state-disk-full', true, detail);
 }

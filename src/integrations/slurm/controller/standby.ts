@@ -1,5 +1,5 @@
 // The standby role: keeps a copy of the controller's state, and does not run slurmctld. If this node was the controller until now, it first
-// stops slurmctld and reports that slurmctld has ended.
+// stops slurmctld and reports that slurmctld has exited.
 import type { Assignment, ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
 import type { Host } from '../../host.ts';
@@ -79,7 +79,7 @@ export async function endServing(host: Host, settings: StandbySettings, mark: st
   }
 }
 
-/** Offers the last state of this node, which was the controller, to the next one. slurmctld may have saved it while the agent was off. */
+/** Offers this former controller's last state to the next controller. slurmctld may have saved it while the agent was off. */
 async function keepOwn(host: Host, { copies, takenFile }: StandbySettings, token: number): Promise<void> {
   if ((await takenBy(host, takenFile)) !== token) return;
   await copies.hold(token, folders.state);

@@ -10,7 +10,7 @@ const separator = '\x1f';
 /** See squeue(1). */
 const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
 
-/** @throws ServiceError when slurmctld does not answer */
+/** @throws ServiceError when slurmctld does not respond */
 export async function workloadOn(host: Host): Promise<Workload> {
   // A name can also contain line breaks, so each job begins with a word that no user can guess.
   const mark = randomUUID();

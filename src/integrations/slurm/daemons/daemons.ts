@@ -48,7 +48,7 @@ export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number 
 type Command = readonly [string, ...string[]];
 
 /**
- * Starts a daemon, and waits until it has written its pid file. Otherwise, the agent could start a second one.
+ * Starts a daemon, and waits until it has written its PID file. Otherwise, the agent could start a second one.
  * @param command runs the daemon in the foreground
  * @throws ServiceError with the reason from new lines of the log or from the daemon's output
  */
@@ -72,7 +72,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
 }
 
 /**
- * The command that runs a daemon in its own systemd unit (systemd-run(1)), so a restart of the agent does not stop the daemon. Also, the
+ * The command that runs a daemon in its own systemd unit (systemd-run(1)), so restarting the agent does not stop the daemon. Also, the
  * resource limits of the agent's unit do not apply to jobs, and slurmd can create cgroups for job steps.
  */
 function inUnit(unit: string, command: Command): Command {
@@ -103,7 +103,7 @@ function inSession(errorFile: string, command: Command): Command {
   return ['setsid', '--fork', 'bash', '-c', script, errorFile, ...command];
 }
 
-/** Waits until `answers` is true. @throws ServiceError with the reason when the daemon has exited or does not answer in time */
+/** Waits until `answers` is true. @throws ServiceError with the reason when the daemon has exited or does not respond in time */
 export async function awaitAnswer(
   host: Host,
   daemon: Daemon,
@@ -117,7 +117,7 @@ export async function awaitAnswer(
   });
   if (isReady) return;
   // It may be replaying its log after a crash, or updating its tables.
-  const detail = `${daemon.program} does not answer yet: see ${daemon.log}`;
+  const detail = `${daemon.program} is not responding yet: see ${daemon.log}`;
   throw new ServiceError(`${daemon.program}-silent`, false, detail, true);
 }
 

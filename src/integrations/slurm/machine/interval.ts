@@ -1,6 +1,6 @@
-// Limits how often a pass repeats a check.
+// Rate-limits checks that would otherwise run on every pass.
 
-/** Returns a function that takes the wall clock, and returns true at most once in `intervalMs`. */
+/** Returns a function that takes the current time and returns true at most once per `intervalMs`. */
 export function every(intervalMs: number): (wallMs: number) => boolean {
   let lastMs = Number.NEGATIVE_INFINITY;
   return wallMs => {

@@ -17,7 +17,7 @@ export const credentialQuestion = 'credential';
 /** Returns a function that changes a worker's report if the munge keys or the clocks differ. */
 export function mungeCheck(
   counterparts: Counterparts,
-  turn: SerialQueue,
+  mutex: SerialQueue,
 ): (host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>> {
   let isDue = every(mungeCheckMs);
   let cause: Partial<ServiceReport> = {};
@@ -35,8 +35,8 @@ export function mungeCheck(
     if (cause.reason === 'munge-key-differs' && !isRestarted) {
       isRestarted = true;
       isDue = every(mungeCheckMs);
-      await turn.run(() => stopDaemon(host, munged));
-      const detail = `munged uses a different key on this machine than on ${controller.name}: the agent is restarting munged`;
+      await mutex.run(() => stopDaemon(host, munged));
+      const detail = `munged is using a different key on this machine than on ${controller.name}: the agent is restarting munged`;
       return { ...cause, detail };
     }
     return cause;
@@ -47,15 +47,16 @@ export function mungeCheck(
 async function causeIn(host: Host, credential: string, controller: string): Promise<Partial<ServiceReport>> {
   const options = { timeoutMs: commandTimeoutMs, input: credential };
   const { stdout, stderr } = await host.run('unmunge', [], options);
-  const said = `${stdout}${stderr}`;
-  if (/Invalid credential/i.test(said)) {
+  const output = `${stdout}${stderr}`;
+  if (/Invalid credential/i.test(output)) {
     const fix = `run "kill $(cat ${munged.pidFile})" there, and the agent will restart munged with ${files.mungeKey}`;
-    const detail = `munged on ${controller} does not use the cluster's munge key: ${fix}`;
+    const detail = `munged on ${controller} is not using the cluster's munge key: ${fix}`;
     return { reason: 'munge-key-differs', detail };
   }
-  if (!/(Rewound|Expired) credential/i.test(said)) return {};
-  const secondsOf = (name: string) => Number(new RegExp(`^${name}_TIME:.*\\((\\d+)\\)`, 'm').exec(said)?.[1]);
-  // munge accepts up to five minutes. In minutes, the text hardly ever changes.
+  if (!/(Rewound|Expired) credential/i.test(output)) return {};
+  const secondsOf = (name: string) =>
+    Number(new RegExp(`^${name}_TIME:.*\\((\\d+)\\)`, 'm').exec(output)?.[1]);
+  // munge accepts up to five minutes. Round to minutes, so that the report rarely changes.
   const minutes = Math.round((secondsOf('DECODE') - secondsOf('ENCODE')) / 60);
   const differs = minutes > 0 ? `${minutes} min ahead of` : `${-minutes} min behind`;
   const detail = `the clock of this machine is ${differs} the clock of ${controller}: synchronise both clocks with NTP ("timedatectl set-ntp true")`;

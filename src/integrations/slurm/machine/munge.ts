@@ -21,17 +21,17 @@ const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-gro
 
 export const noKeyText = 'cannot decrypt the munge key with the cluster key of this node';
 
-/** The step that is missing until munged works with `key`. `turn` lets only one role of this machine at a time change munged. */
+/** The next step needed for munged to run with `key`. `mutex` keeps two roles from changing munged at once. */
 export async function missingMungeStep(
   host: Host,
   key: Uint8Array,
-  turn: SerialQueue,
+  mutex: SerialQueue,
 ): Promise<Step | undefined> {
   if ((await host.which('munged')) === undefined)
     return failure('munge', 'munged is not installed', missingProgram('munged', 'munge'));
   if ((await hasKey(host, key)) && (await mungeAnswers(host))) return undefined;
   return action('munge', "start munged with the cluster's key", () =>
-    turn.run(() => restartMunged(host, key)),
+    mutex.run(() => restartMunged(host, key)),
   );
 }
 
@@ -61,7 +61,7 @@ export async function mungeAnswers(host: Host): Promise<boolean> {
 
 /**
  * Creates a credential for another node to decode. The credential belongs to munged's own user, who has no rights in SLURM.
- * @throws ServiceError when munged does not answer
+ * @throws ServiceError when munged does not respond
  */
 export function credentialFor(host: Host): Promise<string> {
   return credentialFrom(host, [...asMunge, 'munge', '--no-input']);
@@ -81,7 +81,7 @@ export async function runningKeyHash(host: Host): Promise<string> {
   return key === undefined ? '' : hashOf(key);
 }
 
-/** Whether munged on `peer` is running with `key`. Undefined if `peer` does not answer. */
+/** Whether munged on `peer` is running with `key`. Undefined if `peer` does not respond. */
 export async function runsWithKey(
   peer: Counterpart,
   key: Uint8Array,

@@ -23,7 +23,7 @@ export class QueueUsers {
   /** One line for each user, `UID NAME`. The name is empty when the UID is unknown here. */
   text = '';
 
-  /** Finds users that this machine does not know. */
+  /** Finds users that do not exist on this machine. */
   readonly check: Check = async (host, { wallMs }) => {
     if (this.#isDue(wallMs)) {
       // For a very long queue, the output is cut off, so the last line may be incomplete.
@@ -34,7 +34,7 @@ export class QueueUsers {
     }
     const unknown = this.text.match(/^\d+(?= $)/gm);
     if (!unknown) return {};
-    const detail = `slurmctld starts no jobs for users that this machine does not know (UID ${someOf(unknown)})`;
+    const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${someOf(unknown)})`;
     return { reason: 'uid-unknown', detail: `${detail}: ${fix}` };
   };
 }

@@ -9,9 +9,9 @@ import { controllerAssignment, controllerCandidates } from './candidates.ts';
 export function decideSlurm(view: ClusterView): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
-  const heirs = controller ? able.filter(node => canReplace(node, controller, view)) : able;
+  const successors = controller ? able.filter(node => canReplace(node, controller, view)) : able;
   // Prefer the leader's own machine. Otherwise, every leader chooses the same node.
-  const next = heirs.find(({ id }) => id === view.self.id) ?? heirs[0];
+  const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
   const decisions: Decision[] = [];
   // The munge key may be missing even if there is a controller, because a leader may have failed between the two decisions.
@@ -39,7 +39,7 @@ function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations 
     holder.state === 'dead' ||
     holder.state === 'left' ||
     holder.drain !== undefined ||
-    // An observer does not hear from the leader, so it cannot know whether it still has the role.
+    // The leader does not contact observers, so an observer cannot know whether it still has the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));
   if (!mustMove || node === holder) return false;

@@ -48,7 +48,7 @@ export function formerIdIn(comment: string): number | undefined {
 }
 
 /** Why a job cannot be resubmitted; undefined when it can. */
-export function hindrance({ fields }: JobRequest): string | undefined {
+export function resubmitBlocker({ fields }: JobRequest): string | undefined {
   if (given(fields.get('het_job_offset')) !== undefined)
     return 'ClusterOS cannot resubmit heterogeneous jobs: the owner must submit the job again';
   if (fields.get('cron_job') === 'true') return 'scrontab will submit the job again';

@@ -9,7 +9,7 @@ import { squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { folders } from '../names.ts';
 import { startProblem } from './guarded-start.ts';
-import { formerIdIn, hindrance, type JobRequest, type NewIds, sbatchOptions } from './job-request.ts';
+import { formerIdIn, type JobRequest, type NewIds, resubmitBlocker, sbatchOptions } from './job-request.ts';
 import { requestVariable, restoreMark } from './job-submit.ts';
 import { nextSavedId, requestAside, unrecordedFile, unrecordedIds } from './set-aside.ts';
 import { environmentFrom } from './state-files.ts';
@@ -101,8 +101,8 @@ async function offer(
   // Do not trust a user name in the environment, because the user can change it. Only slurmctld knows who submitted the job.
   if (!request) return refused('the owner and options of the job are unknown');
   if (!script || !environment) return '0\nthe script or environment of the job was not copied in time';
-  const hindered = hindrance(request);
-  if (hindered !== undefined) return refused(hindered);
+  const blocker = resubmitBlocker(request);
+  if (blocker !== undefined) return refused(blocker);
   const user = await host.run('getent', ['passwd', request.userId], { timeoutMs: commandTimeoutMs });
   if (user.exitCode !== 0) return refused(`this machine has no user with UID ${request.userId}`);
   const owned = { mode: 0o400, owner: request.userId };

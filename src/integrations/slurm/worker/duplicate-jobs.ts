@@ -6,7 +6,7 @@ import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { scontrol, squeue } from '../commands.ts';
 
-/** The reason with which slurmctld drains the node (22.05 and 24.11). */
+/** The drain reason that slurmctld sets (22.05 and 24.11). */
 export const duplicateJobReason = 'Duplicate jobid';
 
 /** Waits until slurmctld has requeued the jobs, then resumes the node `name` and releases the jobs. */

@@ -26,7 +26,7 @@ const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$
 /** States that an operator has set, or that a node does not leave automatically. */
 const needsOperator = /^(drain|fail|down|maintenance)/;
 
-/** The next step until slurmctld uses this node as intended; undefined if it does. slurmd is running. */
+/** The next step needed for slurmctld to use this node as intended; undefined if none is needed. slurmd is running. */
 export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
@@ -37,7 +37,7 @@ export async function missingRegistrationStep(
   const update = (...change: readonly string[]) => scontrol(host, ['update', `nodename=${name}`, ...change]);
   const awaitUse = step(`wait until the controller can use ${name}`, () => awaitRegistration(host, name));
   const drains = ownNode(view)?.drain !== undefined;
-  // If slurmctld does not answer, the next step reports the problem.
+  // If slurmctld does not respond, the next step reports the problem.
   const node = await registeredNode(host, name).catch(() => undefined);
   if (!node) return awaitUse;
   if (node.address !== ip)
@@ -96,14 +96,14 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
   });
   if (isRegistered) return;
-  // A node that was deleted in slurmctld registers again only after a restart of slurmd; SIGHUP is not enough (SLURM 22.05). Running job
+  // A node that was deleted in slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Running job
   // steps are separate processes and continue.
   await stopDaemon(host, slurmd);
   const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;
   throw new ServiceError('not-registered', false, detail, true);
 }
 
-/** This node as slurmctld lists it; undefined if slurmctld does not list it. @throws ServiceError when slurmctld does not answer */
+/** This node as slurmctld lists it; undefined if slurmctld does not list it. @throws ServiceError when slurmctld does not respond */
 async function registeredNode(host: Host, name: string): Promise<SlurmNode | undefined> {
   const unknown = /not found|Invalid node name/i;
   return nodesFrom(await scontrol(host, ['--oneliner', 'show', 'node', name], unknown))[0];

@@ -22,13 +22,13 @@ import { gpuDevices, gresConfText, gresText } from './gpus.ts';
 import { missingRegistrationStep, type Resources } from './registration.ts';
 
 /**
- * The next step until jobs can run on this node; undefined if they can.
- * @param turn lets only one role of this machine at a time change munged
+ * The next step needed before jobs can run on this node; undefined if none is needed.
+ * @param mutex keeps two roles from changing munged at once
  */
 export async function missingWorkerStep(
   host: Host,
   view: ClusterView,
-  { turn, counterparts }: { readonly turn: SerialQueue; readonly counterparts: Counterparts },
+  { mutex, counterparts }: { readonly mutex: SerialQueue; readonly counterparts: Counterparts },
 ): Promise<Step | undefined> {
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
@@ -43,12 +43,12 @@ export async function missingWorkerStep(
       : (await runsWithKey(controller, key, counterparts)) === false;
   if (!(await hasKey(host, key)) && (await mungeAnswers(host)) && (await isEarly()))
     return waiting('munge', `waiting for the controller on ${controller.name} to change its munge key`);
-  const first = await missingMungeStep(host, key, turn);
+  const first = await missingMungeStep(host, key, mutex);
   if (first) return first;
   // Leave a running slurmd alone, because it may be running jobs.
   const isRunning = (await pidOf(host, slurmd)) !== undefined;
-  const hindrance = isRunning ? undefined : await startHindrance(host, view, controller);
-  if (hindrance) return hindrance;
+  const blocker = isRunning ? undefined : await startBlocker(host, view, controller);
+  if (blocker) return blocker;
   const gpus = await gpuDevices(host);
   const gresConf = gresConfText(gpus);
   const present = (await textOrEmpty(host, files.gresConf)) || gresConfText([]);
@@ -70,11 +70,7 @@ export async function missingWorkerStep(
 }
 
 /** Why slurmd must not start yet. */
-async function startHindrance(
-  host: Host,
-  view: ClusterView,
-  controller: ViewNode,
-): Promise<Step | undefined> {
+async function startBlocker(host: Host, view: ClusterView, controller: ViewNode): Promise<Step | undefined> {
   if ((await host.which('slurmd')) === undefined)
     return failure('slurmd', 'slurmd is not installed', missingProgram('slurmd', 'slurmd'));
   const [here, there] = [versionOf(ownNode(view)), versionOf(controller)];
