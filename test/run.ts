@@ -205,8 +205,11 @@ async function runFiles(name: string, files: readonly string[], concurrency: num
     if (skip === undefined) passed += 1;
     else skipped.push(`${title}${typeof skip === 'string' ? `: ${skip}` : ''}`);
   });
-  events.on('test:fail', ({ details }) => {
-    if (details.type !== 'suite') failed += 1;
+  events.on('test:fail', ({ name: title, details }) => {
+    if (details.type === 'suite') return;
+    failed += 1;
+    // The reporter prints errors only after the last file, which can be hours later.
+    console.log(`error in "${title}": ${details.error.message}`);
   });
   events.on('test:summary', ({ file: path, duration_ms: ms }) => {
     if (path === undefined) return;

@@ -23,7 +23,7 @@ import {
   type Disk,
   deviceText,
   diskRefusals,
-  wishFrom,
+  diskSelectorFrom,
 } from '../../src/boot/install/plan.ts';
 import { realHost } from '../../src/integrations/host.ts';
 import { ownArchitecture } from '../package/architectures.ts';
@@ -75,7 +75,7 @@ async function main(): Promise<number> {
     throw BootError.usage(`${image} does not exist`, 'run "make usb", or select an image with --image');
   if (process.getuid?.() !== 0) throw BootError.refused('this command needs root', 'run it with sudo');
   const machine = await inspectMachine(host);
-  const wish = wishFrom(program.args[0], undefined, false);
+  const wish = diskSelectorFrom(program.args[0], undefined, false);
   const device = chosenDisk(wish, await inspectDisks(host, machine), machine);
   const disk = await inspectDisk(host, device);
   // Pass size 0, because the size of a compressed image is known only after reading it.

@@ -24,12 +24,12 @@ import {
   type DiskSelector,
   deviceText,
   diskRefusals,
+  diskSelectorFrom,
   installSteps,
   listText,
   type Machine,
   machineRefusals,
   requiredBytes,
-  wishFrom,
 } from './install/plan.ts';
 
 interface Flags {
@@ -80,7 +80,9 @@ async function main(): Promise<number> {
   program.parse();
   const flags = program.opts<Flags>();
   const writes = !flags.list && !flags.checkOnly && !flags.dryRun;
-  const selector = flags.list ? undefined : wishFrom(program.args[0], flags.disk, flags.auto === true);
+  const selector = flags.list
+    ? undefined
+    : diskSelectorFrom(program.args[0], flags.disk, flags.auto === true);
   // The first process in a PID namespace has PID 1.
   if (writes && process.getuid?.() === 0 && process.pid !== 1) return await runInNamespaces();
   const machine = await inspectMachine(host);

@@ -140,7 +140,11 @@ export type DiskSelector =
   | { readonly kind: 'auto'; readonly isStable: false };
 
 /** @throws BootError unless exactly one disk is selected */
-export function wishFrom(path: string | undefined, disk: string | undefined, isAuto: boolean): DiskSelector {
+export function diskSelectorFrom(
+  path: string | undefined,
+  disk: string | undefined,
+  isAuto: boolean,
+): DiskSelector {
   const usage = 'use one of: /dev/X, --disk serial:NUMBER, --disk by-id:NAME, --auto';
   const given = [path, disk, isAuto ? 'auto' : undefined].filter(each => each !== undefined);
   if (given.length !== 1)

@@ -8,11 +8,11 @@ import {
   consentFor,
   type Disk,
   diskRefusals,
+  diskSelectorFrom,
   installSteps,
   listText,
   type Machine,
   machineRefusals,
-  wishFrom,
 } from '../../../src/boot/install/plan.ts';
 import { raidServer, stickAndDisks } from './machines.ts';
 
@@ -100,25 +100,26 @@ test('if the disk of the running system is unknown, every disk must be selected 
   assert.throws(() => chosenDisk({ kind: 'auto', isStable: false }, [disk], overlay), {
     fix: /cannot determine which disk holds the running system/,
   });
-  const selector = wishFrom('/dev/nvme1n1', undefined, false);
+  const selector = diskSelectorFrom('/dev/nvme1n1', undefined, false);
   assert.equal(consentFor(disk, overlay, selector, false), 'name');
   assert.throws(() => consentFor(disk, overlay, selector, true), { exitCode: 2 });
 });
 
 test('a disk can be selected by its path or serial number, unless two disks have the same number', () => {
-  const chosen = (...args: Parameters<typeof wishFrom>) => chosenDisk(wishFrom(...args), [], stick).path;
+  const chosen = (...args: Parameters<typeof diskSelectorFrom>) =>
+    chosenDisk(diskSelectorFrom(...args), [], stick).path;
   assert.equal(chosen('/dev/nvme1n1', undefined, false), '/dev/nvme1n1');
   assert.equal(chosen(undefined, 'serial:S4EWNX0R', false), '/dev/nvme0n1');
   assert.throws(() => chosen(undefined, 'serial:S4EW', false), /no disk has the serial number S4EW/);
   const docked = machineOf(stickAndDisks.replace('20351M80', 'S4EWNX0R'));
   assert.throws(
-    () => chosenDisk(wishFrom(undefined, 'serial:S4EWNX0R', false), [], docked),
+    () => chosenDisk(diskSelectorFrom(undefined, 'serial:S4EWNX0R', false), [], docked),
     /more than one disk has the serial number/,
   );
 });
 
 test('it is a usage error to select no disk, several disks, or a disk in an invalid format', () => {
-  const wrong: readonly Parameters<typeof wishFrom>[] = [
+  const wrong: readonly Parameters<typeof diskSelectorFrom>[] = [
     [undefined, undefined, false],
     ['/dev/sda', undefined, true],
     ['/dev/sda', 'serial:X', false],
@@ -127,12 +128,12 @@ test('it is a usage error to select no disk, several disks, or a disk in an inva
     [undefined, 'by-id:../../sda', false],
     [undefined, 'serial:', false],
   ];
-  for (const args of wrong) assert.throws(() => wishFrom(...args), { exitCode: 2 }, args.join());
+  for (const args of wrong) assert.throws(() => diskSelectorFrom(...args), { exitCode: 2 }, args.join());
 });
 
 test('a blank disk is confirmed with "y" or --yes, and any other disk with its name or with --yes and a lasting name', () => {
-  const path = wishFrom('/dev/nvme1n1', undefined, false);
-  const serial = wishFrom(undefined, 'serial:20351M80', false);
+  const path = diskSelectorFrom('/dev/nvme1n1', undefined, false);
+  const serial = diskSelectorFrom(undefined, 'serial:20351M80', false);
   const consent = (content: Content | undefined, selector = path, assumeYes = false) =>
     consentFor({ ...diskOf(stick, 'nvme1n1'), content }, stick, selector, assumeYes);
   assert.deepEqual(
