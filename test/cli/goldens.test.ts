@@ -148,9 +148,20 @@ const died = { ...withMembers(member('borea', { state: 'dead' })), ...removal };
 const drain = { drainMember: {} };
 const draining = report('slurm', 'worker', 'draining', 'still running: 17 (games)');
 const drained = withMembers(
-  member('atlas', { services: [report('slurm', 'worker', 'drained'), report('slurm', 'standby')] }),
+  member('atlas', {
+    services: [
+      report('slurm', 'worker', 'drained'),
+      report('slurm', 'standby'),
+      report('users', 'accounts'),
+      report('home', 'mount'),
+    ],
+  }),
   member('borea', { services: [draining] }),
   member('ceres', { services: [report('slurm', 'controller', 'released')] }),
+);
+const controllerStays = withMembers(
+  member('atlas', { services: [report('slurm', 'standby')] }),
+  member('borea', { services: [report('slurm', 'worker', 'drained'), report('slurm', 'controller')] }),
 );
 
 /** Returns a Kubernetes cluster in which some service commands have other answers. */
@@ -230,6 +241,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['member drain atlas --reason fans', { ...drained, ...drain }],
     ['member drain borea --deadline 10ms', { ...drained, ...drain }],
     ['member drain ceres --deadline 10ms', { ...drained, ...drain }],
+    ['member drain borea --deadline 10ms', { ...controllerStays, ...drain }],
     ['member drain borea --no-wait', { ...drained, ...drain }],
     ['member drain borea', { ...died, ...drain }],
     ['member resume atlas', { resumeMember: { name: 'atlas' } }],

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { testUnless } from '../test-unless.ts';
-import { untilCluster } from './agent-host.ts';
+import { clusterctlText, untilCluster } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForSlurm } from './requirements.ts';
-import { submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
+import { jobText, submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
 
 const test = testUnless(missingForSlurm(), 120_000);
 const cluster = new LabCluster({});
@@ -33,4 +33,13 @@ test('restarting the agent stops neither slurmctld nor a running job', async () 
   await untilCluster(host, 60, 'healthy');
   assert.equal(await controller(), before);
   await untilEndedOnce(host, job);
+});
+
+test('draining the only machine waits for its job, but not for the controller to move', async () => {
+  const host = cluster.lab.host('node-a');
+  const job = await submit(host, 'sleep 5');
+  await untilJob(host, job, /JobState=RUNNING/);
+  const drain = ['member', 'drain', 'node-a', '--deadline', '60s'];
+  assert.match(await clusterctlText(host, drain, 70_000), /node-a is drained/);
+  assert.match(await jobText(host, job), /JobState=COMPLETED/);
 });

@@ -60,12 +60,13 @@ async function drain(
 ): Promise<void> {
   const { client, shell } = session;
   const deadlineMs = deadline === undefined ? undefined : durationFrom('--deadline', deadline);
-  const member = memberNamed((await client.members()).members, wanted);
+  const { members } = await client.members();
+  const member = memberNamed(members, wanted);
   const { id, name } = member;
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
-    const work = workOn(member);
+    const work = workOn(member, members);
     shell.stdout.write(
       `${name} would stop accepting new work. Running work would ${then}.${work && ` Current state: ${work}.`}\n`,
     );
@@ -114,18 +115,34 @@ async function remaining(
   const moving = now.services
     .filter(({ state, service, role }) => state === 'released' && !isReady(service, role))
     .map(({ service, role }) => `the ${service} ${role} is not ready on another member yet`);
-  return workOn(now) || moving.join('; ') || undefined;
+  return workOn(now, members) || moving.join('; ') || undefined;
 }
 
-/** Describes the work running on a member. Empty if no work is left. */
-function workOn({ services }: Member__Output): string {
+/**
+ * The services that run work. `workers`: the roles that run the work. The other roles of a service move to another member, which must have
+ * the role `successor`. Other services, such as users and home folders, keep running on a drained member.
+ */
+const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
+  slurm: { workers: ['worker'], successor: 'standby' },
+  k3s: { workers: ['server', 'agent'], successor: 'server' },
+};
+
+/** Describes the work running on a member. Empty if no work is left. Ignores roles that no other member can take over. */
+function workOn({ id, services }: Member__Output, members: readonly Member__Output[]): string {
+  const available = members
+    .filter(each => each.id !== id && each.state === 'alive' && each.drain === '')
+    .flatMap(each => each.services);
   return services
     .filter(({ state, role }) => !['drained', 'released', 'absent'].includes(state) && role !== 'standby')
-    .map(({ service, role, state, detail }) => {
+    .flatMap(({ service, role, state, detail }) => {
+      const roles = workServices[service];
+      if (!roles) return [];
       if (state === 'draining') return `${service} ${detail}`;
-      return role === 'worker'
-        ? `${service} is still accepting new work`
-        : `it is still the ${service} ${role}`;
+      if (roles.workers.includes(role)) return `${service} is still accepting new work`;
+      const canMove = available.some(
+        each => each.service === service && [roles.successor, role].includes(each.role),
+      );
+      return canMove ? `the ${service} ${role} has not moved to another member yet` : [];
     })
     .join('; ');
 }
