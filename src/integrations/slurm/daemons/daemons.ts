@@ -143,9 +143,11 @@ export async function stopDaemon(
   if (pid === undefined) return false;
   await host.signal(pid, 'SIGTERM');
   const times = { timeoutMs: limitMs, pollMs: stopPollMs };
-  if (await waitUntil(host, times, async () => !(await host.isRunning(pid, program)))) return true;
+  const hasEnded = async () => !(await host.isRunning(pid, program));
+  if (await waitUntil(host, times, hasEnded)) return true;
   await host.signal(pid, 'SIGKILL');
-  if (!(await host.isRunning(pid, program))) return false;
+  // A killed process still needs a moment to exit.
+  if (await waitUntil(host, { ...times, timeoutMs: stopDaemonTimeoutMs }, hasEnded)) return false;
   const detail = `${program} (process ${pid}) did not stop after SIGKILL: check whether its disk is responding`;
   throw new ServiceError('daemon-does-not-stop', false, detail);
 }
