@@ -55,7 +55,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'untagged',
       severity: 'error',
       text: `${nameOf(self)} ${self.Tags.length === 0 ? 'belongs to a user and has no tag' : `has ${self.Tags.join(', ')}`}: without ${tag}, the other members cannot find it`,
-      fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth"`,
+      fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
     });
   // `Relay` is the device's home region, even if no packets go there.
   const relayed = membersIn(status, tag).filter(
