@@ -6,6 +6,8 @@ export const timeoutMsDefault = 10_000;
 export const waitTimeoutMsDefault = 5 * 60_000;
 /** Default timeout for changes that several members must apply. The slowest is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
 export const moveTimeoutMsDefault = 30_000;
+/** Default timeout for `home set`. GlusterFS needs a dozen commands to create a volume, which took 20 to 35 s with three members on one computer. */
+export const homeTimeoutMsDefault = 180_000;
 /** Timeout for fetching member names for shell completion. It is short because the shell blocks in the meantime. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;
 /** A member last seen within this time is shown as seen "now". Slightly longer than one probe round. */

@@ -29,3 +29,17 @@ export async function untilDone(
     await sleep(Math.min(progressPollMs, endMs - nowMs));
   }
 }
+
+/** Waits for `work`, and regularly prints the text that `poll` returns, unless it is empty. */
+export async function withProgress<T>(
+  { shell }: Session,
+  work: Promise<T>,
+  poll: () => Promise<string>,
+): Promise<T> {
+  const timer = setInterval(async () => {
+    // If the agent fails, `work` reports the error.
+    const state = await poll().catch(() => '');
+    if (state !== '') note(shell, state);
+  }, progressIntervalMs);
+  return await work.finally(() => clearInterval(timer));
+}

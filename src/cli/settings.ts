@@ -3,6 +3,7 @@ import { AdminError } from '../api/admin-client.ts';
 import type { SettingsReply__Output } from '../api/gen/clusteros/v1/SettingsReply.ts';
 import { exitCode } from './exit.ts';
 import { print } from './output.ts';
+import { withProgress } from './progress.ts';
 import { confirm, hint, note, type Shell } from './shell.ts';
 import type { Session } from './verb.ts';
 
@@ -54,7 +55,11 @@ export async function changeSettings<Settings>(
   if (!yes) for (const line of ['Planned changes:', ...linesOf(plan)]) note(shell, line);
   await confirm(shell, what, expected, yes);
   try {
-    const reply = await client.configure({ service, settings, force, from: before.version });
+    const reply = await withProgress(
+      session,
+      client.configure({ service, settings, force, from: before.version }),
+      async () => (await client.showSettings({ service })).detail,
+    );
     await printChanges(session, reply);
     return reportUse(shell, service, reply);
   } catch (error) {

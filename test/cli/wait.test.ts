@@ -1,6 +1,10 @@
 // Tests the commands that wait: `wait`, `k3s recover` and confirmations.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { progressIntervalMs } from '../../src/cli/limits.ts';
+import { withProgress } from '../../src/cli/progress.ts';
+import type { Session } from '../../src/cli/verb.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { ailing, healthy, kubernetes, operation } from './cluster.ts';
 import { clusterctl, clusterctlWith } from './clusterctl.ts';
@@ -78,4 +82,19 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
   const done = await clusterctlWith(replies, 'k3s recover', { ask: async () => ' atlas ' });
   assert.deepEqual([done.code, done.requests.length], [0, 1]);
   assert.match(done.stderr, /\nstart-slurmd 2\/2 \.\.\.\nhint: /);
+});
+
+test('a change of settings prints its progress, and stops when it is finished', async t => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  let stderr = '';
+  const session = { shell: { stderr: { write: (text: string) => (stderr += text) } } } as unknown as Session;
+  const states = ['', 'atlas: create the volume', 'too late'];
+  const work = Promise.withResolvers<number>();
+  const result = withProgress(session, work.promise, async () => states.shift() ?? '');
+  t.mock.timers.tick(2 * progressIntervalMs);
+  work.resolve(7);
+  assert.equal(await result, 7);
+  t.mock.timers.tick(progressIntervalMs);
+  await setImmediate();
+  assert.equal(stderr, 'atlas: create the volume\n');
 });

@@ -41,7 +41,7 @@ async function untilCopied(host: Host): Promise<readonly string[]> {
 test('a file in a home folder is immediately available on all members, and root on another member cannot read it', async () => {
   lab = await startMembers(4, 3);
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
-  await control(a, 'home', 'set', 'replicated', '--yes', '--timeout', '2m');
+  await control(a, 'home', 'set', 'replicated', '--yes');
   await control(a, 'user', 'add', 'ada');
   assert.deepEqual(await untilCopied(a), ['node-a', 'node-b', 'node-c']);
   const written = await asAda(b, 'echo hello > note && mkdir work');

@@ -20,6 +20,8 @@ const files = {
   served: '/var/tmp/served',
 };
 const faultTimeoutMs = 120_000;
+/** Longer than the default timeout of `clusterctl home set`, so that the command can report why it failed. */
+const controlTimeoutMs = 200_000;
 
 /** Submits up to two jobs a second. Each job appends its name to a file on the host that runs the job. */
 const submitJobs = `n=0; while sleep 0.5; do n=$((n+1))
@@ -153,7 +155,7 @@ export async function startMembers(hosts: number, members: number): Promise<Lab>
 
 /** Runs clusterctl, which must succeed, and returns its output. */
 export async function control(host: Host, ...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await clusterctl(host, args);
+  const { exitCode, stdout, stderr } = await clusterctl(host, args, controlTimeoutMs);
   assert.equal(exitCode, 0, `clusterctl ${args.join(' ')}: ${stdout}${stderr}`);
   return stdout;
 }

@@ -1,5 +1,5 @@
 // `clusterctl home`: chooses where the home folders of all members are stored.
-import { moveTimeoutMsDefault } from '../limits.ts';
+import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats } from '../output.ts';
 import { changeSettings } from '../settings.ts';
 import type { Verb } from '../verb.ts';
@@ -19,7 +19,7 @@ export function addHome(program: Verb): void {
       'set',
       'Choose where the home folders are stored. All members mount them at /home, which hides the files that are currently in /home.',
       detailFormats,
-      moveTimeoutMsDefault,
+      homeTimeoutMsDefault,
     )
     .argument(
       '<STORAGE>',
