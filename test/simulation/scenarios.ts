@@ -1,4 +1,5 @@
 // Defines all scenarios except those about Kubernetes, which run as a separate test file.
+import './bootstrap-scenarios.ts';
 import './change-scenarios.ts';
 import './disk-scenarios.ts';
 import './election-scenarios.ts';
@@ -7,4 +8,5 @@ import './hostile-scenarios.ts';
 import './membership-scenarios.ts';
 import './operator-scenarios.ts';
 import './role-lease-scenarios.ts';
+import './slurm-scenarios.ts';
 import './swarm-scenarios.ts';
