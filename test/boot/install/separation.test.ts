@@ -30,7 +30,7 @@ test('--list, --check-only and --dry-run load nothing that writes to a disk', ()
 
 test('the installation is loaded in one place only, after the program has started itself in a namespace', () => {
   const program = text('cluster-os-install.ts');
-  assert.equal(program.match(/import\('\.\/install\/work\.ts'\)/g)?.length, 1);
+  assert.equal(program.match(/import\('\.\/install\/install\.ts'\)/g)?.length, 1);
   assert.match(
     program,
     /if \(writes && [^)]*\(\) === 0 && process\.pid !== 1\) return await runInNamespaces/,
