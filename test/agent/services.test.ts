@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
+import type { AdminContext } from '../../src/agent/admin/handler.ts';
 import { tagMember } from '../../src/agent/admin/members.ts';
-import type { AdminContext } from '../../src/agent/admin/requests.ts';
 import { callService, showService } from '../../src/agent/admin/services.ts';
 import { TagError } from '../../src/agent/storage/tags.ts';
 

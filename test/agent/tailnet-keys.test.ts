@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { noCaller } from '../../src/agent/admin/caller.ts';
+import type { AdminContext } from '../../src/agent/admin/handler.ts';
 import { Refusal } from '../../src/agent/admin/refusal.ts';
-import type { AdminContext } from '../../src/agent/admin/requests.ts';
 import { createTailnetKey, keepTailnetClient } from '../../src/agent/admin/tailnet-keys.ts';
 import { sealerFrom } from '../../src/agent/identity/sealing.ts';
 import { client, complaint, FakeApi, mintedKey } from '../boot/fake-api.ts';

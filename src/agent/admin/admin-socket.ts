@@ -7,7 +7,8 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey } from '../../api/admin-client.ts';
 import { v1 } from '../../api/proto.ts';
 import { exitCode, StartError } from '../start-error.ts';
-import { type AdminContext, adminHandlers } from './requests.ts';
+import type { AdminContext } from './handler.ts';
+import { adminHandlers } from './requests.ts';
 
 const otherPath = 'choose another path with --set admin.socket=PATH';
 

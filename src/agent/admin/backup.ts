@@ -6,9 +6,9 @@ import { checksumOf } from '../../election/snapshot-transfer.ts';
 import type { Sealer } from '../identity/sealing.ts';
 import { decisionSeenMs } from '../limits.ts';
 import { decide } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { confirmed } from './leader.ts';
 import { invalid, unavailable } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 export interface Backup {
   /** Time of the backup on the agent's wall clock, in milliseconds since 1970. */

@@ -11,8 +11,8 @@ import { resealed, sealerFrom } from '../identity/sealing.ts';
 import { formerKeysMax, keyPollMs, keySwitchTimeoutMs } from '../limits.ts';
 import { type KeyCheck, KeyRefusal } from '../peers/key-exchange.ts';
 import { decide, refusalTexts } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { invalid, Refusal, unavailable } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 /** Replaces the cluster key, and waits until all reachable members use the new key. */
 export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dryRun }) => {

@@ -6,8 +6,8 @@ import type { MemberRecord } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { decisionRetryMs, decisionSeenMs, decisionTimeoutMs } from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
+import type { AdminContext } from './handler.ts';
 import { invalid, notFound, type Refusal, rejected, unavailable } from './refusal.ts';
-import type { AdminContext } from './requests.ts';
 
 export const refusalTexts = {
   'unknown-node': 'the node is not admitted to the cluster',

@@ -4,7 +4,7 @@ import type { Event } from '../../api/gen/clusteros/v1/Event.ts';
 import type { HistoryEntry } from '../../election/cluster-state.ts';
 import type { Agent } from '../agent.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
-import type { Handler } from './requests.ts';
+import type { Handler } from './handler.ts';
 
 /** Calls `send` now, after each change of `source`, and when a slow client has read the last message. */
 function follow<Request, Reply>(

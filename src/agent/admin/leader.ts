@@ -3,8 +3,8 @@ import { handOverSeenMs } from '../limits.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 import type { Answer } from '../runtime/consensus.ts';
 import { checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { rejected, unavailable } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 /** Returns the leader, and whether a majority has just confirmed it. @throws Refusal when there is no leader */
 export const showLeader: Handler<'Leader'> = async admin => {

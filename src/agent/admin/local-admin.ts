@@ -5,10 +5,10 @@ import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadR
 import type { HealthSource } from '../../api/health.ts';
 import { v1 } from '../../api/proto.ts';
 import { wireEvent } from './events.ts';
+import type { AdminContext } from './handler.ts';
 import { showLeader } from './leader.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
-import type { AdminContext } from './requests.ts';
 
 export interface LocalAdmin extends HealthSource {
   workload(): Promise<WorkloadReply__Output>;

@@ -8,9 +8,9 @@ import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
 import { checked, decide, memberNamed, refusalTexts } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { invalid, Refusal, rejected, unavailable } from './refusal.ts';
 import { memberOf } from './replies.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 /**
  * Returns a member and its links to the peers that monitor it. Queries the member and these peers in parallel, and waits at most

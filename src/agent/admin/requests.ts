@@ -1,26 +1,18 @@
 // Handles admin API requests (admin.proto) if the caller has the required role.
 import {
-  type handleUnaryCall,
   type ServerWritableStream,
   type sendUnaryData,
   status,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { AdminServiceHandlers } from '../../api/gen/clusteros/v1/AdminService.ts';
-import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
-import type { Host } from '../../integrations/host.ts';
-import type { Agent } from '../agent.ts';
-import type { Finding } from '../doctor/finding.ts';
-import type { ClusterKeys } from '../identity/cluster-keys.ts';
-import type { PeerCalls } from '../peers/calls.ts';
-import type { StateCopies } from '../replication/state-copies.ts';
 import { sendAll } from '../send-all.ts';
 import { backup, restore } from './backup.ts';
 import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
 import { sendEvents, watch } from './events.ts';
+import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { changeApproval, drainMember, removeMember, resumeMember, showMember, tagMember } from './members.ts';
 import { Refusal } from './refusal.ts';
@@ -36,33 +28,6 @@ import {
 } from './services.ts';
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 import { cancelJob } from './workload.ts';
-
-export interface AdminContext {
-  readonly agent: Agent;
-  readonly peers: PeerCalls;
-  readonly keys: ClusterKeys;
-  readonly host: Host;
-  readonly diagnose: () => AsyncIterable<Finding>;
-  readonly copies: StateCopies;
-  /** Returns what runs on the cluster. */
-  readonly workload: () => Promise<WorkloadReply>;
-  /** Who sent the current request. */
-  readonly caller: Caller;
-}
-
-/** Without the index signature that gRPC adds. */
-export type AdminMethod = keyof {
-  [Method in keyof AdminServiceHandlers as string extends Method ? never : Method]: unknown;
-};
-
-/**
- * Handles one kind of request. A stream of replies is written to `call`.
- * @throws Refusal
- */
-export type Handler<Method extends AdminMethod> =
-  AdminServiceHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
-    ? (admin: AdminContext, request: Request, deadlineMs?: number) => Promise<Reply>
-    : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
 
 /**
  * The required role and the handler for each request. A viewer can only read, and cancel their own jobs. An operator can also move work

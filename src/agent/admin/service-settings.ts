@@ -5,8 +5,8 @@ import { isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
 import { decide } from './decide.ts';
+import type { Handler } from './handler.ts';
 import { invalid, rejected } from './refusal.ts';
-import type { Handler } from './requests.ts';
 import { exclusiveOf, integrationNamed } from './services.ts';
 
 export const showSettings: Handler<'ShowSettings'> = async ({ agent }, { service }) => {

@@ -13,8 +13,8 @@ import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
 import { decide, memberNamed, peerNamed } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
 export function integrationNamed({ options }: Agent, service: string): Integration {

@@ -11,8 +11,8 @@ import {
 import { clientSecretFrom, problemOfClientSecret } from '../../integrations/tailscale/client-secret.ts';
 import { tailnetKeyLifeMaxS } from '../limits.ts';
 import { decide } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { invalid, Refusal, rejected } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 
 const secretName = 'tailscale/oauth-client';
 

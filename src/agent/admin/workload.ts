@@ -7,8 +7,8 @@ import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts'
 import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
 import { isReachable } from '../../membership/member.ts';
 import { peerNamed } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
 import { denied, rejected, unavailable } from './refusal.ts';
-import type { AdminContext, Handler } from './requests.ts';
 import { exclusiveOf } from './services.ts';
 
 type Asking = Pick<AdminContext, 'agent' | 'peers'>;

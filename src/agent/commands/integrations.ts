@@ -12,7 +12,7 @@ import { retryWithBackoff } from '../../integrations/reconciler.ts';
 import { copiedState } from '../../integrations/slurm/names.ts';
 import { slurmIntegration } from '../../integrations/slurm/slurm.ts';
 import { usersIntegration } from '../../integrations/users/users.ts';
-import type { AdminContext } from '../admin/requests.ts';
+import type { AdminContext } from '../admin/handler.ts';
 import { recordJobs } from '../admin/services.ts';
 import type { Config } from '../config.ts';
 import type { PeerCalls } from '../peers/calls.ts';

@@ -2,8 +2,8 @@
 import type { IncomingMessage } from 'node:http';
 import { isLoopbackAddress } from '../address.ts';
 import { anonymousUserOn } from '../admin/caller.ts';
+import type { AdminContext } from '../admin/handler.ts';
 import { localAdmin } from '../admin/local-admin.ts';
-import type { AdminContext } from '../admin/requests.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { clusterMetrics } from './cluster-metrics.ts';

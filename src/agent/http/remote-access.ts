@@ -12,8 +12,9 @@ import { accessRoles, grantFor, service, settingsOf } from '../../integrations/a
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { hostOf } from '../address.ts';
 import { anonymousUserOn, type Caller } from '../admin/caller.ts';
+import type { AdminContext } from '../admin/handler.ts';
 import { denied } from '../admin/refusal.ts';
-import { type AdminContext, adminHandlers } from '../admin/requests.ts';
+import { adminHandlers } from '../admin/requests.ts';
 import {
   accessChangeMs,
   accessRetryMs,

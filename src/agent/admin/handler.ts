@@ -1,0 +1,38 @@
+// The type of the functions that handle admin API requests, and what they may use.
+import type { handleUnaryCall } from '@grpc/grpc-js';
+import type { AdminServiceHandlers } from '../../api/gen/clusteros/v1/AdminService.ts';
+import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
+import type { Host } from '../../integrations/host.ts';
+import type { Agent } from '../agent.ts';
+import type { Finding } from '../doctor/finding.ts';
+import type { ClusterKeys } from '../identity/cluster-keys.ts';
+import type { PeerCalls } from '../peers/calls.ts';
+import type { StateCopies } from '../replication/state-copies.ts';
+import type { Caller } from './caller.ts';
+
+export interface AdminContext {
+  readonly agent: Agent;
+  readonly peers: PeerCalls;
+  readonly keys: ClusterKeys;
+  readonly host: Host;
+  readonly diagnose: () => AsyncIterable<Finding>;
+  readonly copies: StateCopies;
+  /** Returns what runs on the cluster. */
+  readonly workload: () => Promise<WorkloadReply>;
+  /** Who sent the current request. */
+  readonly caller: Caller;
+}
+
+/** Without the index signature that gRPC adds. */
+export type AdminMethod = keyof {
+  [Method in keyof AdminServiceHandlers as string extends Method ? never : Method]: unknown;
+};
+
+/**
+ * Handles one kind of request. A stream of replies is written to `call`.
+ * @throws Refusal
+ */
+export type Handler<Method extends AdminMethod> =
+  AdminServiceHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
+    ? (admin: AdminContext, request: Request, deadlineMs?: number) => Promise<Reply>
+    : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
