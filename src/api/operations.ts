@@ -36,7 +36,7 @@ const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => sta
  */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
-/** Returns the failed operations that no later operation for the same role on the same member has replaced. */
+/** Returns the latest operation for each role and member, if it failed. */
 export function standingFailures<
   Operation extends Pick<Operation__Output, 'id' | 'service' | 'role' | 'outcome' | 'reason'>,
 >(operations: readonly Operation[], memberOf: (operation: Operation) => string): Operation[] {

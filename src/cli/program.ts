@@ -1,4 +1,4 @@
-// Defines clusterctl, and runs one command line.
+// Defines the clusterctl commands, and runs the one given on the command line.
 import { CommanderError } from 'commander';
 import { version } from '../api/version.ts';
 import { addAccess } from './commands/access.ts';

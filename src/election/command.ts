@@ -1,4 +1,4 @@
-// Defines the commands in the Raft log, and parses them from disk and from peers. Unknown commands are refused.
+// Defines the commands in the Raft log, and parses them from disk and from peers. Rejects unknown commands.
 import { z } from 'zod';
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, recoveredJobsMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';

@@ -235,7 +235,7 @@ export class Election {
     this.#observers.installed();
   }
 
-  /** Founds a cluster or leaves the current one, depending on the decision of `Discovery`. */
+  /** Creates a cluster or leaves the current one, depending on what `Discovery` decides. */
   #chooseCluster(nowMs: number): void {
     if (this.raft.clusterId === '') {
       const reason = this.#discovery.waitsFor(nowMs);

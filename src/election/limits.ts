@@ -82,7 +82,7 @@ export const sessionsMax = 256;
 export const recoveryIndexGap = 1_000_000;
 /** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
 export const endedOperationsMax = 200;
-/** Maximum number of recovered jobs in the cluster state, and in one command. The oldest are dropped first. Only a very busy queue loses more jobs in one failure. */
+/** Maximum number of recovered jobs in the cluster state, and in one command. The oldest are dropped first. A single failure exceeds this limit only if the queue is very busy. */
 export const recoveredJobsMax = 500;
 /** Maximum length of a drain reason, in characters. This fits on one terminal line. */
 export const drainReasonLengthMax = 120;

@@ -194,7 +194,7 @@ export const pieceBytes = 1024 * 1024;
 export const pieceEntries = 1000;
 /** Amount of file data that the copy store buffers in memory before writing, so that one sync covers many files. */
 export const storeBatchBytes = 4 * 1024 * 1024;
-/** Minimum free disk space for reopening the copy store after a failed write, in bytes. LevelDB then writes its log (about 4 MiB) to a new table, and merges tables. */
+/** Minimum free disk space for reopening the copy store after a failed write, in bytes. LevelDB then flushes its log (about 4 MiB) to a new table and runs a compaction. */
 export const storeRoomBytesMin = 16 * 1024 * 1024;
 /** Maximum number of files to sync one by one. For more files, the whole file system is synced once, which is faster but also waits for other programs' writes. */
 export const syncEachMax = 256;

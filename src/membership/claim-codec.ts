@@ -1,4 +1,4 @@
-// Encodes the claim that a member signs, and validates claims from peers and from the disk.
+// Encodes the claim that a member signs, and validates claims received from peers or read from disk.
 import {
   absurdCount,
   capabilitiesMax,

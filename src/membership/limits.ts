@@ -23,7 +23,7 @@ export const streamSweepMs = 5000;
 
 /** Minimum interval between probes of the same neighbour. */
 export const probeIntervalMinMs = 1000;
-/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage, which is about 0.065% of a core for each message received per second. */
+/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage. Receiving one message per second costs about 0.065% of a core. */
 export const probeSpacingMs = 200;
 /** Jitter as a fraction of the probe interval, so that nodes do not all probe at the same time. */
 export const probeJitter = 0.2;

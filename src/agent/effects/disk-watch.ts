@@ -46,7 +46,7 @@ export function watchDisk(
         await logDisk.reserve();
       }
     } catch {
-      // Ignore the error. If the disk does not work, the next write to the log also fails and is reported.
+      // Ignore the error. If the disk is faulty, the next log write will also fail and be reported.
     }
     report();
     environment.setTimer(diskCheckMs, () => void check());

@@ -35,11 +35,7 @@ export function addEvents(program: Verb): void {
     .option('-w, --watch', `print the stored events, then new events as they occur, ${untilStopped}`, false)
     .option('--since <DURATION>', 'show only events from the last DURATION, such as 10m')
     .option('--member <NAME>', 'show only events about this member', '')
-    .option(
-      '--local',
-      'show the events that the agent on this machine has recorded since it started, with more detail',
-      false,
-    )
+    .option('--local', 'show detailed events recorded by the local agent since it started', false)
     .run(events);
 }
 

@@ -55,7 +55,7 @@ export function addUser(program: Verb): void {
       moveTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user (lowercase letters, digits, _ and -)')
-    .option('--ssh-key <FILE...>', 'files with public SSH keys, or - for standard input')
+    .option('--ssh-key <FILE...>', 'SSH public key files, or - for standard input')
     .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
     .option(
       '--uid <UID>',
@@ -66,7 +66,7 @@ export function addUser(program: Verb): void {
   user
     .verb('key', "Replace a user's SSH keys on all members.", detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
-    .argument('<FILE...>', 'files with public SSH keys, or - for standard input')
+    .argument('<FILE...>', 'SSH public key files, or - for standard input')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(async (session, { dryRun }, name: string, files: string[]) => {
       const sshKeys = await keysIn(files);

@@ -6,7 +6,7 @@ export const service = 'k3s';
 /** Steps of a join, as `clusterctl operations` shows them. */
 export const serverParts = ['admission', 'configure', 'start', 'answering', 'ready'];
 export const agentParts = ['admission', 'configure', 'start', 'ready'];
-/** Steps of the coordinator. The coordinator role is ready once the server on the same machine is ready. */
+/** Startup steps for the coordinator role. The coordinator role is ready once the server on the same machine is ready. */
 export const coordinatorParts = ['answering'];
 /** Steps of a `leave` operation. */
 export const leaveParts = ['drain', 'forget', 'stop'];

@@ -80,6 +80,6 @@ export async function isRoleConfirmed(
  * @throws Error while no leader has confirmed the cluster state to this member
  */
 export function hasRole(view: ClusterView | undefined, asker: string, token: number): boolean {
-  if (!view?.isCurrent) throw new Error("no leader has confirmed this member's cluster state yet");
+  if (!view?.isCurrent) throw new Error('this member has not yet synchronised with the leader');
   return view.assignments.some(each => each.node === asker && each.token === token);
 }

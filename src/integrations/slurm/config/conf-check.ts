@@ -6,7 +6,7 @@ import { oneLine } from '../../service-error.ts';
 import { files, folders } from '../names.ts';
 
 /**
- * Settings that need another file in the folder of slurm.conf. If that file is missing, SLURM's daemons wait for a minute and then exit
+ * Settings that need an extra file next to slurm.conf. If that file is missing, SLURM's daemons wait for a minute and then exit
  * (observed with 22.05 and 24.11).
  */
 const companionFiles: readonly (readonly [RegExp, string])[] = [
