@@ -146,7 +146,7 @@ const removal = {
 };
 const died = { ...withMembers(member('borea', { state: 'dead' })), ...removal };
 const drain = { drainMember: {} };
-const draining = report('slurm', 'worker', 'draining', 'still running: 17 (games)');
+const draining = report('slurm', 'worker', 'draining', 'still running: job 17 (games)');
 const drained = withMembers(
   member('atlas', {
     services: [

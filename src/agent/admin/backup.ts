@@ -127,7 +127,12 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
   for (const { name, settings: book } of integrations) {
     const backedUp = kept.state.settings[name]?.settings;
     const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
-    if (!backedUp || !isChanged) continue;
+    if (!isChanged) continue;
+    if (!backedUp) {
+      // Returning to the defaults would, for example, delete all users.
+      refused[name] = 'the backup has no settings for this service';
+      continue;
+    }
     // Some settings, such as the pod address range, cannot change in a running cluster.
     const judged = await book.judge(host, agent.view(), backedUp);
     if ('refused' in judged) refused[name] = judged.refused;

@@ -138,7 +138,7 @@ function workOn({ id, services }: Member__Output, members: readonly Member__Outp
       const roles = workServices[service];
       if (!roles) return [];
       if (state === 'draining') return `${service} ${detail}`;
-      if (roles.workers.includes(role)) return `${service} is still accepting new work`;
+      if (roles.workers.includes(role)) return `waiting for ${service} to stop accepting new work`;
       const canMove = available.some(
         each => each.service === service && [roles.successor, role].includes(each.role),
       );

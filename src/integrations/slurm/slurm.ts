@@ -330,7 +330,7 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
 async function jobsLeft(host: Host, name: string): Promise<Partial<ServiceReport>> {
   const jobs = await jobsOn(host, name);
   if (jobs.length === 0) return { state: 'drained' };
-  const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `${id} (${user})`);
+  const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `job ${id} (${user})`);
   const more = jobs.length > shown.length ? ` and ${jobs.length - shown.length} more` : '';
   return { detail: `still running: ${shown.join(', ')}${more}` };
 }
