@@ -15,8 +15,8 @@ demo: node_modules/.installed
 demo-stop: node_modules/.installed
 	@$(NODE) test/lab/demo.ts --stop
 
-# Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes ten minutes on two
-# cores. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
+# Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes 8 to 13 minutes on
+# two cores. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
 test: node_modules/.installed
 	@$(NODE) test/run.ts
 
@@ -24,34 +24,34 @@ test: node_modules/.installed
 test-all: node_modules/.installed
 	@$(NODE) test/run.ts --all
 
-# Run clusters with real SLURM in network namespaces, and break machines, agents and disks. SUITE=trixie uses the programs of that Debian
-# release.
+# Run clusters with real SLURM in network namespaces, and break machines, agents and disks. Takes 35 to 45 minutes. SUITE=trixie uses the
+# programs of that Debian release.
 test-lab: node_modules/.installed
 	@$(NODE) $(if $(SUITE),test/lab/on-debian.ts $(SUITE),test/run.ts --tier lab)
 
-# Run Kubernetes with real k3s on lab hosts. Compiles k3s first, once per machine (test/k3s/README.md).
+# Run Kubernetes with real k3s on lab hosts. Takes an hour. Compiles k3s first, once per machine (test/k3s/README.md).
 test-k3s: node_modules/.installed
 	@$(NODE) test/run.ts --tier k3s
 
-# Run the tests on a real tailnet. The first run also compiles tailscaled and headscale, which takes some minutes.
+# Run the tests on a real tailnet. Takes 7 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
 
-# Run all tests that need virtual machines, including test-disk. Needs root, QEMU and mmdebstrap.
+# Run all tests that need virtual machines, including test-disk. Takes hours without KVM. Needs root, QEMU and mmdebstrap.
 test-image: node_modules/.installed
 	@$(NODE) test/run.ts --tier image,disk
 
-# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Needs root and mmdebstrap.
+# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root and mmdebstrap.
 test-package: node_modules/.installed
 	@$(NODE) test/run.ts --tier package
 
-# Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Needs the same as test-image, plus Go, gdisk, mtools,
-# dosfstools and ovmf.
+# Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Takes hours without KVM. Needs the same as
+# test-image, plus Go, gdisk, mtools, dosfstools and ovmf.
 test-disk: node_modules/.installed
 	@$(NODE) test/run.ts --tier disk
 
-# Run pods with real k3s on two virtual machines. Builds k3s first (up to 45 minutes, once). Needs the same as test-disk, plus gcc,
-# libsqlite3-dev and libseccomp-dev.
+# Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs the same
+# as test-disk, plus gcc, libsqlite3-dev and libseccomp-dev.
 test-pods: node_modules/.installed
 	@$(NODE) test/run.ts test/disk/kubernetes.test.ts
 

@@ -102,7 +102,11 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
     const fstab = await machine.must('cat /etc/fstab');
     assert.ok(fstab.includes(`UUID=${await uuidOf(3)} / ext4`), fstab);
     assert.ok(fstab.includes(`UUID=${await uuidOf(2)} /boot/efi vfat`), fstab);
-    assert.equal(await machine.must('findmnt -no FSTYPE /boot/efi'), 'vfat');
+    // systemd does not wait for this mount at boot (nofail in fstab), so start it explicitly.
+    assert.equal(
+      await machine.must('systemctl start boot-efi.mount && findmnt -no FSTYPE /boot/efi'),
+      'vfat',
+    );
     const machineId = await machine.must(look.machineId);
     assert.match(machineId, /^[0-9a-f]{32}$/);
     assert.notEqual(machineId, ofStick.machineId);
