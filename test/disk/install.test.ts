@@ -12,7 +12,7 @@ import { type WatchedFolder, watchedFolder } from '../image/janitor.ts';
 import { testUnless } from '../test-unless.ts';
 import { DiskMachine, type Firmware, type MachineDisk, makeDisk, makeKey } from './disk-machine.ts';
 import { diskImage, ensureImage, manifest, missingForUefi } from './image.ts';
-import { installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts';
+import { bootTimeoutMs, installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts';
 
 const missing = missingForUefi();
 const test = testUnless(missing);
@@ -95,7 +95,9 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
     ...known,
   });
   await machine.whileOn(async () => {
-    assert.match(await machine.must('findmnt -no SOURCE /'), /^\/dev\/vda3$/);
+    // The first login waits for systemd, which is still starting other units.
+    const root = await machine.must('findmnt -no SOURCE /', { timeoutMs: bootTimeoutMs });
+    assert.match(root, /^\/dev\/vda3$/);
     const isEfi = await machine.must('test -d /sys/firmware/efi && echo yes || echo no');
     assert.equal(isEfi, firmware === 'bios' ? 'no' : 'yes');
     const uuidOf = (part: number) => machine.must(`blkid -s UUID -o value /dev/vda${part}`);
