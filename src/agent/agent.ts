@@ -1,15 +1,13 @@
 // Connects membership, election and the service reconciler. The agent accesses the outside world only through its Environment, so that the
 // simulator can run the same class.
 
-import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
-import { nodeNameFrom } from '../election/command.ts';
-import { Election } from '../election/election.ts';
+import type { ClusterState } from '../election/cluster-state.ts';
 import type { Configuration } from '../election/quorum.ts';
 import type { ClusterView } from '../integrations/cluster-view.ts';
-import { machineCapabilities } from '../integrations/machine.ts';
 import { isReachable, type MemberDescription, type MemberRecord } from '../membership/member.ts';
-import { type Contact, Membership } from '../membership/membership.ts';
-import { clusterDescription, ElectionEffects } from './effects/election-effects.ts';
+import type { Contact, Membership } from '../membership/membership.ts';
+import type { Cores } from './cores.ts';
+import { ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
 import { handOverPauseMs, leaveGraceMs } from './limits.ts';
 import { ServiceReconciler } from './reconcile/service-reconciler.ts';
@@ -21,13 +19,12 @@ import type { Environment, TransportEvent } from './runtime/environment.ts';
 import { EventLog } from './runtime/event-log.ts';
 import { PeerProblems } from './runtime/peer-problems.ts';
 import { WorkQueue } from './runtime/work-queue.ts';
-import { usageError } from './start-error.ts';
 
 export class Agent {
   readonly events: EventLog;
   readonly options: AgentOptions;
   readonly startedAtMs: number;
-  readonly #election: Election;
+  readonly #cores: Cores;
   readonly #context: AgentContext;
   readonly #problems: PeerProblems;
   readonly #reconciler: ServiceReconciler;
@@ -36,12 +33,8 @@ export class Agent {
   #closed = false;
   #found: readonly string[] = [];
 
-  private constructor(
-    options: AgentOptions,
-    environment: Environment,
-    membership: Membership,
-    election: Election,
-  ) {
+  private constructor(options: AgentOptions, environment: Environment, cores: Cores) {
+    const { membership, election } = cores;
     const onFatal = (error: unknown) => this.#fatal(error);
     const membershipQueue = new WorkQueue(membership, environment, onFatal);
     const electionQueue = new WorkQueue(election, environment, onFatal);
@@ -49,7 +42,7 @@ export class Agent {
     this.events = new EventLog(() => environment.wallMs());
     this.options = options;
     this.startedAtMs = environment.nowMs();
-    this.#election = election;
+    this.#cores = cores;
     this.#context = {
       options,
       environment,
@@ -70,35 +63,10 @@ export class Agent {
     electionQueue.start(this.#electionEffects);
   }
 
-  /** Loads the saved state, listens for peers and starts all parts. Rejects with a StartError on failure. */
-  static async start(options: AgentOptions, environment: Environment): Promise<Agent> {
-    const { id, epoch, name, version, address, tags, level = clusterVersionMax } = options;
-    const saved = await environment.logStore.load();
-    const known = await environment.tableStore.load();
-    const capabilities = await Promise.all([
-      machineCapabilities(environment.host),
-      ...options.integrations.map(each => each.capabilities(environment.host)),
-    ]);
-    const nowMs = environment.nowMs();
-    const random = () => environment.random();
-    const election = new Election({ ...options, level, saved, random, nowMs });
-    checkName(options, election.state);
-    const description = {
-      name,
-      address,
-      version,
-      tags,
-      services: [],
-      capabilities: [...new Set(capabilities.flat())].sort(),
-      ...clusterDescription(election.state),
-      clusterId: election.raft.clusterId,
-      level,
-      problems: [],
-    };
-    const boot = Buffer.from(environment.secretBytes(8)).toString('hex');
-    const { seal } = environment;
-    const membership = new Membership({ id, epoch, boot, description, known, seal, random, nowMs });
-    const agent = new Agent(options, environment, membership, election);
+  /** Listens for peers and starts all parts. Rejects with a StartError if it cannot listen. */
+  static async start(options: AgentOptions, environment: Environment, cores: Cores): Promise<Agent> {
+    const { epoch, boot, name, address } = cores.membership.self();
+    const agent = new Agent(options, environment, cores);
     await environment.transport.open({ epoch, boot, name, address }, event => agent.#onTransport(event));
     agent.seek([]);
     agent.#electionEffects.hold();
@@ -170,10 +138,10 @@ export class Agent {
     return this.#context.membership.record(id);
   }
   isAdmitted(id: string): boolean {
-    return Object.hasOwn(this.state.nodes, id);
+    return this.#cores.isAdmitted(id);
   }
   isRemoved(id: string): boolean {
-    return Object.hasOwn(this.state.removed, id);
+    return this.#cores.isRemoved(id);
   }
   contact(id: string): Contact {
     return this.#context.membership.contact(id, this.#context.environment.nowMs());
@@ -193,7 +161,7 @@ export class Agent {
 
   /** Returns why each node is or is not a voter, keyed by node id. */
   voterReasons(): ReadonlyMap<string, string> {
-    return this.#election.voterReasons(this.#context.environment.nowMs());
+    return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
   /** Returns the number of changes that the leader has yet to propose for the integrations, as far as this node knows. */
@@ -288,17 +256,4 @@ export class Agent {
     this.#context.electionQueue.close();
     this.#electionEffects.close();
   }
-}
-
-/**
- * SLURM and Kubernetes identify a member by its name, so the name cannot change.
- * @throws StartError if an operator has set a name that the member does not have
- */
-function checkName({ id, name, nameIsSet = false }: AgentOptions, { nodes }: ClusterState): void {
-  const present = nodes[id]?.name;
-  // The leader appends a number to a name that is already taken.
-  if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
-  throw usageError(
-    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
-  );
 }

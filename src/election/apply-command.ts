@@ -2,10 +2,10 @@
 // hardware, clock or program version.
 
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
-import type { Assignment, ClusterState, KnownRecoveredJob, Operation } from './cluster-state.ts';
+import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
 import { withAction, withEvents } from './history.ts';
-import { endedOperationsMax, nodeNameLengthMax, recoveredJobsMax } from './limits.ts';
+import { endedOperationsMax, nodeNameLengthMax, serviceRecordsMax } from './limits.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
 
 interface Applied {
@@ -109,8 +109,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return advanceOperation(state, command);
     case 'record-events':
       return withEvents(state, command);
-    case 'recovered-jobs':
-      return { recoveredJobs: withRecovered(state.recoveredJobs, command) };
+    case 'save-records':
+      return { serviceRecords: withRecords(state.serviceRecords, command) };
   }
 }
 
@@ -291,13 +291,13 @@ function advanceOperation(state: ClusterState, command: CommandOf<'advance-opera
   return { operations: state.operations.map(each => (each === operation ? advanced : each)) };
 }
 
-/** Adds reported jobs to the known ones. A new report about a job replaces the earlier one. */
-function withRecovered(
-  known: readonly KnownRecoveredJob[],
-  { service, jobs, atMs }: CommandOf<'recovered-jobs'>,
-): readonly KnownRecoveredJob[] {
-  const reported = new Map(jobs.map(job => [job.formerId, job]));
-  const others = known.filter(each => each.service !== service || !reported.has(each.formerId));
-  const found = [...reported.values()].map(job => ({ ...job, service, atMs }));
-  return [...others, ...found].slice(-recoveredJobsMax);
+/** Adds records to the saved ones. A record replaces an earlier record of the same service with the same key. */
+function withRecords(
+  saved: readonly SavedRecord[],
+  { service, records, atMs }: CommandOf<'save-records'>,
+): readonly SavedRecord[] {
+  const byKey = new Map(records.map(record => [record.key, record]));
+  const others = saved.filter(each => each.service !== service || !byKey.has(each.key));
+  const added = [...byKey.values()].map(record => ({ ...record, service, atMs }));
+  return [...others, ...added].slice(-serviceRecordsMax);
 }

@@ -1,5 +1,5 @@
 // The replicated cluster state: the result of all commands in the Raft log. It is immutable, so `applyCommand` returns a new state.
-import type { OperationKind, OperationOutcome, OperationStep, RecoveredJob } from './command.ts';
+import type { OperationKind, OperationOutcome, OperationStep, ServiceRecord } from './command.ts';
 import { votersWanted } from './limits.ts';
 import type { Sessions } from './sessions.ts';
 import type { VoterOverride } from './voters.ts';
@@ -69,8 +69,7 @@ export interface Recovery {
   readonly atMs: number;
 }
 
-/** A job that was lost in a failover, and whether it was resubmitted. */
-export interface KnownRecoveredJob extends RecoveredJob {
+export interface SavedRecord extends ServiceRecord {
   readonly service: string;
   /** Wall-clock time of the report. Only for display. */
   readonly atMs: number;
@@ -150,7 +149,7 @@ export interface ClusterState {
   readonly approval: { readonly required: boolean; readonly nodes: readonly string[] };
   readonly operations: readonly Operation[];
   /** Oldest first. */
-  readonly recoveredJobs: readonly KnownRecoveredJob[];
+  readonly serviceRecords: readonly SavedRecord[];
   /** Oldest first. */
   readonly history: readonly HistoryEntry[];
 }
@@ -177,7 +176,7 @@ export const emptyState: ClusterState = {
   tickets: {},
   approval: { required: false, nodes: [] },
   operations: [],
-  recoveredJobs: [],
+  serviceRecords: [],
   history: [],
 };
 

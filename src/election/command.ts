@@ -1,6 +1,6 @@
 // Defines the commands in the Raft log, and parses them from disk and from peers. Rejects unknown commands.
 import { z } from 'zod';
-import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, recoveredJobsMax } from './limits.ts';
+import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';
 import type { Session } from './sessions.ts';
 
@@ -13,16 +13,14 @@ const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
 const settings = z.record(text, z.unknown());
 const outcome = z.enum(['running', 'done', 'failed']);
 const step = z.object({ name: text, state: z.enum(['pending', 'running', 'done', 'failed']), detail: text });
-/** A job that a service had accepted but not saved when its machine died. */
-const recoveredJob = z.object({
-  formerId: count,
-  /** ID of the resubmitted job; 0 if the job was not resubmitted. */
-  id: count,
-  /** Empty when unknown. */
-  user: text,
-  name: text,
-  /** One line of text for the operator; may be empty. */
-  note: text,
+/** Something that a service wants every member to know. Only the service interprets the fields. */
+const serviceRecord = z.object({
+  /** A later record with the same key replaces this one. */
+  key: text,
+  /** The event that each member reports when the record is added, and the text of that event. */
+  event: text,
+  message: text,
+  fields: z.record(text, z.union([text, count])),
 });
 /** An event for the cluster history (history.ts). */
 const recordedEvent = z.object({
@@ -36,7 +34,7 @@ const recordedEvent = z.object({
 export type OperationOutcome = z.infer<typeof outcome>;
 export type OperationStep = z.infer<typeof step>;
 export type RecordedEvent = z.infer<typeof recordedEvent>;
-export type RecoveredJob = z.infer<typeof recoveredJob>;
+export type ServiceRecord = z.infer<typeof serviceRecord>;
 
 /** Every command with its fields. */
 const commands = {
@@ -72,10 +70,10 @@ const commands = {
   'raise-level': z.object({ level: count }),
   /** Adds a secret. The command is refused if a secret with this name exists. */
   secret: z.object({ name: text, sealed: text }),
-  /** After a failover, the node that now runs a service reports which jobs were lost, and whether they were resubmitted. */
-  'recovered-jobs': z.object({
+  /** A member saves records for a service. */
+  'save-records': z.object({
     service: text,
-    jobs: z.array(recoveredJob).max(recoveredJobsMax).readonly(),
+    records: z.array(serviceRecord).max(serviceRecordsMax).readonly(),
     atMs: count,
   }),
   /** The leader adds events to the cluster history. */
@@ -160,7 +158,7 @@ const operatorCommandKinds = [
   'configure',
   'forget-service',
   'open-operation',
-  'recovered-jobs',
+  'save-records',
   'replace-cluster-key',
   'create-ticket',
   'use-ticket',

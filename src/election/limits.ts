@@ -82,8 +82,8 @@ export const sessionsMax = 256;
 export const recoveryIndexGap = 1_000_000;
 /** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
 export const endedOperationsMax = 200;
-/** Maximum number of recovered jobs in the cluster state, and in one command. The oldest are dropped first. A single failure exceeds this limit only if the queue is very busy. */
-export const recoveredJobsMax = 500;
+/** Maximum number of service records, such as recovered SLURM jobs, in the cluster state and in one command. The oldest are dropped first. */
+export const serviceRecordsMax = 500;
 /** Maximum length of a drain reason, in characters. This fits on one terminal line. */
 export const drainReasonLengthMax = 120;
 /** Maximum length of a node name, in characters. SLURM and Kubernetes use the name as a host name, so it must be a DNS label (RFC 1035, section 2.3.4). */

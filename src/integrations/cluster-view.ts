@@ -188,3 +188,13 @@ export type Decision =
       readonly outcome: OperationView['outcome'];
       readonly reason: string;
     };
+
+/** Something that a service wants every member to know. The cluster state keeps the newest records. */
+export interface ServiceRecord {
+  /** A later record with the same key replaces this one. */
+  readonly key: string;
+  /** The event that each member reports when the record is added, and the text of that event. */
+  readonly event: string;
+  readonly message: string;
+  readonly fields: Readonly<Record<string, string | number>>;
+}

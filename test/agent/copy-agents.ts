@@ -2,17 +2,15 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { recordSignerOf } from '../../src/agent/identity/identity.ts';
 import { type PeerAddress, PeerCalls } from '../../src/agent/peers/calls.ts';
 import type { PeerHandlers } from '../../src/agent/peers/handlers.ts';
-import { KnownMembers } from '../../src/agent/peers/known-members.ts';
 import type { GrpcPeerTransport } from '../../src/agent/peers/transport.ts';
 import { StateCopies } from '../../src/agent/replication/state-copies.ts';
 import { StateLink } from '../../src/agent/replication/state-link.ts';
 import { stateHandlers } from '../../src/agent/replication/state-service.ts';
 import { rules } from '../integrations/state-folder.ts';
 import { undoAfter } from '../undo-after.ts';
-import { identityOf, loopbackTransport } from './loopback.ts';
+import { identityOf, loopbackTransport, membersOf } from './loopback.ts';
 
 export function setTimer(delayMs: number, run: () => void): () => void {
   const timer = setTimeout(run, delayMs);
@@ -32,12 +30,13 @@ export async function startPeer<Served extends Pick<StateCopies, 'partsFor' | 'c
   { isAdmitted = () => true, ...options }: PeerOptions = {},
 ) {
   const identity = identityOf(`side ${number}`);
-  const members = new KnownMembers(recordSignerOf(identity));
-  members.follow(identity.id, { record: () => undefined, isAdmitted, isRemoved: () => false });
-  const { transport, id, address } = await loopbackTransport(identity, { members, ...options });
+  const members = membersOf(identity, { isAdmitted });
+  const handlers = Promise.resolve({
+    describeCopy: async () => copies.describe(),
+  } as unknown as PeerHandlers);
+  const { transport, id, address } = await loopbackTransport(identity, { members, handlers, ...options });
   const copies = await open(transport);
   transport.serve(stateHandlers(copies, members));
-  transport.answer({ describeCopy: async () => copies.describe() } as unknown as PeerHandlers);
   await transport.open({ epoch: 1, boot: `${number}`, name: `side-${number}`, address }, () => {});
   undoAfter(t, () => transport.close());
   return { id, address, transport, copies };
@@ -74,7 +73,7 @@ export async function startAgent(
       folder: join(parent, `${number}`, 'copy'),
       nowMs: () => performance.now() + skippedMs,
       wallMs: () => Date.now(),
-      link: peer => new StateLink(transport, peer, setTimer),
+      link: peer => new StateLink(calls.connect(peer), setTimer),
       describe: peer => calls.describeCopy(peer),
       onProblem: why => problems.push(why),
     });

@@ -38,10 +38,10 @@ const commands: readonly Command[] = [
   { kind: 'secret', name: 'new', sealed: 'x' },
   { kind: 'replace-secret', name: 'a', sealed: 'x' },
   {
-    kind: 'recovered-jobs',
+    kind: 'save-records',
     service: 'slurm',
     atMs: 1,
-    jobs: [{ formerId: 1, id: 2, user: 'ada', name: 'x', note: '' }],
+    records: [{ key: 'job/1', event: 'job.lost', message: 'x', fields: { formerId: 1, user: 'ada' } }],
   },
   { kind: 'configure', service: 'slurm', from: 0, settings: { a: [1] } },
   { kind: 'replace-cluster-key', id: 'k', from: '', former: 'x', secrets: { x: 'y' }, having: [id] },

@@ -3,17 +3,23 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type ClusterKeys, keyIdOf } from '../../src/agent/identity/cluster-keys.ts';
 import { nonceOf, sealerFrom } from '../../src/agent/identity/sealing.ts';
-import { KeyRefusal } from '../../src/agent/peers/key-exchange.ts';
+import { type KeyCheck, KeyRefusal } from '../../src/agent/peers/key-exchange.ts';
 import type { ClusterState } from '../../src/election/cluster-state.ts';
 import { identityOf, keysFrom, openLoopback } from './loopback.ts';
 
+const refuseAll: KeyCheck = () => Promise.reject(new KeyRefusal('no key for you'));
+
 /** Opens a node. @param members names of the members that this node knows */
-async function openNode(t: TestContext, name: string, keys: ClusterKeys, members: readonly string[] = []) {
+function openNode(
+  t: TestContext,
+  name: string,
+  keys: ClusterKeys,
+  members: readonly string[] = [],
+  check = refuseAll,
+) {
   const admitted = members.map(each => identityOf(each).id);
-  const node = await openLoopback(t, name, { keys, directory: { isAdmitted: id => admitted.includes(id) } });
-  const keep = (key: Uint8Array) => keys.replace(key);
-  node.transport.keyExchange.answer(() => Promise.reject(new KeyRefusal('no key for you')), keep);
-  return { ...node, keep };
+  const keyHandlers = Promise.resolve({ check, onKey: (key: Uint8Array) => keys.replace(key) });
+  return openLoopback(t, name, { keys, keyHandlers, directory: { isAdmitted: id => admitted.includes(id) } });
 }
 
 /** Returns the keys of a member whose cluster has replaced the cluster key `former` with `text`, and has created `ticket`. */
@@ -23,16 +29,15 @@ function replacedKeys(text: string, former: string, ticket: string): ClusterKeys
   const clusterKey = { id: keys.id, former: keys.seal(joined) };
   const secret = keysFrom(ticket).current;
   const tickets = { [keyIdOf(secret)]: { sealed: keys.seal(secret), untilMs: 1 } };
-  keys.follow(() => ({ clusterKey, tickets }) satisfies Partial<ClusterState>);
-  return keys;
+  return keysFrom(text, false, { clusterKey, tickets });
 }
 
 const members = ['atlas', 'borea'];
 
 test('a member with an old key gets the current key and connects with it', async t => {
-  const atlas = await openNode(t, 'atlas', replacedKeys('new', 'old', 'ticket'), members);
   const asked: string[] = [];
-  atlas.transport.keyExchange.answer(async (id, keyId) => void asked.push(`${id} ${keyId}`), atlas.keep);
+  const check: KeyCheck = async (id, keyId) => void asked.push(`${id} ${keyId}`);
+  const atlas = await openNode(t, 'atlas', replacedKeys('new', 'old', 'ticket'), members, check);
   const borea = await openNode(t, 'borea', keysFrom('old'), members);
   const former = borea.keys.id;
   borea.transport.dial(atlas.address);
@@ -42,11 +47,10 @@ test('a member with an old key gets the current key and connects with it', async
 });
 
 test('a new machine gets the key in exchange for its ticket, or the reason if the ticket has expired', async t => {
-  const atlas = await openNode(t, 'atlas', replacedKeys('new', 'old', 'ticket'), ['atlas']);
   let isVoid = true;
-  atlas.transport.keyExchange.answer(async () => {
+  const atlas = await openNode(t, 'atlas', replacedKeys('new', 'old', 'ticket'), ['atlas'], async () => {
     if (isVoid) throw new KeyRefusal('the ticket has expired');
-  }, atlas.keep);
+  });
   const fresh = await openNode(t, 'fresh', keysFrom('ticket', true));
   fresh.transport.dial(atlas.address);
   const expired = { reason: 'old-key', detail: 'the ticket has expired' };
@@ -73,14 +77,16 @@ test('a machine with an old key can neither open a stream nor send a request', a
 });
 
 test('secrets stay readable while the key is replaced', async () => {
-  const keys = keysFrom('old');
+  const state: { clusterKey?: NonNullable<ClusterState['clusterKey']> } = {};
+  const keys = keysFrom('old', false, state);
   const sealed = keys.seal(new Uint8Array([1, 2, 3]));
   const next = keysFrom('new').current;
   await keys.expect(next);
-  assert.equal(await keys.use('unknown'), false);
-  assert.equal(await keys.use(keyIdOf(next)), true);
+  assert.equal(keys.expected('unknown'), undefined);
+  assert.deepEqual(keys.expected(keyIdOf(next)), next);
+  await keys.replace(next);
   const former = sealerFrom(next, count => new Uint8Array(count)).seal(keysFrom('old').current);
-  keys.follow(() => ({ clusterKey: { id: keys.id, former } }));
+  state.clusterKey = { id: keys.id, former };
   assert.deepEqual(keys.open(sealed), new Uint8Array([1, 2, 3]));
   const renewed = keys.renew(sealed);
   assert.deepEqual(keysFrom('new').open(renewed), new Uint8Array([1, 2, 3]));

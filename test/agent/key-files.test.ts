@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { keyIdOf } from '../../src/agent/identity/cluster-keys.ts';
-import { openClusterKeys } from '../../src/agent/identity/key-files.ts';
+import { ClusterKeys, keyIdOf } from '../../src/agent/identity/cluster-keys.ts';
+import { openKeyFiles } from '../../src/agent/identity/key-files.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const secretBytes = (count: number) => new Uint8Array(randomBytes(count));
@@ -16,7 +16,10 @@ async function setUp(t: TestContext) {
   const path = join(dataDir, 'given.key');
   const put = (text: string) => writeFile(path, text, { mode: 0o600 });
   const copies: boolean[] = [];
-  const open = () => openClusterKeys({ path, dataDir }, (_text, isProblem) => copies.push(isProblem));
+  const open = async () =>
+    new ClusterKeys(await openKeyFiles({ path, dataDir }, (_text, isProblem) => copies.push(isProblem)), {
+      state: {},
+    });
   return { dataDir, path, put, open, copies, given: () => readFile(path, 'utf8') };
 }
 
@@ -28,7 +31,7 @@ test('the new key is used after a restart, even if a tool has restored the old k
   assert.deepEqual(copies, [], 'a first start changes nothing');
   await keys.expect(next);
   assert.equal((await open()).find(keyIdOf(next))?.isFull, true, 'an expected key survives a crash');
-  await keys.use(keyIdOf(next));
+  await keys.replace(next);
   assert.equal(await given(), textOf(next));
   await put(textOf(former));
   const again = await open();

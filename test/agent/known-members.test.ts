@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { recordSignerOf } from '../../src/agent/identity/identity.ts';
-import { KnownMembers, type PeerGate, withDevice } from '../../src/agent/peers/known-members.ts';
+import { type KnownMembers, type PeerGate, withDevice } from '../../src/agent/peers/known-members.ts';
 import { claimText } from '../../src/membership/claim-codec.ts';
 import type { Claim, MemberRecord } from '../../src/membership/member.ts';
 import { claimOf } from '../membership/records.ts';
-import { identityOf, openLoopback } from './loopback.ts';
+import { identityOf, membersOf, openLoopback } from './loopback.ts';
 
 const [atlas, borea, mallory] = ['atlas', 'borea', 'mallory'].map(name => identityOf(name).id) as [
   string,
@@ -32,9 +32,7 @@ const directoryOf = (...records: readonly MemberRecord[]) => ({
 });
 
 function membersWith(record: MemberRecord): KnownMembers {
-  const members = new KnownMembers(recordSignerOf(identityOf('atlas')));
-  members.follow(atlas, directoryOf(record));
-  return members;
+  return membersOf(identityOf('atlas'), directoryOf(record));
 }
 
 test('the newest record determines the device of a member, not an unsigned claim', () => {

@@ -6,6 +6,7 @@ import { type Identity, identityFrom, recordSignerOf } from '../../src/agent/ide
 import { KnownMembers, type MemberDirectory, type PeerGate } from '../../src/agent/peers/known-members.ts';
 import { GrpcPeerTransport, type PeerTransportOptions } from '../../src/agent/peers/transport.ts';
 import type { TransportEvent } from '../../src/agent/runtime/environment.ts';
+import type { ClusterState } from '../../src/election/cluster-state.ts';
 import { freePort } from '../free-port.ts';
 import { waitFor } from '../lab/wait-for.ts';
 
@@ -14,13 +15,21 @@ const hash = (text: string) => new Uint8Array(createHash('sha256').update(text).
 export const identityOf = (name: string): Identity => identityFrom(hash(name));
 
 /** The keys of a node with the cluster key `text`, in memory. */
-export function keysFrom(text: string, isTicket = false): ClusterKeys {
-  return new ClusterKeys({
-    current: hash(text),
-    isTicket,
-    save: async () => {},
-  });
+export function keysFrom(text: string, isTicket = false, state: Partial<ClusterState> = {}): ClusterKeys {
+  return new ClusterKeys({ current: hash(text), isTicket, save: async () => {} }, { state });
 }
+
+/** The members that the node `identity` knows; default: none. */
+export function membersOf(identity: Identity, directory: Partial<MemberDirectory> = {}, gate?: PeerGate) {
+  const nobody = { record: () => undefined, isAdmitted: () => false, isRemoved: () => false };
+  return new KnownMembers(identity.id, { ...nobody, ...directory }, recordSignerOf(identity), gate);
+}
+
+/** The handlers of an agent that never finishes starting. */
+export const noHandlers = {
+  handlers: new Promise<never>(() => {}),
+  keyHandlers: new Promise<never>(() => {}),
+};
 
 /** Creates the transport of an agent without opening it. Agents with the same `clusterKey` accept each other. */
 export async function loopbackTransport(
@@ -35,7 +44,8 @@ export async function loopbackTransport(
   const transport = new GrpcPeerTransport({
     identity,
     keys: keysFrom(clusterKey),
-    members: new KnownMembers(recordSignerOf(identity)),
+    members: membersOf(identity),
+    ...noHandlers,
     nowMs: () => performance.now(),
     wallMs: () => Date.now(),
     ...options,
@@ -43,7 +53,7 @@ export async function loopbackTransport(
   return { transport, id: identity.id, address };
 }
 
-export interface LoopbackOptions {
+export interface LoopbackOptions extends Partial<Pick<PeerTransportOptions, 'handlers' | 'keyHandlers'>> {
   readonly epoch?: number;
   readonly keys?: ClusterKeys;
   readonly gate?: PeerGate;
@@ -55,13 +65,14 @@ export interface LoopbackOptions {
 export async function openLoopback(
   t: TestContext,
   name: string,
-  { epoch = 1, keys = keysFrom('key'), gate, directory }: LoopbackOptions = {},
+  { epoch = 1, keys = keysFrom('key'), gate, directory, ...handlers }: LoopbackOptions = {},
 ) {
   const identity = identityOf(name);
-  const members = new KnownMembers(recordSignerOf(identity), gate);
-  const nobody = { record: () => undefined, isAdmitted: () => false, isRemoved: () => false };
-  members.follow(identity.id, { ...nobody, ...directory });
-  const side = await loopbackTransport(identity, { keys, members });
+  const side = await loopbackTransport(identity, {
+    keys,
+    members: membersOf(identity, directory, gate),
+    ...handlers,
+  });
   const { transport, address } = side;
   t.after(() => transport.close());
   const events: TransportEvent[] = [];

@@ -7,13 +7,11 @@ import type { PeerHandlers } from '../../src/agent/peers/handlers.ts';
 import { TagError } from '../../src/agent/storage/tags.ts';
 import { openLoopback } from './loopback.ts';
 
-async function openAgent(t: TestContext, name: string) {
+/** @param started resolves when the agent has started */
+async function openAgent(t: TestContext, name: string, started = Promise.resolve()) {
   /** Ids of nodes that this agent does not know, or that were removed. All others are admitted. */
   const [strangers, removed] = [new Set<string>(), new Set<string>()];
   const isAdmitted = (id: string) => !strangers.has(id) && !removed.has(id);
-  const side = await openLoopback(t, name, { directory: { isAdmitted, isRemoved: id => removed.has(id) } });
-  const calls = new PeerCalls(side.transport);
-  t.after(() => calls.close());
   const decided: string[] = [];
   const answers: PeerHandlers = {
     usage: async () => ({ load: 0.5, memoryAvailableMib: 1024 }),
@@ -35,15 +33,14 @@ async function openAgent(t: TestContext, name: string) {
       return { refused: '' };
     },
   };
+  const directory = { isAdmitted, isRemoved: (id: string) => removed.has(id) };
+  const side = await openLoopback(t, name, { directory, handlers: started.then(() => answers) });
+  const calls = new PeerCalls(side.transport);
+  t.after(() => calls.close());
   return { ...side, calls, answers, decided, strangers, removed };
 }
 
-/** Opens two agents. The second one answers requests. */
-async function pair(t: TestContext) {
-  const [a, b] = [await openAgent(t, 'a'), await openAgent(t, 'b')];
-  b.transport.answer(b.answers);
-  return [a, b] as const;
-}
+const pair = async (t: TestContext) => [await openAgent(t, 'a'), await openAgent(t, 'b')] as const;
 
 test('a member answers each kind of request', async t => {
   const [{ calls }, b] = await pair(t);
@@ -108,22 +105,29 @@ test('a removed node gets no stream and no answer', async t => {
   await assert.rejects(a.calls.confirm(b), { code: status.PERMISSION_DENIED });
 });
 
-test('an agent that is still starting rejects requests with that reason', async t => {
-  const [a, b] = [await openAgent(t, 'a'), await openAgent(t, 'b')];
-  await assert.rejects(a.calls.confirm(b), { code: status.UNAVAILABLE, message: /still starting/ });
+test('a request that arrives while the agent is starting is answered after the start', async t => {
+  const started = Promise.withResolvers<void>();
+  const [a, b] = [await openAgent(t, 'a'), await openAgent(t, 'b', started.promise)];
+  const order: string[] = [];
+  const reply = a.calls.confirm(b).finally(() => order.push('answered'));
+  // Give the request time to arrive, with a later call that fails without reaching the handlers.
+  const client = await a.calls.connect(b);
+  await new Promise(resolve => client.fetchManifest({}).on('error', resolve));
+  client.close();
+  order.push('started');
+  started.resolve();
+  assert.deepEqual(await reply, { index: 7 });
+  assert.deepEqual(order, ['started', 'answered']);
 });
 
 test('a request that fails late does not end the connection of a newer request', async t => {
   const [a, b] = await pair(t);
   const late = Promise.withResolvers<never>();
   const isAsked = Promise.withResolvers<void>();
-  b.transport.answer({
-    ...b.answers,
-    counterpart: () => {
-      isAsked.resolve();
-      return late.promise;
-    },
-  });
+  b.answers.counterpart = () => {
+    isAsked.resolve();
+    return late.promise;
+  };
   const first = assert.rejects(a.calls.ask(b, 'slurm', 'a key'), { message: 'too late' });
   await isAsked.promise;
   await assert.rejects(a.calls.tag(b, { site: 'bad' }, []));

@@ -331,7 +331,9 @@ test('a connection to a peer that does not answer ends', async t => {
       await new Promise(() => {});
     },
   }));
-  const link = new StateLink(silent.transport, silent, (_delayMs, run) => setTimer(100, run));
+  const link = new StateLink(silent.transport.client(silent.address, silent.id), (_delayMs, run) =>
+    setTimer(100, run),
+  );
   t.after(() => link.close());
   await assert.rejects(link.newerThan(undefined), /no message arrived in time/);
 });

@@ -123,16 +123,15 @@ test('property: a snapshot restores the whole state', () => {
     fc.record({ kind: fc.constant('secret'), name: fc.string(), sealed: fc.base64String() }),
     fc.record({ kind: fc.constant('raise-level'), level: fc.nat(9) }),
     fc.record({
-      kind: fc.constant('recovered-jobs'),
+      kind: fc.constant('save-records'),
       service: fc.constantFrom('s', 't'),
       atMs: fc.nat(),
-      jobs: fc.array(
+      records: fc.array(
         fc.record({
-          formerId: fc.nat(9),
-          id: fc.nat(),
-          user: fc.string(),
-          name: fc.string(),
-          note: fc.string(),
+          key: fc.nat(9).map(String),
+          event: fc.string(),
+          message: fc.string(),
+          fields: fc.record({ id: fc.nat(), user: fc.string() }, { noNullPrototype: true }),
         }),
         { maxLength: 4 },
       ),

@@ -79,7 +79,7 @@ export class Bench {
         retry: attempt => attempt(),
         copies: new MemoryCopies(this.copies, id, host),
         counterparts: this.#counterparts,
-        remember: async () => true,
+        record: async () => true,
       }),
     );
   }

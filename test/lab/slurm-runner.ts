@@ -42,7 +42,7 @@ const slurm = inOnePass(
     takenFile: '/var/lib/clusteros/slurm-taken',
     retry: retryWithBackoff,
     copies,
-    remember: async () => true,
+    record: async () => true,
     counterparts: { ask: async () => undefined },
   }),
 );

@@ -33,7 +33,7 @@ function withSlurm(
             retry: attempt => attempt(),
             copies: new MemoryCopies(copies, id, host),
             counterparts: { ask: async () => undefined },
-            remember: async () => true,
+            record: async () => true,
           }),
         ];
       },

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { createHash, type Hash } from 'node:crypto';
 import { Agent } from '../../src/agent/agent.ts';
+import { Cores } from '../../src/agent/cores.ts';
 import { identityFrom } from '../../src/agent/identity/identity.ts';
 import { sealerFrom } from '../../src/agent/identity/sealing.ts';
 import type { AgentOptions } from '../../src/agent/runtime/context.ts';
@@ -199,21 +200,23 @@ export class World {
         machine.crash();
       },
     };
-    Agent.start(options, environment).then(
-      agent => {
-        if (!alive) return;
-        machine.agent = agent;
-        for (const event of agent.events.recent()) this.#record(machine, event);
-        agent.events.listen(event => this.#record(machine, event));
-      },
-      error => {
-        // This is expected: the agent refuses to start with a damaged log.
-        if (error instanceof Error && error.name === 'LogStoreError') {
-          machine.fatal = error;
-          machine.crash();
-        } else this.#failure ??= error;
-      },
-    );
+    Cores.load(options, environment)
+      .then(cores => Agent.start(options, environment, cores))
+      .then(
+        agent => {
+          if (!alive) return;
+          machine.agent = agent;
+          for (const event of agent.events.recent()) this.#record(machine, event);
+          agent.events.listen(event => this.#record(machine, event));
+        },
+        error => {
+          // This is expected: the agent refuses to start with a damaged log.
+          if (error instanceof Error && error.name === 'LogStoreError') {
+            machine.fatal = error;
+            machine.crash();
+          } else this.#failure ??= error;
+        },
+      );
   }
 
   /** Creates a machine with the same identity and a copy of the disk. Does not boot it, and does not add it to `machines`. */

@@ -19,12 +19,7 @@ export class KeyFollower {
 
   constructor(options: KeyFollowerOptions) {
     this.#options = options;
-    const { agent, keys, transport } = options;
-    keys.follow(
-      () => agent.state,
-      () => transport.expelStrangers(),
-    );
-    this.#run().catch(agent.options.onFatal);
+    this.#run().catch(options.agent.options.onFatal);
   }
 
   /** Accepts a cluster key from a peer in exchange for an old key or a ticket. Rejects if this node does not need the key. */
@@ -32,7 +27,7 @@ export class KeyFollower {
     const { agent, keys, setTimer } = this.#options;
     if (this.#wanted === keyIdOf(key)) {
       this.#endTrial();
-      await keys.replace(key);
+      await this.#switchTo(key);
       return;
     }
     if (keys.isOnTrial) {
@@ -46,6 +41,11 @@ export class KeyFollower {
       throw new Error('the peer offered a different cluster key, but this node already has the current key');
     keys.try(key);
     this.#endTrial = setTimer(keyTrialMs, () => this.#revert());
+  }
+
+  async #switchTo(key: Uint8Array): Promise<void> {
+    await this.#options.keys.replace(key);
+    this.#options.transport.expelStrangers();
   }
 
   #revert(): void {
@@ -78,13 +78,16 @@ export class KeyFollower {
       const isRight = wanted === undefined ? keys.hasTicket : wanted === keys.id;
       if (!isRight || !hasLeader || !agent.isAdmitted(agent.options.id)) return;
       this.#endTrial();
-      await keys.replace(keys.current);
+      await this.#switchTo(keys.current);
       agent.events.report('key.changed', 'this node received the cluster key');
       return;
     }
     if (wanted === undefined ? !keys.hasTicket : wanted === keys.id) return;
-    if (wanted !== undefined && (await keys.use(wanted)))
+    const next = wanted === undefined ? undefined : keys.expected(wanted);
+    if (next) {
+      await this.#switchTo(next);
       agent.events.report('key.changed', 'this node now uses the new cluster key');
+    }
     // Do not ask while there is no leader, because this node's cluster state may be outdated and contain the ID of an old key.
     else if (hasLeader) await this.#ask();
   }

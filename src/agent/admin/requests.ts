@@ -1,4 +1,5 @@
 // Handles admin API requests (admin.proto) if the caller has the required role.
+
 import {
   type ServerWritableStream,
   type sendUnaryData,
@@ -7,6 +8,7 @@ import {
 } from '@grpc/grpc-js';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
+import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';
 import { sendAll } from '../send-all.ts';
 import { backup, restore } from './backup.ts';
 import { authorise, type Caller } from './caller.ts';
@@ -55,7 +57,7 @@ export const requests: {
   RecoveredJobs: [
     'viewer',
     async ({ agent }, { service }) => ({
-      jobs: agent.state.recoveredJobs.filter(each => each.service === service),
+      jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === service)),
     }),
   ],
   Workload: ['viewer', ({ workload }) => workload()],

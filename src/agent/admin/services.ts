@@ -3,8 +3,8 @@ import { type ServiceError, status } from '@grpc/grpc-js';
 import type { RotateKeyReply } from '../../api/gen/clusteros/v1/RotateKeyReply.ts';
 import type { ServicePart } from '../../api/gen/clusteros/v1/ServicePart.ts';
 import type { Assignment } from '../../election/cluster-state.ts';
-import type { RecoveredJob } from '../../election/command.ts';
-import { recoveredJobsMax } from '../../election/limits.ts';
+import type { ServiceRecord } from '../../election/command.ts';
+import { serviceRecordsMax } from '../../election/limits.ts';
 import type { Integration, SecretKey } from '../../integrations/integration.ts';
 import { isNewer } from '../../integrations/state-copy/manifest.ts';
 import { isReachable, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
@@ -228,22 +228,20 @@ export const forgetService: Handler<'ForgetService'> = async (admin, { service }
   return {};
 };
 
-/**
- * Records the jobs that a service lost in a failover, and whether they were resubmitted, so that every node can show them. Resolves with
- * false if the leader did not commit the list. A retry is safe.
- */
-export async function recordJobs(
+/** Saves a service's records in the cluster state. Resolves with false if the leader did not commit them. It is safe to retry. */
+export async function saveRecords(
   admin: AdminContext,
   service: string,
-  jobs: readonly RecoveredJob[],
+  wanted: readonly ServiceRecord[],
 ): Promise<boolean> {
   const { state, wallMs } = admin.agent;
-  const keyOf = ({ formerId, id, note }: RecoveredJob) => JSON.stringify([formerId, id, note]);
-  const known = state.recoveredJobs.filter(each => each.service === service).map(keyOf);
-  // The cluster state keeps only the newest jobs.
-  const news = jobs.slice(-recoveredJobsMax).filter(job => !known.includes(keyOf(job)));
-  if (news.length === 0) return true;
-  const command = { kind: 'recovered-jobs', service, jobs: news, atMs: Math.round(wallMs) } as const;
+  const saved = state.serviceRecords.filter(each => each.service === service);
+  const isSaved = ({ key, message }: ServiceRecord) =>
+    saved.some(each => each.key === key && each.message === message);
+  // The cluster state keeps only the newest records.
+  const records = wanted.slice(-serviceRecordsMax).filter(record => !isSaved(record));
+  if (records.length === 0) return true;
+  const command = { kind: 'save-records', service, records, atMs: Math.round(wallMs) } as const;
   return decide(admin, command).then(
     () => true,
     error => {

@@ -13,10 +13,8 @@ import { copiedState } from '../../integrations/slurm/names.ts';
 import { slurmIntegration } from '../../integrations/slurm/slurm.ts';
 import { usersIntegration } from '../../integrations/users/users.ts';
 import type { AdminContext } from '../admin/handler.ts';
-import { recordJobs } from '../admin/services.ts';
+import { saveRecords } from '../admin/services.ts';
 import type { Config } from '../config.ts';
-import type { PeerCalls } from '../peers/calls.ts';
-import type { GrpcPeerTransport } from '../peers/transport.ts';
 import { StateCopies } from '../replication/state-copies.ts';
 import { StateLink } from '../replication/state-link.ts';
 import type { Environment } from '../runtime/environment.ts';
@@ -24,17 +22,16 @@ import { usageError } from '../start-error.ts';
 
 /** The parts of the agent that integrations use. */
 interface AgentParts {
-  readonly calls: PeerCalls;
   readonly copies: StateCopies;
   readonly wallMs: () => number;
   /** Resolves when the agent has started. */
   readonly admin: Promise<AdminContext>;
 }
 
-function allIntegrations({ values }: Config, { calls, copies, wallMs, admin }: AgentParts): Integration[] {
+function allIntegrations({ values }: Config, { copies, wallMs, admin }: AgentParts): Integration[] {
   const { dataDir } = values;
   const counterparts = (service: string): Counterparts => ({
-    ask: (peer, question) => calls.counterpart(peer, service, question),
+    ask: async (peer, question) => (await admin).peers.counterpart(peer, service, question),
   });
   return [
     slurmIntegration({
@@ -42,7 +39,7 @@ function allIntegrations({ values }: Config, { calls, copies, wallMs, admin }: A
       takenFile: join(dataDir, 'slurm-taken'),
       retry: retryWithBackoff,
       copies,
-      remember: async jobs => recordJobs(await admin, 'slurm', jobs),
+      record: async records => saveRecords(await admin, 'slurm', records),
       startsAccounting: values['integrations.slurm.accounting'],
       counterparts: counterparts('slurm'),
     }),
@@ -90,23 +87,24 @@ async function requireInstalled({ name, capabilities }: Integration): Promise<vo
 }
 
 interface CopyParts {
-  readonly transport: GrpcPeerTransport;
-  readonly calls: PeerCalls;
+  /** Resolves when the agent has started. */
+  readonly admin: Promise<AdminContext>;
   readonly log: Logger;
   readonly clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>;
 }
 
 /** Opens this node's copy of the SLURM controller's state folder. */
-export function openCopies(
-  dataDir: string,
-  { transport, calls, log, clocks }: CopyParts,
-): Promise<StateCopies> {
+export function openCopies(dataDir: string, { admin, log, clocks }: CopyParts): Promise<StateCopies> {
   return StateCopies.open({
     ...copiedState,
     ...clocks,
     folder: join(dataDir, 'copies', 'slurm-controller'),
-    link: peer => new StateLink(transport, peer, clocks.setTimer),
-    describe: peer => calls.describeCopy(peer),
+    link: peer =>
+      new StateLink(
+        admin.then(({ peers }) => peers.connect(peer)),
+        clocks.setTimer,
+      ),
+    describe: async peer => (await admin).peers.describeCopy(peer),
     onProblem: why =>
       log.warn({ event: 'copy.failed' }, `the local copy of the SLURM queue is out of date: ${why}`),
   });

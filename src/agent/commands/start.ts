@@ -5,39 +5,40 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
 import { version } from '../../api/version.ts';
-import { operatorCommandFrom } from '../../election/command.ts';
 import { realHost } from '../../integrations/host.ts';
 import { addressOf, portOf } from '../address.ts';
 import { clearAdminSocket, serveAdmin } from '../admin/admin-socket.ts';
 import { noCaller } from '../admin/caller.ts';
-import { expectKey, keyCheckOf } from '../admin/cluster-key.ts';
+import { keyCheckOf } from '../admin/cluster-key.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { recordHistory } from '../admin/history.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
-import { linkTo } from '../admin/members.ts';
-import { collectWorkload, ownUsage, reused } from '../admin/workload.ts';
+import { peerHandlers } from '../admin/peer-requests.ts';
+import { collectWorkload, reused } from '../admin/workload.ts';
 import { Agent } from '../agent.ts';
 import { type Config, foundingPolicyFrom } from '../config.ts';
+import { type CoreOptions, Cores } from '../cores.ts';
 import { openHttp } from '../http/listener.ts';
 import { openPages } from '../http/pages.ts';
 import { readClusterKey } from '../identity/cluster-key.ts';
+import { ClusterKeys } from '../identity/cluster-keys.ts';
 import { loadIdentity, raiseEpoch, recordSignerOf } from '../identity/identity.ts';
-import { hasOwnKeys, openClusterKeys } from '../identity/key-files.ts';
+import { hasOwnKeys, openKeyFiles } from '../identity/key-files.ts';
 import { duplicateNoticeMs, peerPort, stopTimeoutMs, workloadLifeMs } from '../limits.ts';
 import { PeerCalls } from '../peers/calls.ts';
-import type { PeerHandlers } from '../peers/handlers.ts';
 import { KnownMembers } from '../peers/known-members.ts';
 import { GrpcPeerTransport } from '../peers/transport.ts';
+import type { StateCopies } from '../replication/state-copies.ts';
 import { stateHandlers } from '../replication/state-service.ts';
-import type { Environment } from '../runtime/environment.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 import { exitCode, IdentityConflict, StartError } from '../start-error.ts';
 import { ensureDataFolder, openStores } from '../storage/data-folder.ts';
 import { readIfThere, writeDurably } from '../storage/durable-file.ts';
 import { logDiskOf, makeRoom } from '../storage/log-disk.ts';
-import { openTags, type TagStore } from '../storage/tags.ts';
+import { openTags } from '../storage/tags.ts';
 import { detectTailnet, waitForAddress } from '../tailnet/detect.ts';
 import { followTailnet } from '../tailnet/follow.ts';
+import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { findings } from './doctor.ts';
 import { foundingMarker } from './init.ts';
 import { enabledIntegrations, openCopies } from './integrations.ts';
@@ -46,27 +47,35 @@ import { systemdNotifierFrom } from './systemd-notify.ts';
 const nowMs = () => performance.now();
 const wallMs = () => Date.now();
 const clocks = { nowMs, wallMs, setTimer } as const;
+const secretBytes = (count: number) => new Uint8Array(randomBytes(count));
+const random = () => randomBytes(6).readUIntBE(0, 6) / 2 ** 48;
+
+/** The parts of an agent that has started. */
+interface Started {
+  readonly admin: AdminContext;
+  readonly transport: GrpcPeerTransport;
+  readonly follower: KeyFollower;
+}
 
 /** Runs the agent. Resolves with the exit code after SIGTERM or SIGINT; rejects when the agent cannot continue. */
 export async function start(config: Config): Promise<number> {
   const { values } = config;
   const node = await openNode(config);
-  const { identity, keys, log } = node;
+  const { identity, log } = node;
   const systemd = systemdNotifierFrom(process.env, why => log.warn({ event: 'supervisor.silent' }, why));
-  const network = await openNetwork(config, node, text => systemd.status(text));
-  const { bind, follows, tailnet, transport, members, environment } = network;
+  const { bind, follows, tailnet } = await findAddress(config, node, text => systemd.status(text));
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => {});
   // Handle signals before the first packet is sent, so that the agent always sends a leave message when it stops.
   const signal = new Promise<NodeJS.Signals>(resolve => {
     for (const each of ['SIGTERM', 'SIGINT'] as const) process.once(each, resolve);
   });
-  const ready = Promise.withResolvers<AdminContext>();
-  const calls = new PeerCalls(transport);
-  const copies = await openCopies(values.dataDir, { transport, calls, log, clocks });
-  transport.serve(stateHandlers(copies, members));
-  const integrations = await enabledIntegrations(config, { calls, copies, wallMs, admin: ready.promise });
-  const pages = ready.promise.then(admin => openPages(admin, transport, tailnet));
+  // The agent is built from the integrations and the transport, and both of them send requests to the agent. They wait for this promise.
+  const { promise: started, resolve: onStarted } = Promise.withResolvers<Started>();
+  const whenAdmin = started.then(({ admin }) => admin);
+  const copies = await openCopies(values.dataDir, { admin: whenAdmin, log, clocks });
+  const integrations = await enabledIntegrations(config, { admin: whenAdmin, copies, wallMs });
+  const pages = started.then(({ admin, transport }) => openPages(admin, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
   const closeHttp = await openHttp(values, routes, why => log.warn({ event: 'http.failed' }, why));
   // The epoch must be on disk before the first packet is sent.
@@ -78,26 +87,14 @@ export async function start(config: Config): Promise<number> {
     integrations,
     onFatal: failure.reject,
   };
-  const agent = await Agent.start(options, environment);
-  members.follow(identity.id, agent);
-  const follower = new KeyFollower({ agent, keys, transport, setTimer });
+  const parts = await startAgent(config, node, options, { tailnet, copies, started });
+  const { admin, transport } = parts;
+  const { agent } = admin;
   logEvents(agent, node, failure.reject);
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
-  const admin = {
-    agent,
-    keys,
-    copies,
-    host: environment.host,
-    peers: calls,
-    diagnose: () => findings(config, environment.host),
-    workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers: calls })),
-    caller: noCaller,
-  };
-  transport.answer(peerHandlers(admin, node.tagStore));
-  transport.keyExchange.answer(keyCheckOf(admin), key => follower.offered(key));
   recordHistory(agent);
+  onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
-  ready.resolve(admin);
   const { close: closePages } = await pages;
   // Write the compile cache now, so that the next start can use it even if this process is killed.
   flushCompileCache();
@@ -116,17 +113,63 @@ export async function start(config: Config): Promise<number> {
   const limit = setTimeout(() => process.exit(exitCode.failed), stopTimeoutMs);
   await agent.stop();
   await copies.close();
-  calls.close();
+  admin.peers.close();
   // Close the admin API after the agent, so that `clusterctl events --watch` still shows the stop.
   for (const close of [closeAdmin, closePages, closeHttp]) close();
   clearTimeout(limit);
   return exitCode.done;
 }
 
+interface AgentInputs {
+  readonly tailnet: TailnetWatcher | undefined;
+  readonly copies: StateCopies;
+  readonly started: Promise<Started>;
+}
+
+/** Creates the cores, the keys, the transport and the agent, in this order, and starts listening for peers. @throws StartError */
+async function startAgent(
+  config: Config,
+  { identity, keyFiles, tagStore, logStore, logDisk, tableStore, host }: Node,
+  options: CoreOptions,
+  { tailnet, copies, started }: AgentInputs,
+): Promise<Started> {
+  const seal = recordSignerOf(identity);
+  const machine = { ...clocks, logStore, logDisk, tableStore, host, seal, random, secretBytes };
+  const cores = await Cores.load(options, machine);
+  const keys = new ClusterKeys(keyFiles, cores);
+  const members = new KnownMembers(identity.id, cores, seal, tailnet);
+  const transport = new GrpcPeerTransport({
+    identity,
+    keys,
+    members,
+    handlers: started.then(({ admin }) => peerHandlers(admin, tagStore)),
+    keyHandlers: started.then(({ admin, follower }) => ({
+      check: keyCheckOf(admin),
+      onKey: key => follower.offered(key),
+    })),
+    nowMs,
+    wallMs,
+  });
+  transport.serve(stateHandlers(copies, members));
+  const agent = await Agent.start({ ...options, sealer: keys }, { ...machine, transport }, cores);
+  const peers = new PeerCalls(transport);
+  const admin = {
+    agent,
+    keys,
+    copies,
+    host,
+    peers,
+    diagnose: () => findings(config, host),
+    workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers })),
+    caller: noCaller,
+  };
+  return { admin, transport, follower: new KeyFollower({ agent, keys, transport, setTimer }) };
+}
+
 /** The agent options that come from the configuration and the data folder. */
 function ownOptions({ values, sources }: Config, node: Node) {
   // A machine with a ticket never creates a cluster, because it must join the cluster that issued the ticket.
-  const policy = foundingPolicyFrom(node.keys.isTicket ? 'join' : values.bootstrap);
+  const policy = foundingPolicyFrom(node.keyFiles.isTicket ? 'join' : values.bootstrap);
   return {
     id: node.identity.id,
     name: values.name,
@@ -135,8 +178,7 @@ function ownOptions({ values, sources }: Config, node: Node) {
     version,
     peers: values.peers,
     tags: node.tagStore.tags(),
-    bootstrap: node.marker && !node.keys.isTicket ? ({ kind: 'found' } as const) : policy,
-    sealer: node.keys,
+    bootstrap: node.marker && !node.keyFiles.isTicket ? ({ kind: 'found' } as const) : policy,
   };
 }
 
@@ -165,53 +207,27 @@ async function openNode({ values }: Config) {
   const tagStore = await openTags(dataDir, values.tags);
   const identity = await loadIdentity(dataDir);
   const log = openLog(values.name);
-  const keys = await openClusterKeys({ path: values.clusterKey, dataDir }, (text, isProblem) =>
+  const keyFiles = await openKeyFiles({ path: values.clusterKey, dataDir }, (text, isProblem) =>
     log[isProblem ? 'warn' : 'info']({ event: 'key.changed' }, text),
   );
   const logDisk = logDiskOf(dataDir);
   await makeRoom(logDisk, dataDir);
   const stores = await openStores(dataDir, what => log.warn({ event: 'table.rebuilt' }, what));
   await clearAdminSocket(values['admin.socket']);
-  return { keys, tagStore, identity, log, logDisk, ...stores, marker: await foundingMarker(dataDir) };
+  const marker = await foundingMarker(dataDir);
+  return { keyFiles, tagStore, identity, log, logDisk, ...stores, marker, host: realHost() };
 }
 
-const secretBytes = (count: number) => new Uint8Array(randomBytes(count));
-
-/** Waits for the address of this node and prepares its transport. The transport is not listening or sending yet. */
-async function openNetwork(
-  config: Config,
-  { identity, keys, log, logDisk, logStore, tableStore }: Node,
-  onStage: (text: string) => void,
-) {
+/** Returns the address on which this node listens. By default, waits for the node's tailnet address. */
+async function findAddress(config: Config, { log, host }: Node, onStage: (text: string) => void) {
   const { values, sources } = config;
-  const host = realHost();
   const tailnet = await detectTailnet(config, host, clocks);
   tailnet?.start();
   /** Whether this node listens on its tailnet address, even after that address changes. */
   const follows = sources.bind === 'default';
   const bind =
     tailnet && follows ? addressOf(await waitForAddress(tailnet, log, onStage), peerPort) : values.bind;
-  const seal = recordSignerOf(identity);
-  const members = new KnownMembers(seal, tailnet);
-  const transport = new GrpcPeerTransport({
-    identity,
-    keys,
-    nowMs,
-    wallMs,
-    members,
-  });
-  const environment: Environment = {
-    ...clocks,
-    transport,
-    logStore,
-    logDisk,
-    tableStore,
-    host,
-    seal,
-    random: () => randomBytes(6).readUIntBE(0, 6) / 2 ** 48,
-    secretBytes,
-  };
-  return { bind, follows, tailnet, transport, members, environment };
+  return { bind, follows, tailnet };
 }
 
 /** Creates a logger that writes one line of JSON for each event to stdout. */
@@ -232,36 +248,6 @@ function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) =
   };
   agent.events.recent().forEach(write);
   agent.events.listen(write);
-}
-
-/** Handles peer RPCs, including those this node sends to itself. */
-function peerHandlers({ agent, host, keys, copies }: AdminContext, tagStore: TagStore): PeerHandlers {
-  const { id, integrations } = agent.options;
-  return {
-    usage: async () => ownUsage(),
-    links: async ({ members }) => ({ links: members.map(member => linkTo(agent, member)) }),
-    tag: async ({ set, remove }) => {
-      const tags = await tagStore.change(set, remove);
-      agent.describe({ tags });
-      return { tags };
-    },
-    confirm: async () => ({ refused: '', ...(await agent.consensus.readIndex()) }),
-    handOver: async ({ target }) => ({ refused: (await agent.consensus.handOver(target)) ?? '' }),
-    decide: async ({ command: bytes, client, seq, by, atMs }) => {
-      const command = operatorCommandFrom(bytes);
-      if (command === undefined) return { refused: 'unknown-command' };
-      const refused = await agent.consensus.decide(command, { client, seq, ...(by ? { by, atMs } : {}) });
-      return { refused: refused ?? '', index: agent.consensus.logIndexes.applied };
-    },
-    expectKey: ({ key }) => expectKey(keys, id, new Uint8Array(key)),
-    describeCopy: async () => copies.describe(),
-    counterpart: async ({ service, question }, asker) => {
-      const asked = integrations.find(({ name }) => name === service);
-      if (!asked?.answer)
-        throw new Error(`service ${service} is not enabled on this agent, or does not accept requests`);
-      return { answer: await asked.answer(host, question, asker) };
-    },
-  };
 }
 
 function setTimer(delayMs: number, run: () => void): () => void {

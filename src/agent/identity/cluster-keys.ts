@@ -44,23 +44,16 @@ export class ClusterKeys implements Sealer {
   #isConfirmed: boolean;
   /** A key that a peer gave to this node. This node saves the key only after the cluster state confirms it. */
   #trial: Uint8Array | undefined;
-  #state: () => KeyState = () => ({});
-  #onChange: () => void = () => {};
+  readonly #cluster: { readonly state: KeyState };
 
-  constructor({ current, former = [], next = [], isTicket = false, isConfirmed = false, save }: KeysOptions) {
+  /** @param cluster has the replicated state, which contains the old keys and the tickets */
+  constructor(options: KeysOptions, cluster: { readonly state: KeyState }) {
+    const { current, former = [], next = [], isTicket = false, isConfirmed = false, save } = options;
+    this.#cluster = cluster;
     this.#save = save;
     this.#stored = { current, former, next };
     this.#isTicket = isTicket;
     this.#isConfirmed = isConfirmed;
-  }
-
-  /**
-   * Sets the source of the replicated state, which contains the old keys and the tickets.
-   * @param onChange called after the current key is replaced
-   */
-  follow(state: () => KeyState, onChange: () => void = () => {}): void {
-    this.#state = state;
-    this.#onChange = onChange;
   }
 
   /** The key for new connections. */
@@ -83,7 +76,7 @@ export class ClusterKeys implements Sealer {
   }
   /** False for a key that an operator has copied to this node, until the cluster state confirms it. */
   get isConfirmed(): boolean {
-    return !this.isOnTrial && (this.#isConfirmed || this.#state().clusterKey?.id === this.id);
+    return !this.isOnTrial && (this.#isConfirmed || this.#cluster.state.clusterKey?.id === this.id);
   }
 
   seal(plaintext: Uint8Array): string {
@@ -104,7 +97,7 @@ export class ClusterKeys implements Sealer {
 
   /** Returns the old keys, newest first. */
   former(): readonly Uint8Array[] {
-    const sealed = this.#state().clusterKey?.former;
+    const sealed = this.#cluster.state.clusterKey?.former;
     const joined =
       (sealed === undefined ? undefined : sealerFrom(this.current).open(sealed)) ?? new Uint8Array();
     const shared = Array.from({ length: joined.length / clusterKeyBytes }, (_, at) =>
@@ -127,7 +120,7 @@ export class ClusterKeys implements Sealer {
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);
     if (key) return { key, isFull: true };
-    const { tickets = {} } = this.#state();
+    const { tickets = {} } = this.#cluster.state;
     const ticket = Object.hasOwn(tickets, id) ? this.open(tickets[id]?.sealed ?? '') : undefined;
     const limited = ticket ?? this.former().find(each => keyIdOf(each) === id);
     return limited && { key: limited, isFull: false };
@@ -145,11 +138,9 @@ export class ClusterKeys implements Sealer {
     });
   }
 
-  /** Makes the key `id` the current key. Resolves with false if this node does not have that key. */
-  async use(id: string): Promise<boolean> {
-    const key = [this.current, ...this.#stored.next].find(each => keyIdOf(each) === id);
-    if (key) await this.replace(key);
-    return key !== undefined;
+  /** Returns the key `id` if it is the current key or a new key; otherwise undefined. */
+  expected(id: string): Uint8Array | undefined {
+    return [this.current, ...this.#stored.next].find(each => keyIdOf(each) === id);
   }
 
   replace(key: Uint8Array): Promise<void> {
@@ -162,7 +153,6 @@ export class ClusterKeys implements Sealer {
       this.#isTicket = false;
       this.#isConfirmed = true;
       this.#trial = undefined;
-      this.#onChange();
     });
   }
 

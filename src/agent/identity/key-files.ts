@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { readJson, writeDurably } from '../storage/durable-file.ts';
 import { clusterKeyBytes, readClusterKey } from './cluster-key.ts';
-import { ClusterKeys, keyIdOf, type StoredKeys } from './cluster-keys.ts';
+import { type KeysOptions, keyIdOf, type StoredKeys } from './cluster-keys.ts';
 
 const ownFile = (dataDir: string): string => join(dataDir, 'cluster.keys');
 const textOf = (key: Uint8Array): string => Buffer.from(key).toString('base64');
@@ -23,10 +23,10 @@ export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataD
  * @param onCopy called after an attempt to replace `path`, and if `path` is invalid
  * @throws StartError if there is no valid key
  */
-export async function openClusterKeys(
+export async function openKeyFiles(
   { path, dataDir }: { readonly path: string; readonly dataDir: string },
   onCopy: (text: string, isProblem: boolean) => void,
-): Promise<ClusterKeys> {
+): Promise<KeysOptions> {
   const own = ownFile(dataDir);
   const copy = (key: Uint8Array) =>
     writeDurably(path, `${textOf(key)}\n`).then(
@@ -42,7 +42,7 @@ export async function openClusterKeys(
   const stored = await readJson(own, storedShape, 'start the agent again');
   if (!stored) {
     const { key, isTicket } = await readClusterKey(path);
-    return new ClusterKeys({ current: key, isTicket, save });
+    return { current: key, isTicket, save };
   }
   const known = [stored.current, ...stored.former];
   const given = await readClusterKey(path).catch((error: Error) => error);
@@ -55,7 +55,7 @@ export async function openClusterKeys(
       );
     else await copy(stored.current);
   } else if (!known.some(each => keyIdOf(each) === keyIdOf(given.key))) {
-    return new ClusterKeys({ current: given.key, isTicket: given.isTicket, former: known, save });
+    return { current: given.key, isTicket: given.isTicket, former: known, save };
   } else if (keyIdOf(given.key) !== keyIdOf(stored.current)) await copy(stored.current);
-  return new ClusterKeys({ ...stored, isConfirmed: true, save });
+  return { ...stored, isConfirmed: true, save };
 }

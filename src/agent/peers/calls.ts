@@ -40,6 +40,11 @@ export class PeerCalls {
     for (const key of this.#connections.keys()) this.#end(key);
   }
 
+  /** Opens a separate connection to `peer`, for streaming calls. The caller must close it. */
+  connect({ id, address }: PeerAddress): Promise<PeerClient> {
+    return this.#transport.client(address, id);
+  }
+
   /** Returns the links from `peer` to `members` (ids); undefined if `peer` does not respond. */
   links(peer: PeerAddress, members: readonly string[]): Promise<readonly Link__Output[] | undefined> {
     return this.#ask(peer, service.Links, { members: [...members] }).then(

@@ -26,12 +26,13 @@ export class KeyRefusal extends Error {
 /** Checks whether the node `id` may receive the cluster key in exchange for the key or ticket `keyId`. Rejects with a KeyRefusal if not. */
 export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
+export interface KeyHandlers {
+  readonly check: KeyCheck;
+  /** Receives a cluster key that a peer has sent to this node. Rejects if this node does not need the key. */
+  readonly onKey: (key: Uint8Array) => Promise<void>;
+}
+
 export interface KeyExchange {
-  /**
-   * Starts serving requests.
-   * @param onKey called with a cluster key that a peer has sent to this node; rejects if this node does not need the key
-   */
-  answer(check: KeyCheck, onKey: (key: Uint8Array) => Promise<void>): void;
   /** Serves requests on an accepted connection. @param keyId ID of the old key or ticket that the peer has */
   accept(socket: TLSSocket, keyId: string): void;
   /** Fetches the current cluster key from the agent at `address`. Rejects with the reason. */
@@ -43,17 +44,14 @@ export function openKeyExchange(
   keys: ClusterKeys,
   credentials: NodeCredentials,
   members: KnownMembers,
+  ready: Promise<KeyHandlers>,
 ): KeyExchange {
   /** ID of the old key or ticket that each connection uses, by remote address. */
   const keyIds = new Map<string, string>();
-  let checkKey: KeyCheck = async () => {
-    throw new Error('this agent is still starting');
-  };
-  let onNewKey = async (_key: Uint8Array) => {};
   const keyFor = async (call: Parameters<KeyServiceHandlers['FetchKey']>[0]): Promise<Uint8Array> => {
     const refusal = await members.refusalOfCaller(call);
     if (refusal !== '') throw new KeyRefusal(refusal);
-    await checkKey(callerOf(call), keyIds.get(call.getPeer()) ?? '');
+    await (await ready).check(callerOf(call), keyIds.get(call.getPeer()) ?? '');
     return keys.current;
   };
   const handlers: KeyServiceHandlers = {
@@ -72,10 +70,6 @@ export function openKeyExchange(
   server.addService(v1.KeyService.service, handlers);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return {
-    answer(check, onKey) {
-      checkKey = check;
-      onNewKey = onKey;
-    },
     accept(socket, keyId) {
       const remote = `${socket.remoteAddress}:${socket.remotePort}`;
       keyIds.set(remote, keyId);
@@ -92,7 +86,7 @@ export function openKeyExchange(
             reply ? resolve(reply.key) : reject(error),
           );
         });
-        await onNewKey(new Uint8Array(key));
+        await (await ready).onKey(new Uint8Array(key));
       } finally {
         client.close();
       }

@@ -56,18 +56,15 @@ export class ForeignDevice extends Error {
 export class KnownMembers {
   readonly #seal: Pick<Seal, 'idOf' | 'verify'>;
   readonly gate: PeerGate;
-  #own = '';
-  #directory: MemberDirectory | undefined;
+  readonly #own: string;
+  readonly #directory: MemberDirectory;
 
-  constructor(seal: Pick<Seal, 'idOf' | 'verify'>, gate = openGate) {
-    this.#seal = seal;
-    this.gate = gate;
-  }
-
-  /** Sets the member directory. Before this call, no member is known. @param own id of this node */
-  follow(own: string, directory: MemberDirectory): void {
+  /** @param own ID of this node */
+  constructor(own: string, directory: MemberDirectory, seal: Pick<Seal, 'idOf' | 'verify'>, gate = openGate) {
     this.#own = own;
     this.#directory = directory;
+    this.#seal = seal;
+    this.gate = gate;
   }
 
   /** True if this node is a member of a cluster. */
@@ -75,15 +72,15 @@ export class KnownMembers {
     return this.isAdmitted(this.#own);
   }
   isAdmitted(id: string): boolean {
-    return this.#directory?.isAdmitted(id) ?? false;
+    return this.#directory.isAdmitted(id);
   }
   isRemoved(id: string): boolean {
-    return this.#directory?.isRemoved(id) ?? false;
+    return this.#directory.isRemoved(id);
   }
 
   /** Returns the signed record of the node `id`, by default of this node; undefined if the node is unknown. */
   signedRecord(id = this.#own): SignedClaim | undefined {
-    return this.#directory?.record(id)?.signed;
+    return this.#directory.record(id)?.signed;
   }
 
   /** Returns the boot epoch in the record `signed`; 0 if the node `id` has not signed it. */
@@ -98,7 +95,7 @@ export class KnownMembers {
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
-    const known = this.#directory?.record(id);
+    const known = this.#directory.record(id);
     const sent = record && this.#believed(id, record);
     const isNewer = sent && !(known && compareClaims(sent, known) < 0);
     return deviceIn(isNewer ? sent : known) || device || deviceIn(known);

@@ -29,7 +29,7 @@ import { callerOf } from './caller.ts';
 import { type PeerClient, peerClient } from './client.ts';
 import { encodeMessage, greetingFrom, helloFrame } from './codec.ts';
 import { type PeerHandlers, requestKinds } from './handlers.ts';
-import { hasOldKey, type KeyExchange, openKeyExchange } from './key-exchange.ts';
+import { hasOldKey, type KeyExchange, type KeyHandlers, openKeyExchange } from './key-exchange.ts';
 import type { KnownMembers } from './known-members.ts';
 import { type Listener, listen } from './listener.ts';
 import { credentialsOf, type NodeCredentials } from './node-credentials.ts';
@@ -41,6 +41,9 @@ export interface PeerTransportOptions {
   readonly identity: Identity;
   readonly keys: ClusterKeys;
   readonly members: KnownMembers;
+  /** These promises resolve once the agent has started. Requests that arrive earlier wait for them. */
+  readonly handlers: Promise<PeerHandlers>;
+  readonly keyHandlers: Promise<KeyHandlers>;
   readonly wallMs: () => number;
   readonly nowMs: () => number;
 }
@@ -58,7 +61,6 @@ export class GrpcPeerTransport implements PeerTransport {
   readonly #injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
   readonly #accepted = new AcceptedSockets();
   readonly #handlers: UntypedServiceImplementation = {};
-  #answers: PeerHandlers | undefined;
   #greeting: Greeting = { epoch: 0, boot: '', name: '', address: '' };
   #onEvent: (event: TransportEvent) => void = () => {};
   #listener: Listener | undefined;
@@ -68,9 +70,9 @@ export class GrpcPeerTransport implements PeerTransport {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options;
-    const { identity, keys, members, wallMs } = options;
+    const { identity, keys, members, keyHandlers, wallMs } = options;
     this.#credentials = credentialsOf(identity, keys, wallMs);
-    this.keyExchange = openKeyExchange(keys, this.#credentials, members);
+    this.keyExchange = openKeyExchange(keys, this.#credentials, members, keyHandlers);
   }
 
   /** ID of this node. */
@@ -81,11 +83,6 @@ export class GrpcPeerTransport implements PeerTransport {
   /** Number of connections closed because of the handshake limit. */
   get shed(): number {
     return this.#listener?.shed ?? 0;
-  }
-
-  /** Starts serving requests from other members. */
-  answer(answers: PeerHandlers): void {
-    this.#answers = answers;
   }
 
   /** Adds handlers to PeerService. Call this before {@link open}. */
@@ -128,7 +125,7 @@ export class GrpcPeerTransport implements PeerTransport {
         if (limitedTo === '') this.#injector.injectConnection(socket);
         else this.keyExchange.accept(socket, limitedTo);
       },
-      onTurnedAway: (remote, reason, detail) => this.#queueedAway(remote, reason, detail),
+      onTurnedAway: (remote, reason, detail) => this.#turnedAway(remote, reason, detail),
     });
   }
 
@@ -139,8 +136,8 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   async #answerTo(asker: string, kind: keyof PeerHandlers, request: unknown): Promise<unknown> {
-    if (!this.#answers) throw { code: status.UNAVAILABLE, details: 'this agent is still starting' };
-    return this.#answers[kind](request as never, asker);
+    const handlers = await this.#options.handlers;
+    return handlers[kind](request as never, asker);
   }
 
   /**
@@ -324,7 +321,7 @@ export class GrpcPeerTransport implements PeerTransport {
         this.#onEvent({ kind: 'unreachable', address, reason, detail, id });
       } else {
         refuse(call, reason, detail, reason === 'superseded' ? members.signedRecord(id) : undefined);
-        if (reason !== 'duplicate' && reason !== 'superseded') this.#queueedAway(address, reason, detail, id);
+        if (reason !== 'duplicate' && reason !== 'superseded') this.#turnedAway(address, reason, detail, id);
       }
     };
     let greeting: Greeting;
@@ -377,7 +374,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#streams.set(id, stream);
     stream.listen({
       message: message => this.#onEvent({ kind: 'message', from: id, message }),
-      rejected: why => this.#queueedAway(id, 'protocol', why),
+      rejected: why => this.#turnedAway(id, 'protocol', why),
       gone: reason => {
         this.#streams.delete(id);
         if (!this.#closed) this.#onEvent({ kind: 'down', id, reason });
@@ -394,7 +391,7 @@ export class GrpcPeerTransport implements PeerTransport {
     stream.side.end();
   }
 
-  #queueedAway(address: string, reason: UnreachableReason, detail: string, id = ''): void {
+  #turnedAway(address: string, reason: UnreachableReason, detail: string, id = ''): void {
     if (!this.#closed) this.#onEvent({ kind: 'turned-away', address, reason, detail, id });
   }
 }

@@ -4,9 +4,7 @@ import type { ContentPiece__Output } from '../../api/gen/clusteros/v1/ContentPie
 import type { ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import type { Manifest, StateFile } from '../../integrations/state-copy/manifest.ts';
 import { contentSilenceMs, contentsPerCallMax, stateSilenceMs } from '../limits.ts';
-import type { PeerAddress } from '../peers/calls.ts';
 import type { PeerClient } from '../peers/client.ts';
-import type { GrpcPeerTransport } from '../peers/transport.ts';
 import { manifestFrom } from './manifest-parts.ts';
 
 /** A connection to one peer, for one call at a time. Each call rejects if the peer cannot be reached. */
@@ -16,12 +14,8 @@ export class StateLink {
   #call: ClientReadableStream<unknown> | undefined;
   #isClosed = false;
 
-  constructor(
-    transport: Pick<GrpcPeerTransport, 'client'>,
-    { id, address }: PeerAddress,
-    setTimer: (delayMs: number, run: () => void) => () => void,
-  ) {
-    this.#client = transport.client(address, id);
+  constructor(client: Promise<PeerClient>, setTimer: (delayMs: number, run: () => void) => () => void) {
+    this.#client = client;
     this.#client.catch(() => {});
     this.#setTimer = setTimer;
   }

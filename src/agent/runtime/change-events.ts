@@ -1,9 +1,9 @@
 // Reports changes to the members, the leader, the cluster state and operations as events. Each event has a message for the operator and
 // fields for programs.
-import type { ClusterState, KnownRecoveredJob, Operation } from '../../election/cluster-state.ts';
+import type { ClusterState, Operation, SavedRecord } from '../../election/cluster-state.ts';
 import { accusersOf, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
 import { nameOf, secretIdOf } from './cluster-view.ts';
-import type { EventLog } from './event-log.ts';
+import { type EventLog, isEventName } from './event-log.ts';
 
 /** Reports a change to a member's record. `before` is undefined for a new member. */
 export function reportMember(
@@ -56,8 +56,8 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
   reportNodes(log, before, after);
   reportSecrets(log, before, after);
   const nameIn = (id: string) => nameOf(id, after, undefined);
-  for (const job of after.recoveredJobs)
-    if (!before.recoveredJobs.includes(job)) reportRecoveredJob(log, job, before);
+  for (const record of after.serviceRecords)
+    if (!before.serviceRecords.includes(record)) reportRecord(log, record, before);
   for (const { formerId, node } of after.recoveries.slice(before.recoveries.length)) {
     const member = nameIn(node);
     const message = `this cluster was recovered from cluster ${formerId}, using the log on ${member}`;
@@ -136,18 +136,12 @@ function reportSecrets(log: EventLog, before: ClusterState, after: ClusterState)
       });
 }
 
-function reportRecoveredJob(log: EventLog, job: KnownRecoveredJob, before: ClusterState): void {
-  const { service, formerId, id, user, name, note } = job;
-  const former = before.recoveredJobs.find(each => each.service === service && each.formerId === formerId);
-  if (former && former.id === id && former.note === note) return;
-  const whose = user === '' ? '' : ` (${name}, user ${user})`;
-  const outcome = id === 0 ? 'lost and cannot be resubmitted' : `resubmitted as ${id} and is on hold`;
-  const rest = note === '' ? '' : `: ${note}`;
-  log.report(
-    id === 0 ? 'job.lost' : 'job.recovered',
-    `${service} job ${formerId}${whose} was ${outcome}${rest}`,
-    { fields: { service, formerId, newId: id, user, name } },
-  );
+function reportRecord(log: EventLog, record: SavedRecord, before: ClusterState): void {
+  const { service, key, event, message, fields } = record;
+  const former = before.serviceRecords.find(each => each.service === service && each.key === key);
+  // A newer version of ClusterOS may have events that this version does not know.
+  if (former?.message !== message && isEventName(event))
+    log.report(event, message, { fields: { ...fields, service } });
 }
 
 function reportOperation(

@@ -70,6 +70,8 @@ export type EventLevel = 'info' | 'warn' | 'error';
 
 export type EventName = keyof typeof events;
 
+export const isEventName = (name: string): name is EventName => Object.hasOwn(events, name);
+
 export interface ClusterEvent {
   /** Wall clock, milliseconds since 1970. */
   readonly atMs: number;

@@ -1,5 +1,5 @@
 // The SLURM integration: connects its parts.
-import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
+import type { Assignment, ClusterView, ServiceRecord, ServiceReport } from '../cluster-view.ts';
 import type { Copies } from '../copies.ts';
 import type { Counterparts } from '../counterparts.ts';
 import { fenceIn } from '../fencing.ts';
@@ -37,7 +37,8 @@ import { QueueUsers, usersQuestion, userWatch } from './machine/user-check.ts';
 import { folders, mungeKey, partsOf, service } from './names.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
-import { offerUnrecorded, type Remember } from './unsaved-jobs/resubmit.ts';
+import { recordOf } from './unsaved-jobs/job-records.ts';
+import { offerUnrecorded } from './unsaved-jobs/resubmit.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
@@ -51,7 +52,7 @@ export interface SlurmOptions {
   readonly counterparts: Counterparts;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
-  readonly remember: Remember;
+  readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
   /** Whether a new cluster records jobs for sacct(1) by default. */
   readonly startsAccounting?: boolean;
 }
@@ -140,7 +141,7 @@ function passesWith({ fencingFile, retry }: SlurmOptions) {
 }
 
 function controllerGroup(parts: Parts): RoleGroup {
-  const { copies, counterparts, remember, queueUsers, passOf } = parts;
+  const { copies, counterparts, record, queueUsers, passOf } = parts;
   const refusal: ConfRefusal = { text: '', why: '' };
   const registerBusyNodes = endedJobs(counterparts);
   const pass = passOf('controller', (host, view, assignment) =>
@@ -168,7 +169,7 @@ function controllerGroup(parts: Parts): RoleGroup {
       const checkUsers = async ({ detail }: ServiceReport) =>
         detail === '' ? queueUsers.check(host, view) : {};
       const resubmitJobs = async ({ detail }: ServiceReport) => {
-        const problem = await offerUnrecorded(host, remember);
+        const problem = await offerUnrecorded(host, jobs => record(jobs.map(recordOf)));
         return { detail: [detail, problem].filter(each => each !== '').join('; ') };
       };
       const completed = await withTasks(

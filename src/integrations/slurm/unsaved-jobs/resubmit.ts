@@ -9,25 +9,14 @@ import { squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { folders } from '../names.ts';
 import { startProblem } from './guarded-start.ts';
+import type { RecoveredJob } from './job-records.ts';
 import { formerIdIn, type JobRequest, type NewIds, resubmitBlocker, sbatchOptions } from './job-request.ts';
 import { requestVariable, restoreMark } from './job-submit.ts';
 import { nextSavedId, requestAside, unrecordedFile, unrecordedIds } from './set-aside.ts';
 import { environmentFrom } from './state-files.ts';
 
-/** A job that slurmctld had acknowledged and that was lost with the controller's machine. */
-export interface RecoveredJob {
-  readonly formerId: number;
-  /** The new ID; 0 when the job was not resubmitted. */
-  readonly id: number;
-  /** Empty when unknown. */
-  readonly user: string;
-  readonly name: string;
-  /** What differs from the original job, or why the job was not resubmitted. One line, or empty. */
-  readonly note: string;
-}
-
 /** Adds lost jobs to the cluster state, unless they are already listed there. Resolves with true when all of them are listed. */
-export type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
+type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 
 /**
  * Resubmits the lost jobs. Runs on the serving controller, in each pass until no job is left. Resolves with a message for the operator;

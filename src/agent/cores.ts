@@ -1,0 +1,84 @@
+// Loads the membership core and the election core from disk. This happens before the agent starts, because the cluster keys and the
+// transport are created from their state, and the agent needs both.
+import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
+import { nodeNameFrom } from '../election/command.ts';
+import { Election } from '../election/election.ts';
+import { machineCapabilities } from '../integrations/machine.ts';
+import type { MemberRecord } from '../membership/member.ts';
+import { Membership } from '../membership/membership.ts';
+import { clusterDescription } from './effects/election-effects.ts';
+import type { AgentOptions } from './runtime/context.ts';
+import type { Environment } from './runtime/environment.ts';
+import { usageError } from './start-error.ts';
+
+export type CoreOptions = Omit<AgentOptions, 'sealer'>;
+
+export class Cores {
+  readonly membership: Membership;
+  readonly election: Election;
+
+  private constructor(membership: Membership, election: Election) {
+    this.membership = membership;
+    this.election = election;
+  }
+
+  /**
+   * Loads the Raft log and the member table. The cores' timeouts start now, so start the agent without delay.
+   * @throws StartError if the configured name conflicts with the saved one; LogStoreError if the log is damaged
+   */
+  static async load(options: CoreOptions, environment: Omit<Environment, 'transport'>): Promise<Cores> {
+    const { id, epoch, name, version, address, tags, level = clusterVersionMax } = options;
+    const saved = await environment.logStore.load();
+    const known = await environment.tableStore.load();
+    const capabilities = await Promise.all([
+      machineCapabilities(environment.host),
+      ...options.integrations.map(each => each.capabilities(environment.host)),
+    ]);
+    const nowMs = environment.nowMs();
+    const random = () => environment.random();
+    const election = new Election({ ...options, level, saved, random, nowMs });
+    checkName(options, election.state);
+    const description = {
+      name,
+      address,
+      version,
+      tags,
+      services: [],
+      capabilities: [...new Set(capabilities.flat())].sort(),
+      ...clusterDescription(election.state),
+      clusterId: election.raft.clusterId,
+      level,
+      problems: [],
+    };
+    const boot = Buffer.from(environment.secretBytes(8)).toString('hex');
+    const { seal } = environment;
+    const membership = new Membership({ id, epoch, boot, description, known, seal, random, nowMs });
+    return new Cores(membership, election);
+  }
+
+  get state(): ClusterState {
+    return this.election.state;
+  }
+  record(id: string): MemberRecord | undefined {
+    return this.membership.record(id);
+  }
+  isAdmitted(id: string): boolean {
+    return Object.hasOwn(this.state.nodes, id);
+  }
+  isRemoved(id: string): boolean {
+    return Object.hasOwn(this.state.removed, id);
+  }
+}
+
+/**
+ * SLURM and Kubernetes identify a member by its name, so the name cannot change.
+ * @throws StartError if an operator has set a name that the member does not have
+ */
+function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: ClusterState): void {
+  const present = nodes[id]?.name;
+  // The leader appends a number to a name that is already taken.
+  if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
+  throw usageError(
+    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
+  );
+}

@@ -1,0 +1,46 @@
+// Converts recovered jobs to and from the records in the cluster state, from which every member can list them.
+import { z } from 'zod';
+import type { ServiceRecord } from '../../cluster-view.ts';
+
+/** A job that slurmctld had acknowledged and that was lost with the controller's machine. */
+export interface RecoveredJob {
+  readonly formerId: number;
+  /** The new ID; 0 when the job was not resubmitted. */
+  readonly id: number;
+  /** Empty when unknown. */
+  readonly user: string;
+  readonly name: string;
+  /** What differs from the original job, or why the job was not resubmitted. One line, or empty. */
+  readonly note: string;
+}
+
+export function recordOf({ formerId, id, user, name, note }: RecoveredJob): ServiceRecord {
+  const owner = user === '' ? '' : ` (${name}, user ${user})`;
+  const outcome = id === 0 ? 'lost and cannot be resubmitted' : `resubmitted as ${id} and is on hold`;
+  return {
+    key: `job/${formerId}`,
+    event: id === 0 ? 'job.lost' : 'job.recovered',
+    message: `slurm job ${formerId}${owner} was ${outcome}${note === '' ? '' : `: ${note}`}`,
+    fields: { formerId, newId: id, user, name, note },
+  };
+}
+
+const jobFields = z.object({
+  formerId: z.int(),
+  newId: z.int(),
+  user: z.string(),
+  name: z.string(),
+  note: z.string(),
+});
+
+/** Returns the jobs in `records`, with the wall-clock time of each report. Skips records that are not about a job. */
+export function recoveredJobsIn(
+  records: readonly (ServiceRecord & { readonly atMs: number })[],
+): (RecoveredJob & { readonly atMs: number })[] {
+  return records.flatMap(({ fields, atMs }) => {
+    const { data } = jobFields.safeParse(fields);
+    if (!data) return [];
+    const { newId, ...job } = data;
+    return [{ ...job, id: newId, atMs }];
+  });
+}
