@@ -10,7 +10,7 @@ export function isApproved({ approval }: ClusterState, id: string): boolean {
   return !approval.required || approval.nodes.includes(id);
 }
 
-/** Replaces the cluster key and the ciphertext of each secret. A secret that has changed in the meantime keeps its ciphertext. */
+/** Replaces the cluster key and each secret's ciphertext. Secrets that have changed in the meantime are left untouched. */
 export function replaceClusterKey(
   { clusterKey, secrets, removed }: ClusterState,
   { id, from, former, secrets: renewed, having }: CommandOf<'replace-cluster-key'>,
@@ -22,7 +22,7 @@ export function replaceClusterKey(
   return { clusterKey: { id, former }, secrets: Object.fromEntries(sealed), tickets: {} };
 }
 
-/** Creates a ticket, and removes expired ones. */
+/** Creates a ticket and removes expired ones. */
 export function createTicket(
   { tickets }: ClusterState,
   { ticket, sealed, atMs, untilMs }: CommandOf<'create-ticket'>,

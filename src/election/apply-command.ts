@@ -1,5 +1,5 @@
-// Applies the commands of the Raft log to the cluster state. The same entries produce the same state on every node, regardless of its
-// hardware, clock or program version.
+// Applies Raft log commands to the cluster state. The same entries produce the same state on every node, regardless of its hardware, clock
+// or program version.
 
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
 import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
@@ -13,7 +13,7 @@ interface Applied {
   readonly refused: string | undefined;
 }
 
-/** The fields that a command changes, or the reason why the command is refused. */
+/** The fields that a command changes, or the reason it was refused. */
 type Change = Partial<ClusterState> | string;
 
 /**
@@ -127,7 +127,7 @@ function admitNode(
   if (Object.hasOwn(state.removed, id)) return 'removed';
   // Add the new node before removing the old one, because the last node of a cluster cannot be removed.
   const nodes = { ...state.nodes, [id]: { id, name: id, admittedAt: index } };
-  // An `admit` command contains no time. Use the latest start time of all operations as the end time of the replaced node's operations.
+  // `admit` carries no timestamp, so the replaced node's operations end at the most recent start time of any operation.
   const lastMs = Math.max(0, ...state.operations.map(({ openedAtMs }) => openedAtMs));
   const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
   const change = typeof removal === 'string' ? {} : removal;
@@ -144,7 +144,7 @@ function freeName(nodes: ClusterState['nodes'], wanted: string): string {
   return name;
 }
 
-/** Marks running operations as failed if `isAffected` selects them. */
+/** Marks running operations that match `isAffected` as failed. */
 function endOperations(
   { operations }: ClusterState,
   isAffected: (operation: Operation) => boolean,

@@ -1,5 +1,5 @@
-// Lengthens the election timeouts when leaders fall silent one after another. This happens on overloaded machines: each election adds load,
-// which delays the next leader's heartbeats.
+// Lengthens the election timeouts when several leaders in a row stop responding. This happens on overloaded machines: each election adds
+// load, which delays the next leader's heartbeats.
 import { backoffResetMs, backoffStepsMax, silentInARowMs } from './limits.ts';
 
 export class ElectionBackoff {
@@ -14,7 +14,7 @@ export class ElectionBackoff {
   }
 
   /**
-   * Multiplier for the election timeouts. It stays at 1 after the second lost leader in a row, because two machines may really have failed.
+   * Multiplier for the election timeouts. It stays at 1 after two consecutive leader losses, because two machines may really have failed.
    */
   factor(nowMs: number): number {
     return 2 ** Math.max(0, this.#stepsAt(nowMs) - 1);

@@ -1,6 +1,6 @@
-// Decides whether a node founds a cluster, waits to be admitted to one, or leaves its cluster for another one. Two rules prevent rival
-// clusters: a node does not found a cluster while it knows a member of an existing one, and of several new nodes, only the node with the
-// lowest ID founds a cluster.
+// Decides whether a node creates a cluster, waits to be admitted to one, or switches clusters. Two rules prevent competing clusters. A node
+// never creates a cluster while it knows of a member of an existing one. Among new nodes, only the one with the lowest ID creates the
+// cluster.
 import type { ClusterState, Recovery } from './cluster-state.ts';
 import { aloneMaxMs, discoveryWindowMs, leaderlessBeforeYieldMs } from './limits.ts';
 import type { MemberAdvice } from './messages.ts';
@@ -26,14 +26,14 @@ type ClusterDecision =
 const keepOneCluster =
   'Choose which cluster to keep. On each node of the other cluster, stop the agent, move its data folder aside, and start the agent again';
 
-/** Tracks what a node knows about other nodes and their clusters, and decides whether it founds or leaves a cluster. */
+/** Tracks what a node knows about other nodes and their clusters, and decides whether it creates or leaves a cluster. */
 export class Discovery {
   readonly #id: string;
   readonly #policy: FoundingPolicy;
   #members: readonly MemberAdvice[] = [];
   /** Whether there may be a peer at an address that this node has not reached yet. */
   #awaitsStrangers = false;
-  /** IDs of the members without a cluster, and the time at which they last changed. */
+  /** IDs of the members without a cluster, and when that set last changed. */
   #newMembers = '';
   #stableSinceMs: number;
   /** Time at which this node started without a cluster or left its last one. */
@@ -75,8 +75,8 @@ export class Discovery {
   }
 
   /**
-   * True if messages from the cluster `clusterId` are not a conflict, because one of the two clusters was recovered from the other, or
-   * because this node has left that cluster.
+   * True if messages from `clusterId` do not indicate a conflict: either one cluster was recovered from the other, or this node has left
+   * that cluster.
    */
   isRelated(own: string, recoveries: readonly Recovery[], sender: string, clusterId: string): boolean {
     return (
@@ -110,9 +110,7 @@ export class Discovery {
     }
   }
 
-  /**
-   * Returns what this node is waiting for, or undefined if it should found a cluster now. Called only while this node has no cluster.
-   */
+  /** Returns what this node is waiting for, or undefined if it should create a cluster now. Called only while this node has no cluster. */
   waitsFor(nowMs: number): string | undefined {
     const reason = this.#reasonToWait(nowMs);
     // Check again after another `discoveryWindowMs`, or when the members change.
@@ -125,7 +123,7 @@ export class Discovery {
     const existing = others.find(({ clusterId }) => clusterId !== '');
     if (existing)
       return existing.alive
-        ? `waiting to be admitted to the cluster of ${existing.name} (${existing.clusterId})`
+        ? `waiting to be admitted to ${existing.name}'s cluster (${existing.clusterId})`
         : `waiting for ${existing.name}, a member of cluster ${existing.clusterId}, to respond`;
     if (this.#policy.kind === 'found') return undefined;
     if (this.#policy.kind === 'join') return 'waiting for an existing cluster (bootstrap is "join")';
@@ -152,13 +150,13 @@ export class Discovery {
     const others = this.#members.filter(
       ({ alive, clusterId }) => alive && clusterId !== '' && clusterId !== own,
     );
-    // An operator has recovered this cluster from one of its nodes, and the recovered cluster has a new ID. Only a member can have recovered
-    // this cluster. Another machine with the cluster key could just claim it.
+    // An operator has recovered this cluster from one of its nodes, and the recovered cluster has a new ID. Trust only members here,
+    // because any machine with the cluster key could claim to have recovered the cluster.
     const successor = others.find(
       ({ id, formerClusters }) => Object.hasOwn(nodes, id) && formerClusters.includes(own),
     );
-    // Without voters, this cluster can never elect a leader again. This can happen while the voters are admitting this node. But if the
-    // cluster has assigned roles, its nodes stay.
+    // Without voters, this cluster can never elect a leader again. The voters may have left while admitting this node. Nodes never leave a
+    // cluster that has role assignments, though.
     const hasLeft = (voter: string) =>
       this.#members.some(({ id, alive, clusterId }) => id === voter && alive && clusterId !== own);
     if (successor || (assignments.length === 0 && voters.length > 0 && voters.every(hasLeft))) {
@@ -176,7 +174,7 @@ export class Discovery {
     if (!rival) return { kind: 'stay' };
     const { name, clusterId: other } = rival;
     // True if all log entries are committed, and every other node of this cluster already belongs to the other one. This also applies to a
-    // node that has just been admitted, if all members that it knows have moved to the other cluster.
+    // node that has just been admitted, if all known members have moved to the other cluster.
     const isIdle =
       raft.commitIndex === raft.lastIndex &&
       [...voters, ...Object.keys(nodes)].every(
@@ -199,10 +197,9 @@ export class Discovery {
   }
 
   /**
-   * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. They prefer a cluster that runs
-   * services, because its nodes never leave it, then a large cluster, and then the one with the lower ID. A cluster is large if two members
-   * report it, or if one member reports more than two nodes. One report of two nodes is not enough, because the second node may have moved
-   * to another cluster.
+   * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. The order of preference is:
+   * running services (its nodes never leave), large, lower ID. A cluster is large if two members report it, or if one member reports more
+   * than two nodes. One report of two nodes is not enough, because the second node may have moved to another cluster.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

@@ -32,20 +32,20 @@ export interface Operation {
   readonly role: string;
   readonly node: string;
   readonly token: number;
-  /** Input of the operation, such as the name of a snapshot; absent if it needs none. */
+  /** The operation's input, if any, such as a snapshot name. */
   readonly argument?: string;
   readonly steps: readonly OperationStep[];
   readonly outcome: OperationOutcome;
   readonly reason: string;
-  /** Start time, from the leader's wall clock. Only for display. */
+  /** Start time, from the leader's wall clock. For display only. */
   readonly openedAtMs: number;
-  /** End time, from a wall clock; 0 while the operation is running. */
+  /** Wall-clock end time; 0 while the operation is running. */
   readonly closedAtMs: number;
 }
 
 /** Details of a drained node, which does not accept new work. */
 export interface Drain {
-  /** Only for display. */
+  /** For display only. */
   readonly reason: string;
   /** Wall-clock time at which the remaining work moves to other nodes, if possible; 0 for never. */
   readonly requeueAtMs: number;
@@ -53,7 +53,7 @@ export interface Drain {
 
 /** An operator's settings for a service. */
 export interface ServiceSettings {
-  /** Log index of the entry that set these settings. */
+  /** Log index of the entry that last changed these settings. */
   readonly version: number;
   readonly settings: Readonly<Record<string, unknown>>;
 }
@@ -65,13 +65,13 @@ export interface Recovery {
   readonly node: string;
   /** Log index at which the recovered cluster starts. */
   readonly index: number;
-  /** Wall-clock time of the recovery. Only for display. */
+  /** Wall-clock time of the recovery. For display only. */
   readonly atMs: number;
 }
 
 export interface SavedRecord extends ServiceRecord {
   readonly service: string;
-  /** Wall-clock time of the report. Only for display. */
+  /** Wall-clock time of the report. For display only. */
   readonly atMs: number;
 }
 
@@ -95,12 +95,12 @@ export interface ClusterKeyChange {
 }
 
 export interface HistoryEntry {
-  /** Wall clock of the node that sent the command, in milliseconds since 1970. */
+  /** Wall-clock time on the node that sent the command, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   /** Name of the event, such as `member.failed`, or `operator.drain` for an operator's command. */
   readonly event: string;
   readonly level: 'info' | 'warn' | 'error';
-  /** Name of the member that the event is about; empty if it is not about a member. */
+  /** Name of the affected member; empty if there is none. */
   readonly member: string;
   readonly message: string;
   /** The operator; empty for events that the leader observed. */
@@ -108,7 +108,7 @@ export interface HistoryEntry {
 }
 
 export interface ClusterState {
-  /** The cluster version. Every admitted node supports it, and the leader proposes no command that needs a higher version. */
+  /** The cluster version. Every admitted node supports it, and the leader never proposes a command that requires a higher version. */
   readonly level: number;
   readonly clusterId: string;
   readonly clusterName: string;
@@ -116,7 +116,7 @@ export interface ClusterState {
   readonly nodes: Readonly<Record<string, AdmittedNode>>;
   /** Maps the ID of each removed node to the log index of its removal. The leader never admits these IDs again. */
   readonly removed: Readonly<Record<string, number>>;
-  /** All recoveries in the history of this cluster, oldest first. */
+  /** All past recoveries of this cluster, oldest first. */
   readonly recoveries: readonly Recovery[];
   readonly sessions: Sessions;
   readonly voting: {
@@ -145,7 +145,7 @@ export interface ClusterState {
   readonly clusterKey?: ClusterKeyChange;
   /** Maps the ID of each ticket's secret to the ticket. */
   readonly tickets: Readonly<Record<string, Ticket>>;
-  /** `required`: a new node needs an operator's approval or a ticket to join. `nodes`: nodes that are approved but not admitted yet. */
+  /** `required`: a new node needs an operator's approval or a ticket to join. `nodes`: nodes that are approved but not yet admitted. */
   readonly approval: { readonly required: boolean; readonly nodes: readonly string[] };
   readonly operations: readonly Operation[];
   /** Oldest first. */

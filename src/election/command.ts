@@ -1,4 +1,4 @@
-// Defines the commands in the Raft log, and parses them from disk and from peers. Rejects unknown commands.
+// Defines the Raft log commands and parses them from disk and from peers. Rejects unknown commands.
 import { z } from 'zod';
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';
@@ -8,7 +8,7 @@ const text = z.string();
 const count = z.int().min(0);
 const texts = z.array(text).readonly();
 const voterCount = count.refine(value => [1, 3, 5].includes(value));
-/** One line that can be passed as a program argument. */
+/** A single line that is safe to pass as a command-line argument. */
 const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
 const settings = z.record(text, z.unknown());
 const outcome = z.enum(['running', 'done', 'failed']);
@@ -36,7 +36,7 @@ export type OperationStep = z.infer<typeof step>;
 export type RecordedEvent = z.infer<typeof recordedEvent>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 
-/** Every command with its fields. */
+/** The schema of each command. */
 const commands = {
   found: z.object({ clusterId: text, clusterName: text, founder: text }),
   /**
@@ -50,15 +50,15 @@ const commands = {
   /** An operator removes a node permanently. The leader never admits a node with this ID again. */
   remove: z.object({ node: text, atMs: count }),
   /**
-   * An operator drains a node, to stop it accepting new work. At `requeueAtMs` (wall clock; 0 for never), its remaining work moves to other
-   * nodes.
+   * An operator drains a node so that it stops accepting new work. At `requeueAtMs` (wall clock; 0 for never), its remaining work moves to
+   * other nodes.
    */
   drain: z.object({ node: text, reason: drainReason, requeueAtMs: count }),
   /** An operator ends a drain. */
   resume: z.object({ node: text }),
   /**
-   * An operator restores settings (by service name), secrets and the choice of voters from a backup. Membership and role
-   * assignments do not change.
+   * An operator restores settings (by service name), secrets and the voter configuration from a backup. Membership and role assignments do
+   * not change.
    */
   restore: z.object({
     wanted: voterCount,
@@ -108,7 +108,7 @@ const commands = {
   assign: z.object({ service: text, role: text, node: text }),
   /** Removes a non-exclusive role from a node, if the assignment's fencing token is still `token`. */
   revoke: z.object({ service: text, role: text, node: text, token: count }),
-  /** An operator discards all data of a service. Its role assignments and secrets are removed, and the service starts from scratch. */
+  /** An operator discards all of a service's data. Its role assignments and secrets are removed, and the service starts from scratch. */
   'forget-service': z.object({ service: text, atMs: count }),
   /** Moves an exclusive role to a node, if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),

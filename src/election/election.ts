@@ -1,5 +1,4 @@
-// The election state machine of one node. Combines Raft, the cluster state, the decision to found or leave a cluster, and the leader's
-// tasks.
+// A node's election state machine. Combines Raft, the cluster state, cluster bootstrap and the leader's tasks.
 
 import { applyCommand } from './apply-command.ts';
 import { Discovery, type FoundingPolicy } from './bootstrap.ts';
@@ -22,7 +21,7 @@ import { SnapshotDownload, sendChunk } from './snapshot-transfer.ts';
 export interface ElectionOptions {
   readonly id: string;
   readonly name: string;
-  /** Name of the cluster, if this node founds one. */
+  /** Name of the cluster, if this node creates one. */
   readonly clusterName: string;
   readonly bootstrap: FoundingPolicy;
   /** Cluster version that this program supports. Only the simulator sets this option. */
@@ -43,7 +42,7 @@ const joiningMessages: ReadonlySet<ElectionMessage['kind']> = new Set([
 ]);
 
 export class Election {
-  /** The cluster state after all entries that this node has applied. After a restart, this includes the committed entries on disk. */
+  /** The cluster state as of the last applied entry. After a restart, this includes the committed entries on disk. */
   state: ClusterState = emptyState;
   raft: Raft;
   readonly #options: ElectionOptions;
@@ -179,10 +178,10 @@ export class Election {
     }
     // The log entry that admitted the sender may not have reached this node yet, so ask known members for newer entries.
     if ('commitIndex' in message) this.#observers.catchUp(raft, state);
-    // A hostile member may have raised the terms of some voters. Raise this node's term step by step, because voters whose terms are
-    // too far apart can never agree.
+    // A malicious member may have inflated some voters' terms. Catch up in steps, because voters whose terms are too far apart can never
+    // agree.
     if (isTermTooFarAhead(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);
-    // Do not report these messages, because an honest new node also sends them.
+    // Do not report these messages, because legitimate new nodes send them too.
     if (['commit-notice', 'fetch-request', 'snapshot-request'].includes(message.kind)) return;
     this.#notices.conflict(
       'false-message',
@@ -338,7 +337,7 @@ export class Election {
     return refusals;
   }
 
-  /** Reports the leader and the term. A node outside the Raft configuration may know them only from its neighbours. */
+  /** Reports the leader and the term. A node outside the Raft configuration may have to learn both from its neighbours. */
   #reportRole(): void {
     const { id, role, clusterId, configuration } = this.raft;
     let { term, leader } = this.raft;

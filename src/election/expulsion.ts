@@ -8,11 +8,11 @@ const again =
   'To let this machine join again as a new node, move its data folder aside, check that it has the current cluster key or a ticket, and start the agent';
 
 /**
- * Returns the reason why this node must stop; undefined if it may continue.
+ * Returns the reason this node must stop, or undefined if it may continue.
  * @param name this node's name
  * @param level cluster version that this program supports
  * @param refusedBy nodes that refuse connections from this node because it was removed. Only a quorum counts, because a single node may be
- * wrong or hostile
+ * faulty or malicious
  */
 export function expulsionOf(
   name: string,
@@ -22,12 +22,12 @@ export function expulsionOf(
   refusedBy: ReadonlySet<string>,
 ): Extract<ElectionEffect, { kind: 'expelled' }> | undefined {
   if (lostFrom !== undefined) {
-    const text = `${name} has lost log entries of cluster ${clusterName} that it had acknowledged, starting with entry ${lostFrom}`;
+    const text = `${name} has lost previously acknowledged log entries for cluster ${clusterName}, starting at entry ${lostFrom}`;
     const cause = 'Its disk lost data or was restored to an older state, so the node must not vote';
     return { kind: 'expelled', reason: 'log-lost', text: `${text}. ${cause}. ${again}` };
   }
   if (needed > level) {
-    const text = `cluster ${clusterName} now needs cluster version ${needed}, but this program supports only versions up to ${level}`;
+    const text = `cluster ${clusterName} now requires cluster version ${needed}, but this program supports only versions up to ${level}`;
     return { kind: 'expelled', reason: 'outgrown', text: `${text}: upgrade ClusterOS on this machine` };
   }
   if (Object.hasOwn(removed, id) || isQuorum(configuration, refusedBy)) {

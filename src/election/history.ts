@@ -40,7 +40,7 @@ function withEntries({ history }: ClusterState, entries: readonly HistoryEntry[]
   return { history: [...history, ...entries].slice(-historyMax) };
 }
 
-/** Describes an operator's command. The caller puts the operator's name in front. Empty for commands that operators do not send. */
+/** Describes an operator's command. The caller prepends the operator's name. Empty for commands that operators do not send. */
 function actionText(command: Command, member: string): string {
   switch (command.kind) {
     case 'drain':
@@ -56,15 +56,15 @@ function actionText(command: Command, member: string): string {
     case 'want-voters':
       return `set the number of voters to ${command.count}`;
     case 'require-approval':
-      return `turned the approval of new machines ${command.required ? 'on' : 'off'}`;
+      return `turned ${command.required ? 'on' : 'off'} approval for new machines`;
     case 'configure':
       return `changed the settings of ${command.service}${command.summary ? `: ${command.summary}` : ''}`;
     case 'move':
       return `moved the ${command.service} ${command.role} to ${member}`;
     case 'forget-service':
-      return `discarded the data of ${command.service}`;
+      return `discarded all ${command.service} data`;
     case 'open-operation':
-      return `started to recover ${command.service} from ${member}`;
+      return `started recovering ${command.service} from ${member}`;
     case 'restore':
       return 'restored a backup';
     case 'secret':

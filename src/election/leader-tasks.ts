@@ -27,13 +27,13 @@ export class LeaderTasks {
   readonly #own: string;
   readonly #level: number;
   #members: readonly MemberAdvice[] = [];
-  /** Maps each member to its condition (a problem, `silent`, or empty if healthy) and to the time at which this condition began. */
+  /** Maps each member to its condition (a problem, `silent`, or empty if healthy) and when that condition began. */
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
   /** Maps each neighbour to the time at which the stream to it was opened. */
   #connectedAtMs: ReadonlyMap<string, number> = new Map();
   /** Remaining admission allowance as of `atMs`. */
   #admissions = { left: admissionBurst, atMs: 0 };
-  /** Time of the last admission that was based on `admissionProofMs`. */
+  /** When a node was last admitted after waiting for `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param level cluster version that this program supports */
@@ -42,7 +42,7 @@ export class LeaderTasks {
     this.#level = level;
   }
 
-  /** Updates the members with the latest report from membership. */
+  /** Updates the member list from the membership layer's latest report. */
   advise(members: readonly MemberAdvice[], nowMs: number): void {
     this.#members = members;
     for (const { id, alive, problem } of members) {
@@ -52,7 +52,7 @@ export class LeaderTasks {
     }
   }
 
-  /** Updates the nodes to which this node has an open stream. */
+  /** Updates the set of connected neighbours. */
   meet(neighbours: ReadonlySet<string>, nowMs: number): void {
     const before = this.#connectedAtMs;
     this.#connectedAtMs = new Map([...neighbours].map(id => [id, before.get(id) ?? nowMs]));
@@ -83,7 +83,7 @@ export class LeaderTasks {
     const candidates = this.#candidates(raft, state, nowMs);
     const choice = decideConfiguration(raft.configuration, candidates, state.voting.wanted, this.#own);
     if (!choice) return undefined;
-    // The only voter cannot transfer its leadership to anyone. It leads until the new voter has the whole log, and then steps down.
+    // A sole voter has no peer to transfer leadership to. It remains leader until the new voter has the whole log, then steps down.
     const mayLead = choice.voters.includes(this.#own) || raft.configuration.voters.length === 1;
     return mayLead ? { kind: 'reconfigure', ...choice } : { kind: 'step-aside' };
   }
@@ -109,11 +109,11 @@ export class LeaderTasks {
     );
   }
 
-  /** Returns the new nodes that the leader does not admit, and what an operator can do about each. */
+  /** Returns the new nodes that cannot be admitted, each with a hint for the operator. */
   notAdmitted(raft: Raft, state: ClusterState): readonly { reason: Conflict; id: string; text: string }[] {
     return this.#newcomers(raft, state).flatMap(({ id, name, level }) => {
       if (level < state.level) {
-        const text = `cannot admit ${name}: it supports cluster version ${level}, but this cluster needs version ${state.level}`;
+        const text = `cannot admit ${name}: it supports cluster version ${level}, but this cluster requires version ${state.level}`;
         return { reason: 'too-old', id, text: `${text}. Upgrade ClusterOS on ${name}` };
       }
       if (isApproved(state, id)) return [];
@@ -131,8 +131,8 @@ export class LeaderTasks {
   }
 
   /**
-   * Finds the member that `newcomer` probably was before its machine was reinstalled or lost its data folder. Both have the same name and
-   * the same hardware. If the hardware of either one is unknown, both have the same address.
+   * Finds the identity that `newcomer` probably had before its machine was reinstalled or lost its data folder. Matches on name and
+   * hardware, or on name and address if the hardware is unknown.
    */
   #previousIdentity(
     { id, machine, name, address }: MemberAdvice,

@@ -1,4 +1,4 @@
-// Implements the leader's part of Raft: log replication, commits, reads, configuration changes and leadership transfer. `Raft` creates a
+// Implements the leader side of Raft: log replication, commits, reads, configuration changes and leadership transfer. `Raft` creates a
 // `Leader` for each term in which this node leads.
 import type { Payload } from './command.ts';
 import type { Lease } from './lease.ts';
@@ -37,7 +37,7 @@ export class Leader {
   #reads: readonly { readonly request: number; readonly index: number; readonly round: number }[] = [];
   #transfer: { readonly request: number; readonly target: string; readonly untilMs: number } | undefined;
 
-  /** Starts leading in the current term of `replica`: appends an empty entry, and sends it to all members. */
+  /** Becomes leader for the current term of `replica`: appends a no-op entry and sends it to all members. */
   constructor(replica: Replica, lease: Lease, outbox: Outbox, nowMs: number) {
     this.#replica = replica;
     this.#lease = lease;
@@ -63,7 +63,7 @@ export class Leader {
     return this.#transfer !== undefined;
   }
 
-  /** Number of entries that the follower `id` lacks; infinity if `id` has not acknowledged any entry. */
+  /** Number of entries by which follower `id` lags behind; infinity if it has not acknowledged any. */
   lagOf(id: string): number {
     const matchIndex = this.#matchOf(id);
     return matchIndex === 0 ? Number.POSITIVE_INFINITY : this.#replica.log.lastIndex() - matchIndex;
@@ -75,8 +75,8 @@ export class Leader {
   }
 
   /**
-   * Sends heartbeats, and cancels a leadership transfer that takes too long. Returns false if this node must step down, because no quorum
-   * has replied within `silentMs` (check-quorum).
+   * Sends heartbeats and cancels a leadership transfer that has timed out. Returns false if this node must step down, because no quorum has
+   * replied within `silentMs` (check-quorum).
    */
   tick(silentMs: number, nowMs: number): boolean {
     if (this.#transfer && this.#transfer.untilMs <= nowMs) {
@@ -93,7 +93,7 @@ export class Leader {
   }
 
   /**
-   * Appends a payload to the log. The request is answered once the entry is committed. Request 0 is not answered. Returns false if the
+   * Appends a payload to the log. The response is sent once the entry is committed. Request 0 gets no response. Returns false if the
    * request was refused.
    */
   propose(request: number, payload: Payload, nowMs: number): boolean {
@@ -134,8 +134,8 @@ export class Leader {
 
   /**
    * Transfers leadership to another voter. The leader stops accepting proposals, sends the target any missing entries, and tells it to
-   * start an election. The request is answered when this node steps down; request 0 is not answered. If the transfer takes longer than
-   * `transferTimeoutMs`, the leader cancels it and continues to lead.
+   * start an election. The response is sent when this node steps down; request 0 gets no response. If the transfer takes longer than
+   * `transferTimeoutMs`, the leader cancels it and remains leader.
    * @param target a voter; empty for the most up-to-date one
    */
   transfer(request: number, target: string, nowMs: number): void {
@@ -173,8 +173,8 @@ export class Leader {
   }
 
   /**
-   * Answers the waiting requests when this node steps down. Proposals and reads get `leadership-lost`, because their outcome is unknown. A
-   * pending leadership transfer counts as successful.
+   * Completes all pending requests when this node steps down. Proposals and reads get `leadership-lost`, because their outcome is unknown.
+   * A pending leadership transfer counts as successful.
    */
   end(): void {
     for (const request of [...this.#proposals.values(), ...this.#reads.map(read => read.request)])
@@ -197,7 +197,7 @@ export class Leader {
       if (id !== this.#replica.id) this.#sendAppend(id, this.#follow(id, nowMs));
   }
 
-  /** Returns the progress of the follower `id`. A new follower counts as responsive at first, so that it has time to reply. */
+  /** Returns the progress of the follower `id`. A new follower is initially considered responsive, to give it time to reply. */
   #follow(id: string, nowMs: number): Progress {
     const progress = this.#progress.get(id) ?? new Progress(this.#replica.log.lastIndex(), nowMs);
     this.#progress.set(id, progress);

@@ -3,9 +3,9 @@
 import { leaseRoundsMax } from './limits.ts';
 
 /**
- * If a quorum acknowledges a heartbeat round, its sender was still the leader when it sent it. Followers do not know when that was.
- * But each heartbeat contains the number of the last round (`echo`) whose reply the leader has received from the follower. The follower
- * sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound.
+ * If a quorum acknowledges a heartbeat round, the sender was still the leader at the start of that round. Followers do not know that start
+ * time. However, each heartbeat carries the last round (`echo`) for which the leader has received the follower's reply. The follower sent
+ * that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound.
  */
 export class Lease {
   /** This node has applied every entry that was committed by this time (on its own clock). Never decreases. */
@@ -28,7 +28,7 @@ export class Lease {
     for (const { round, atMs } of this.#rounds) if (echoes.includes(round)) this.extendTo(atMs);
   }
 
-  /** An earlier time has no effect. */
+  /** Has no effect if `atMs` is earlier than `baseMs`. */
   extendTo(atMs: number): void {
     this.baseMs = Math.max(this.baseMs, atMs);
   }

@@ -1,4 +1,4 @@
-// Stores the term, the vote and the log in a separate LevelDB database. Saves are atomic, and survive a power cut once `save` has resolved.
+// Stores the term, the vote and the log in a separate LevelDB database. Saves are atomic and survive a power cut once `save` has resolved.
 // A damaged log is never repaired, and a missing log is never treated as an empty one.
 import { existsSync } from 'node:fs';
 import { open, rm, writeFile } from 'node:fs/promises';
@@ -21,7 +21,7 @@ export interface LogStore {
   close(): Promise<void>;
 }
 
-/** A problem with the log. The message is one line with the problem and the fix. */
+/** A log storage error. The message is a single line that states the problem and the fix. */
 export class LogStoreError extends Error {
   override readonly name = 'LogStoreError';
 }
@@ -85,7 +85,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
         batch.del(entryKey(index));
       if (truncateFrom > 0) lastIndex = truncateFrom - 1;
       if (compaction) {
-        // One batch writes the snapshot and deletes the entries that it covers.
+        // Write the snapshot and delete the entries it covers in a single batch.
         for (let index = base.index + 1; index <= Math.min(lastIndex, compaction.base.index); index++)
           batch.del(entryKey(index));
         base = compaction.base;

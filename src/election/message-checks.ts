@@ -1,5 +1,5 @@
 // Decides whether to accept a message from another node. Raft trusts its members, but any machine with the cluster key can connect. A
-// message is therefore accepted only if its sender is a member, and if an honest member could have sent it.
+// message is therefore accepted only if it comes from a member and a well-behaved member could have sent it.
 import type { ClusterState } from './cluster-state.ts';
 import { strangerTrustMs, termJumpMax } from './limits.ts';
 import type { ElectionMessage } from './messages.ts';
@@ -17,7 +17,7 @@ export function isTermTooFarAhead(message: ElectionMessage, { clusterId, term }:
 }
 
 /**
- * Returns the reason why this node must ignore `message`; empty if the message is acceptable.
+ * Returns the reason this node must ignore `message`; empty if the message is acceptable.
  * @param leaderlessForMs how long this node has been without a leader; 0 while it has one
  */
 export function rejectionReason(
@@ -28,20 +28,20 @@ export function rejectionReason(
   leaderlessForMs: number,
 ): string {
   const isStranger = !isKnown(from, raft, state);
-  // New nodes send these messages in order to join. They cannot change a term or a vote. But if new nodes need approval, only members may
+  // New nodes send these messages in order to join. They cannot change a term or a vote. However, if approval is required, only members may
   // read the log, because it contains encrypted secrets.
   if (message.kind === 'fetch-request' || message.kind === 'snapshot-request')
     return isStranger && state.approval.required ? 'the sender is not a member' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';
-  // An outdated cluster state may not list the current members: before this node has read its own admission in the log, and after a long
-  // time without a leader. But the only voter has every committed entry.
+  // The cluster state may be missing current members if this node has not yet applied its own admission, or has been without a leader for a
+  // long time. A sole voter is exempt from the latter, because it has every committed entry.
   const isOutdated =
     !Object.hasOwn(state.nodes, raft.id) ||
     (leaderlessForMs >= strangerTrustMs && !isQuorum(raft.configuration, new Set([raft.id])));
   return isStranger && !isOutdated ? 'the sender is not a member' : contradictionIn(message, raft);
 }
 
-/** Returns the reason why `message` cannot be from an honest member; empty if it is plausible. */
+/** Returns the reason `message` cannot have come from a well-behaved member; empty if it is plausible. */
 function contradictionIn(message: ElectionMessage, raft: Raft): string {
   const { term, role, commitIndex, lastIndex } = raft;
   if (isTermTooFarAhead(message, raft)) return "the message's term is too far ahead";

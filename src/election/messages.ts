@@ -1,4 +1,4 @@
-// Inputs, effects and messages of the election. The agent encodes the messages for the network.
+// Inputs, effects and messages of the election state machine. The agent encodes the messages for the network.
 import type { ClusterState } from './cluster-state.ts';
 import type { Command, Entry } from './command.ts';
 import type { Configuration } from './quorum.ts';
@@ -40,9 +40,9 @@ export type ElectionMessage =
       readonly prevLogTerm: number;
       readonly entries: readonly Entry[];
       readonly commitIndex: number;
-      /** Number of the leader's heartbeat round. The reply contains the same number, which is needed for check-quorum and read index. */
+      /** Number of the leader's heartbeat round. The reply echoes it for check-quorum and read index. */
       readonly round: number;
-      /** The last round whose reply the leader has received from this follower. */
+      /** The last round for which the leader has received this follower's reply. */
       readonly echo: number;
       /** The last round acknowledged by a quorum; 0 while the leader may not know every committed entry. */
       readonly confirmed: number;
@@ -95,13 +95,13 @@ export type ElectionMessage =
 
 export type MessageOf<Kind extends ElectionMessage['kind']> = Extract<ElectionMessage, { kind: Kind }>;
 
-/** A message and its receiver. */
+/** A message and its recipient. */
 export interface Send {
   readonly to: string;
   readonly message: ElectionMessage;
 }
 
-/** Membership's report about a member. */
+/** What the membership layer reports about a member. */
 export interface MemberAdvice {
   readonly id: string;
   readonly name: string;
@@ -115,11 +115,11 @@ export interface MemberAdvice {
   /** Empty while the member belongs to no cluster. */
   readonly clusterId: string;
   readonly clusterSize: number;
-  /** True if the member has a role for a service, so its cluster is in use. */
+  /** True if the member holds a service role, which means that its cluster is in use. */
   readonly isServing: boolean;
-  /** The problem of a member that is alive, such as `degraded` or `disk-full`; empty if the member is healthy. */
+  /** A problem affecting a live member, such as `degraded` or `disk-full`; empty if the member is healthy. */
   readonly problem: string;
-  /** A lasting reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
+  /** A long-term reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
   readonly handicap: string;
   /** Highest cluster version that the member's agent supports. */
   readonly level: number;
@@ -133,8 +133,8 @@ export type ElectionInput =
   | { readonly kind: 'tick' }
   | { readonly kind: 'message'; readonly from: string; readonly message: ElectionMessage }
   /**
-   * The latest report from membership, which replaces the previous one. `awaitsStrangers`: true if there may be a peer at an address that
-   * this node has not reached yet.
+   * The latest membership report, which replaces the previous one. `awaitsStrangers`: true if there may be a peer at an address that this
+   * node has not reached yet.
    */
   | { readonly kind: 'advice'; readonly members: readonly MemberAdvice[]; readonly awaitsStrangers: boolean }
   /** Members with an open stream. Replaces the previous list. */
@@ -167,7 +167,7 @@ export interface Answer {
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** State that must be written atomically, and be durable before any later effect is performed. */
+/** State that must be written atomically and be durable before any later effect is performed. */
 export interface Save {
   readonly clusterId: string;
   readonly term: number;
@@ -183,8 +183,8 @@ export interface Save {
 export type ElectionEffect =
   | { readonly kind: 'save'; readonly save: Save }
   /**
-   * This node leaves its cluster, because another cluster replaces that cluster or because all its voters have left. The agent copies the
-   * log to a file, and then clears the log. `inFavourOf`: ID of the other cluster; empty if there is none.
+   * This node leaves its cluster, because the cluster has been superseded or all its voters have left. The agent copies the log to a file,
+   * then clears it. `inFavourOf`: ID of the other cluster; empty if there is none.
    */
   | { readonly kind: 'abandon'; readonly clusterId: string; readonly inFavourOf: string }
   | (Send & { readonly kind: 'send' })
@@ -206,7 +206,7 @@ export type ElectionEffect =
    */
   | { readonly kind: 'lease'; readonly baseMs: number }
   | (Answer & { readonly kind: 'answer' })
-  /** A notice for the operator. The same notice is not repeated. */
+  /** A notice for the operator. Duplicates are suppressed. */
   | {
       readonly kind: 'notice';
       readonly reason: 'founded' | 'waiting' | Conflict;

@@ -1,4 +1,4 @@
-// Creates notices for the operator, and suppresses duplicates.
+// Creates notices for the operator and suppresses duplicates.
 import { conflictsRememberedMax } from './limits.ts';
 import type { Conflict, ElectionEffect } from './messages.ts';
 
@@ -11,7 +11,7 @@ export class Notices {
     this.#effects = effects;
   }
 
-  /** Reports what this node has done or is waiting for, unless the last report said the same. */
+  /** Reports what this node has done or is waiting for, unless the text is unchanged since the last report. */
   news(reason: 'founded' | 'waiting', text: string): void {
     if (this.#last !== text) this.#effects.push({ kind: 'notice', reason, text });
     this.#last = text;

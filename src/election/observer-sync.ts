@@ -26,7 +26,7 @@ export class ObserverSync {
   #neighbours: ReadonlySet<string> = new Set();
   /** Maps neighbours to their commit index. */
   readonly #ahead = new Map<string, number>();
-  /** What the last notice to all neighbours was about. */
+  /** The state announced in the last notice to all neighbours. */
   #reported = '';
   #noticeAtMs = Number.POSITIVE_INFINITY;
   #repeatAtMs = 0;
@@ -51,7 +51,7 @@ export class ObserverSync {
     this.#neighbours = neighbours;
   }
 
-  /** Forgets the state of the cluster that this node has left. */
+  /** Clears all state after this node leaves its cluster. */
   reset(): void {
     this.heard = noLeader;
     this.#ahead.clear();
@@ -76,7 +76,7 @@ export class ObserverSync {
       if (isKnown(id, raft, state)) this.#ahead.set(id, Math.max(this.#ahead.get(id) ?? 0, next));
   }
 
-  /** Sends the committed entries that a neighbour requests, or offers a snapshot if it has replaced them. */
+  /** Sends the committed entries that a neighbour requests, or offers a snapshot if they have been compacted. */
   requested(from: string, nextIndex: number, { clusterId, commitIndex, replica }: Raft): void {
     const { log, snapshot } = replica;
     if (nextIndex > log.base.index && nextIndex <= commitIndex) {
@@ -89,7 +89,7 @@ export class ObserverSync {
   }
 
   /**
-   * Accepts a snapshot offer, and allows more time for the transfer. Returns false if this node has not asked that neighbour for entries.
+   * Accepts a snapshot offer and extends the timeout for the transfer. Returns false if this node has not asked that neighbour for entries.
    */
   offered(from: string, nowMs: number): boolean {
     if (this.#asked?.id !== from) return false;
@@ -139,7 +139,7 @@ export class ObserverSync {
     this.#notify(observers.slice(this.#repeatCount % observers.length).slice(0, 1), raft);
   }
 
-  /** Sends the commit index and the leader, as far as this node knows them. */
+  /** Sends this node's commit index and the last known leader. */
   #notify(neighbours: Iterable<string>, { clusterId, commitIndex, term, leader }: Raft): void {
     if (clusterId === '') return;
     const latest = leader !== '' && term >= this.heard.term ? { term, leader } : this.heard;
@@ -148,7 +148,7 @@ export class ObserverSync {
   }
 
   #fetch(clusterId: string, raft: Raft, nowMs: number): void {
-    // The leader detects if this node has lost entries that it had acknowledged, so a member must not fetch these entries first.
+    // Followers must not fetch from neighbours, or the leader could not detect that they have lost acknowledged entries.
     const isFollower = isMember(raft.configuration, raft.id) && raft.hearsLeader(electionTimeoutMaxMs, nowMs);
     if (this.#asked || isFollower) return;
     const [id] = [...this.#ahead].find(([, commitIndex]) => commitIndex > raft.commitIndex) ?? [];

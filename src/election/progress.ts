@@ -3,7 +3,7 @@
 // sends one message at a time until it knows where the logs match.
 import { appendsInFlightMax, bytesInFlightMax } from './limits.ts';
 
-/** Only the methods of this class change its fields. */
+/** Fields are read-only outside this class. */
 export class Progress {
   /** The last index known to match the leader's log. */
   matchIndex = 0;
@@ -17,7 +17,7 @@ export class Progress {
   #probing = false;
   /** Last index and size of each unacknowledged message with entries. */
   #inFlight: { readonly last: number; readonly bytes: number }[] = [];
-  /** Index of the first entry in the last message that was sent while `#probing` was true, and the heartbeat round of that message. */
+  /** First entry index and heartbeat round of the last message sent while `#probing` was true. */
   #probe = { nextIndex: 0, round: 0 };
   /** The heartbeat round in which `matchIndex` last changed. */
   #matchedRound = 0;
@@ -47,9 +47,7 @@ export class Progress {
     this.#inFlight.push({ last: this.nextIndex - 1, bytes });
   }
 
-  /**
-   * Records, in heartbeat round `round`, that the follower's log matches up to `index`. Returns true if the leader did not know this yet.
-   */
+  /** Records, in heartbeat round `round`, that the follower's log matches up to `index`. Returns true if this advances `matchIndex`. */
   matched(index: number, round: number): boolean {
     this.#inFlight = this.#inFlight.filter(({ last }) => last > index);
     this.nextIndex = Math.max(this.nextIndex, index + 1);

@@ -1,13 +1,13 @@
 // Raft configurations and their quorums (Raft dissertation, chapter 4).
 
 /**
- * IDs of the nodes that get the log from the leader. While `outgoing` is not empty, the configuration is joint: a commit or an election
+ * IDs of the nodes that receive the log from the leader. While `outgoing` is not empty, the configuration is joint: a commit or an election
  * needs a majority of `voters` and a majority of `outgoing` (Raft, section 6).
  */
 export interface Configuration {
   readonly voters: readonly string[];
   readonly outgoing: readonly string[];
-  /** Nodes that receive the log, but do not count towards a quorum. */
+  /** Nodes that receive the log but do not count towards a quorum. */
   readonly learners: readonly string[];
 }
 

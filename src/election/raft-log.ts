@@ -1,9 +1,9 @@
-// A node's log in memory. Tracks which entries must still be saved, and which configuration is in force.
+// A node's in-memory log. Tracks unsaved entries and the active configuration.
 import type { Entry, Payload } from './command.ts';
 import { appendBytesMax, entriesPerAppendMax } from './limits.ts';
 import { type Configuration, emptyConfiguration } from './quorum.ts';
 
-/** Position of the last compacted entry, and the configuration that was in force there. */
+/** Position of the last compacted entry, and the configuration in effect at that point. */
 export interface LogBase {
   readonly index: number;
   readonly term: number;
@@ -114,12 +114,12 @@ export class RaftLog {
     return this.#configurations.at(-1) ?? this.#base;
   }
 
-  /** The configuration that was in force at `index`. */
+  /** The configuration in effect at `index`. */
   configurationAt(index: number): Configuration {
     return (this.#configurations.findLast(each => each.index <= index) ?? this.#base).configuration;
   }
 
-  /** Index of the first entry with the same term as the entry at `index`. After a conflict, the leader tries again from there. */
+  /** Index of the first entry with the same term as the entry at `index`. After a conflict, the leader retries from there. */
   firstIndexOfTermAt(index: number): number {
     const term = this.termAt(index);
     return this.#entries.find(entry => entry.term === term)?.index ?? index;

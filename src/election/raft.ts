@@ -29,7 +29,7 @@ export type RaftMessage = MessageOf<
   | 'snapshot-offer'
 >;
 
-/** Only the methods of this class change its fields. */
+/** Fields are read-only outside this class. */
 export class Raft {
   readonly id: string;
   /** The persistent state of this node: its term, its vote and its log. */
@@ -48,7 +48,7 @@ export class Raft {
   #electionAtMs: number;
   #electionTimeoutMs = electionTimeoutMaxMs;
   #votes = new Set<string>();
-  /** False while this machine has a problem that makes it a bad leader, such as a full disk. */
+  /** False while this machine has a problem that makes it unfit to lead, such as a full disk. */
   #fit = true;
 
   constructor(id: string, saved: Saved, outbox: Outbox, random: () => number, nowMs: number) {
@@ -73,7 +73,7 @@ export class Raft {
   get lastIndex(): number {
     return this.replica.log.lastIndex();
   }
-  /** The configuration in force: the latest in the log, committed or not. */
+  /** The active configuration: the latest in the log, committed or not. */
   get configuration(): Configuration {
     return this.replica.configuration;
   }
@@ -85,7 +85,7 @@ export class Raft {
     return isVoter(this.configuration, this.id);
   }
 
-  /** True while this node leads, or has received a heartbeat within `timeoutMs`. After a start, it first gives the leader this time. */
+  /** True if this node is the leader or has received a heartbeat within `timeoutMs`. Startup counts as a heartbeat. */
   hearsLeader(timeoutMs: number, nowMs: number): boolean {
     return this.role === 'leader' || nowMs < this.#heardLeaderAtMs + timeoutMs * this.#backoff.factor(nowMs);
   }
@@ -94,7 +94,7 @@ export class Raft {
     return this.leading?.nextWakeMs() ?? this.#electionAtMs;
   }
 
-  /** Founds a cluster with this node as its leader and only voter. This node must not belong to a cluster yet. */
+  /** Creates a cluster with this node as its leader and only voter. This node must not belong to a cluster yet. */
   found(clusterId: string, first: readonly Command[], nowMs: number): void {
     if (this.clusterId !== '' || this.lastIndex > 0)
       throw new Error('raft: cannot create a cluster: this node already belongs to one');
@@ -128,7 +128,7 @@ export class Raft {
         this.#onVoteReply(from, message, nowMs);
         break;
       case 'timeout-now':
-        // The leader transfers its leadership to this node.
+        // The leader is transferring leadership to this node.
         if (message.term === this.term && from === this.leader && this.role === 'follower' && this.#isVoter)
           this.#campaign(false, nowMs, true);
         break;
@@ -166,8 +166,8 @@ export class Raft {
   }
 
   /**
-   * Handles the reset of a stream to a member. If that member is the leader, this node asks for pre-votes after a short delay. Other voters
-   * grant them only if they have lost the leader too, so a single broken connection does not depose the leader.
+   * Called when the stream to a member is reset. If that member is the leader, this node asks for pre-votes after a short delay. Other
+   * voters grant them only if they have lost the leader too, so a single broken connection does not depose the leader.
    */
   lost(id: string, nowMs: number): void {
     if (id !== this.leader || this.role !== 'follower' || !this.#isVoter) return;
@@ -183,7 +183,7 @@ export class Raft {
     this.#stepDown(this.term + termJumpMax, nowMs);
   }
 
-  /** Called after every input, because it may have committed a configuration without this node. */
+  /** Called after every input, because any input may commit a configuration without this node. */
   stepDownIfRemoved(nowMs: number): void {
     if (this.leading?.isRemoved) this.#stepDown(this.term, nowMs);
   }
@@ -288,7 +288,7 @@ export class Raft {
     this.#wonVotes(nowMs);
   }
 
-  /** Follows the sender as the leader of its term. Refuses the message and returns false if that term is outdated. */
+  /** Accepts the sender as the leader for the message's term. Rejects the message and returns false if that term is stale. */
   #follow(from: string, message: MessageOf<'append-request' | 'snapshot-offer'>, nowMs: number): boolean {
     this.replica.clusterId = message.clusterId;
     if (message.term < this.term) {

@@ -22,7 +22,7 @@ export interface RecoveryPlan {
 /**
  * Plans a recovery from the log of `node`. Every entry in the log counts as committed, and `node` becomes the only voter.
  * @param clusterId ID of the new cluster
- * @param atMs wall clock, only for display
+ * @param atMs wall-clock time, for display only
  * @throws Error if the recovery is impossible; the message says why
  */
 export function planRecovery(saved: Saved, node: string, clusterId: string, atMs: number): RecoveryPlan {
@@ -40,8 +40,8 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   const recovery = { formerId: saved.clusterId, node, index, atMs };
   const recovered = { ...state, clusterId, recoveries: [...state.recoveries, recovery] };
   const configuration = { voters: [node], outgoing: [], learners: [] };
-  // Continue from the term of the last entry, because a hostile node may have raised the node's current term. Old votes do not count in the
-  // new cluster.
+  // Continue from the term of the last entry, because a malicious peer may have inflated this node's current term. Old votes do not count
+  // in the new cluster.
   const term = (saved.entries.at(-1)?.term ?? saved.base.term) + 1;
   const text = snapshotText({ configuration, state: recovered });
   return {

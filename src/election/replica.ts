@@ -7,10 +7,7 @@ import { type Configuration, isVoter } from './quorum.ts';
 import { type LogBase, noBase, RaftLog } from './raft-log.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/**
- * The state that a node loads from disk when it starts. It includes every vote that the node has cast, and every entry that it has
- * acknowledged.
- */
+/** The state that a node loads from disk when it starts. It reflects every vote the node has cast and every entry it has acknowledged. */
 export interface Saved {
   readonly clusterId: string;
   readonly term: number;
@@ -46,7 +43,7 @@ export const conflicts = (conflictIndex: number): AppendOutcome => ({
   conflictIndex,
 });
 
-/** Only the methods of this class change its fields. */
+/** Fields are read-only outside this class. */
 export class Replica {
   readonly id: string;
   readonly log: RaftLog;
@@ -63,7 +60,7 @@ export class Replica {
   /** The cluster ID, term and vote on disk. */
   #savedVote: string;
   #savedSnapshot: Snapshot | undefined;
-  /** False until this node has founded a cluster or acknowledged an entry. */
+  /** False until this node has created a cluster or acknowledged an entry. */
   #hasAcknowledged: boolean;
 
   constructor(id: string, { clusterId, term, votedFor, entries, base, snapshot, commitIndex }: Saved) {
@@ -87,7 +84,7 @@ export class Replica {
   get isVoteSaved(): boolean {
     return this.#savedVote === this.#vote;
   }
-  /** The configuration in force: the latest in the log, committed or not. */
+  /** The active configuration: the latest in the log, committed or not. */
   get configuration(): Configuration {
     return this.log.configuration().configuration;
   }
@@ -97,7 +94,7 @@ export class Replica {
     return index > this.commitIndex || configuration.outgoing.length > 0;
   }
 
-  /** Founds a cluster, with this node as the leader of term 1. */
+  /** Creates a cluster with this node as the leader of term 1. */
   found(clusterId: string): void {
     this.clusterId = clusterId;
     this.#hasAcknowledged = true;
@@ -116,7 +113,7 @@ export class Replica {
     return this.#votedFor === candidate;
   }
 
-  /** Appends an entry in the current term, and returns its index. */
+  /** Appends an entry in the current term and returns its index. */
   append(payload: Payload): number {
     const index = this.log.lastIndex() + 1;
     this.log.append({ index, term: this.term, payload });
@@ -160,7 +157,7 @@ export class Replica {
     this.#hasAcknowledged = true;
   }
 
-  /** According to the leader, this node has acknowledged all entries up to `index`. Checks whether this log still contains them. */
+  /** Checks that the log still contains the entries up to `index`, which the leader reports this node has acknowledged. */
   hadAcknowledged(index: number): void {
     if (index > this.log.lastIndex()) this.lostFrom = this.log.lastIndex() + 1;
   }
@@ -221,8 +218,8 @@ export class Replica {
   }
 
   /**
-   * A node becomes a voter only after it has acknowledged an entry. If a node with an empty log finds that it is a voter, it has therefore
-   * lost its log and the record of its votes.
+   * A node becomes a voter only after it has acknowledged an entry. A voter with an empty log must therefore have lost its log, along with
+   * the record of its votes.
    */
   #detectLostLog(): void {
     if (!this.#hasAcknowledged && isVoter(this.configuration, this.id)) this.lostFrom = 1;

@@ -1,6 +1,5 @@
-// Ensures that each command is applied only once (Raft dissertation, section 6.3). If the leader fails before it replies, the client sends
-// the command again. The cluster state remembers the last request of each client, so the repeated command changes nothing and gets the same
-// reply.
+// Ensures that each command is applied only once (Raft dissertation, section 6.3). If the leader fails before it replies, the client
+// retries the command. The cluster state stores each client's last request, so the retry has no effect and gets the original reply.
 import { sessionsMax } from './limits.ts';
 
 /** Identifies a request. Each client numbers its requests in ascending order and sends them one at a time. */
@@ -14,7 +13,7 @@ export interface Session {
   readonly atMs?: number;
 }
 
-/** The last request of a client, and its outcome. */
+/** A client's last request and its outcome. */
 export interface LastRequest extends Session {
   /** Log index of the request. */
   readonly index: number;
@@ -22,7 +21,7 @@ export interface LastRequest extends Session {
   readonly refused: string;
 }
 
-/** The last request of each client, oldest first. This is a list because an object with so many random keys would be slow to copy. */
+/** Each client's last request, oldest first. This is a list because an object with so many random keys would be slow to copy. */
 export type Sessions = readonly LastRequest[];
 
 /**
@@ -35,7 +34,7 @@ export function earlierOutcome(sessions: Sessions, { client, seq }: Session): st
   return seq === last.seq ? last.refused : 'stale-request';
 }
 
-/** Records the outcome of a request. If there are too many clients, the client with the oldest request is forgotten. */
+/** Records the outcome of a request. If there are too many clients, the client with the oldest request is evicted. */
 export function withOutcome(
   sessions: Sessions,
   { client, seq }: Session,

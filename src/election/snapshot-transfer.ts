@@ -34,7 +34,7 @@ export function offerSnapshot(outbox: Outbox, to: string, replica: Replica, roun
   outbox.send(to, { kind: 'snapshot-offer', clusterId, term, leads: round > 0, round, ...position });
 }
 
-/** Sends the chunk that the node `to` requests. */
+/** Sends the requested chunk to node `to`. */
 export function sendChunk(
   outbox: Outbox,
   to: string,

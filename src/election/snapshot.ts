@@ -37,6 +37,6 @@ export function snapshotContent(text: string): SnapshotContent {
   const known = configurationFrom(configuration);
   if (!known) throw new Error('the snapshot has no configuration');
   const completed = version < snapshotVersion ? { ...emptyState, ...state } : state;
-  if (!isClusterState(completed)) throw new Error('the snapshot contains no valid cluster state');
+  if (!isClusterState(completed)) throw new Error('the snapshot does not contain a valid cluster state');
   return { configuration: known, state: completed };
 }

@@ -1,4 +1,4 @@
-// Chooses the voters and standbys, and explains the choice. The leader runs this code after every input, and proposes the result as the new
+// Chooses the voters and standbys, and explains the choice. The leader runs this code after every input and proposes the result as the new
 // Raft configuration.
 import { replaceVoterAfterMs, spreadVotersAfterMs, standbysMax, steadyAfterMs } from './limits.ts';
 import { type Configuration, sameMembers } from './quorum.ts';
@@ -6,15 +6,15 @@ import { type Configuration, sameMembers } from './quorum.ts';
 /** An operator's override: the node is always or never a voter. */
 export type VoterOverride = 'always' | 'never';
 
-/** An admitted node, as this node sees it. */
+/** This node's view of an admitted node. */
 export interface VoterCandidate {
   readonly id: string;
   readonly alive: boolean;
-  /** The problem of a node that is alive, such as `disk-full`; empty if the node is healthy. */
+  /** A problem affecting a live node, such as `disk-full`; empty if the node is healthy. */
   readonly problem: string;
-  /** A lasting reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
+  /** A long-term reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
   readonly handicap: string;
-  /** Milliseconds since the node became healthy, developed its current problem, or fell silent. */
+  /** Milliseconds since the node became healthy, developed its current problem, or stopped responding. */
   readonly forMs: number;
   /** True if the node's log is at most a few entries behind. */
   readonly caughtUp: boolean;
@@ -62,14 +62,14 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   if (voters.length > wanted) return fewer(wanted);
   const removed = voters.filter(id => !known.has(id)).length;
   const replaceable = Math.min(removed, readyStandbys(present, voters, known).length);
-  // There are too few standbys to replace all voters that an operator has removed. Continue with fewer voters, but keep their number odd.
+  // There are not enough standbys to replace all the removed voters. Continue with fewer voters, but keep their number odd.
   const left = voters.length - removed + replaceable;
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
   const ready = readyStandbys(present, voters, known);
   const lacking = wanted - voters.length;
   if (lacking > 0 && ready.length >= lacking) return [...voters, ...ready.slice(0, lacking)];
   if (lacking > 0) {
-    // In a cluster of two nodes, an operator can still replace the only voter by setting it to `never`.
+    // In a two-node cluster, an operator can still replace the only voter by setting it to `never`.
     const unwanted = voters.find(id => known.get(id)?.override === 'never');
     const [replacement] = ready;
     return unwanted !== undefined && replacement !== undefined

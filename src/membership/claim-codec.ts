@@ -39,7 +39,7 @@ export function isAddress(value: unknown): boolean {
   const port = isText(value) && /^(?:\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):(\d{1,5})$/.exec(String(value))?.[1];
   return typeof port === 'string' && Number(port) <= 65_535;
 }
-/** A counter value that an honest node can reach. */
+/** True for a plausible counter value. */
 const isCount = (value: unknown): boolean =>
   Number.isSafeInteger(value) && Number(value) >= 0 && Number(value) <= absurdCount;
 const isListOf = (lengthMax: number, isOne: (one: unknown) => boolean) => (value: unknown) =>
@@ -60,7 +60,7 @@ function isReport(value: unknown): boolean {
   );
 }
 
-/** The fields of a claim in the order in which they are signed, each with its check. */
+/** Validators for each claim field, in signing order. */
 const checks: { readonly [Field in keyof Claim]: (value: unknown) => boolean } = {
   id: isId,
   epoch: isCount,
@@ -89,7 +89,7 @@ export function claimText(claim: Claim): string {
   return JSON.stringify(Object.fromEntries(fields.map(field => [field, claim[field]])));
 }
 
-/** Parses and validates `body`. Returns the claim without unknown fields, or the reason why it is rejected. */
+/** Parses and validates `body`. Returns the claim without unknown fields, or the reason it was rejected. */
 export function claimFrom(body: string): Claim | 'oversized' | 'malformed' | 'absurd' {
   if (body.length > claimBytesMax) return 'oversized';
   let value: unknown;

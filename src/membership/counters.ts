@@ -11,13 +11,13 @@ export class Counters {
   deaths = 0;
   falseSuspicions = 0;
   falseDeaths = 0;
-  /** Number of times that this node refuted accusations against itself. */
+  /** Number of times this node has refuted accusations against itself. */
   refutations = 0;
   messagesSent = 0;
   messagesReceived = 0;
   dials = 0;
   tcpProbes = 0;
-  /** Number of table comparisons that started because a neighbour's digest differed. */
+  /** Number of table comparisons triggered by a digest mismatch. */
   repairs = 0;
   readonly rejected = new Map<Rejection, number>();
   readonly #probeTimes = Array.from({ length: probeTimeBoundsMs.length + 1 }, () => 0);
@@ -55,7 +55,7 @@ export class Counters {
     this.#probeTimeSumMs += rttMs;
   }
 
-  /** Histogram of the round-trip times of answered probes (the last bucket has no upper bound), and the sum of these times. */
+  /** Histogram and sum of the round-trip times of successful probes. The last bucket has no upper bound. */
   probeTimes(): { readonly buckets: readonly number[]; readonly sumMs: number } {
     return { buckets: [...this.#probeTimes], sumMs: this.#probeTimeSumMs };
   }

@@ -1,4 +1,4 @@
-// Schedules dials, with back-off and jitter for each address. Dialling becomes less frequent but never stops.
+// Schedules dials, with per-address backoff and jitter. Dialling becomes less frequent but never stops.
 import { dialGiveUpMs, dialRetryMaxMs, dialRetryMinMs, dialsInFlightMax } from './limits.ts';
 
 interface Attempt {
@@ -15,7 +15,7 @@ export class DialSchedule {
     this.#random = random;
   }
 
-  /** Replaces the set of addresses to dial, each with the earliest time for its first dial. Known addresses keep their back-off. */
+  /** Replaces the set of addresses to dial, each with the earliest time for its first dial. Known addresses keep their backoff. */
   want(addresses: ReadonlyMap<string, number>): void {
     for (const address of this.#attempts.keys()) if (!addresses.has(address)) this.#attempts.delete(address);
     for (const [address, nextAtMs] of addresses) {
@@ -24,7 +24,7 @@ export class DialSchedule {
     }
   }
 
-  /** Dials an address immediately and resets its back-off, because its machine may have come back. */
+  /** Dials an address immediately and resets its backoff, because its machine may have come back. */
   hurry(address: string, nowMs: number): void {
     const attempt = this.#attempts.get(address);
     if (attempt && !attempt.inFlight) {

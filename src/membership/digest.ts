@@ -16,8 +16,8 @@ function fnv1a(text: string, offset: number): number {
 const modulus = 2 ** 52;
 
 /**
- * Hashes the fields that must be equal on all nodes. The state `dead` is not included, because each node derives it from the accusations.
- * The result has 52 bits, so that a double can represent it exactly.
+ * Hashes the fields that must match on all nodes. The `dead` state is excluded, because each node derives it from the accusations. The
+ * result has 52 bits, so that a double can represent it exactly.
  */
 function weightOf({ id, epoch, incarnation, boot, state, accusations }: MemberRecord): number {
   const accusers = accusations.map(({ observer, evidence }) => `${observer}${evidence}`).join();

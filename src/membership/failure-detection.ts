@@ -12,18 +12,17 @@ import type { LocalNode } from './local-node.ts';
 import type { ProbeAction, TcpProbeOutcome } from './prober.ts';
 import { accuse, publish } from './updates.ts';
 
-/** Called for each message from a member, which is a sign of life. */
+/** Called for each message from a member. Any message proves that the member is alive. */
 export function heard(node: LocalNode, from: string, nowMs: number): void {
   node.heardAtMs.set(from, nowMs);
   node.heardAnyoneAtMs = nowMs;
   node.streams.used(from, nowMs);
-  // This node still receives messages from a suspect that has not refuted the accusations. The suspect may not have received these
-  // accusations, so vouch for it.
+  // The suspect is still sending messages but has not refuted the accusations. It may never have received them, so vouch for it.
   if ((node.table.suspectedForMs(from, nowMs) ?? 0) > vouchAfterMs) accuse(node, from, 'heard', nowMs);
   for (const action of node.prober.heard(from, nowMs)) perform(node, action, nowMs);
 }
 
-/** Performs an action that the prober has returned. */
+/** Performs an action returned by the prober. */
 export function perform(node: LocalNode, action: ProbeAction, nowMs: number): void {
   switch (action.kind) {
     case 'ping': {
@@ -93,12 +92,12 @@ export function evaluateLink(node: LocalNode, id: string, nowMs: number): void {
 }
 
 /**
- * True if the fault is probably on this node: it still hears some members, but fewer than half of its neighbours, or its local health
- * is poor.
+ * True if this node is probably at fault: it is not isolated, but it is receiving messages from fewer than half of its neighbours or its
+ * local health is poor.
  */
 export function isDeaf(node: LocalNode, nowMs: number): boolean {
   const { heardAtMs, heardAnyoneAtMs, health } = node;
-  // Ignore neighbours from which nothing has ever arrived, because they may not exist.
+  // Ignore neighbours that have never sent a message, because they may not exist.
   const known = [...node.streams.edges()].flatMap(id => heardAtMs.get(id) ?? []);
   const heard = known.filter(atMs => nowMs - atMs < deafAfterMs);
   const ill = health.score >= awarenessMax / 2 || isLossyItself(node);
@@ -106,7 +105,7 @@ export function isDeaf(node: LocalNode, nowMs: number): boolean {
   return (few || ill) && nowMs - heardAnyoneAtMs < isolatedAfterMs;
 }
 
-/** True if most of this node's links are lossy, which suggests that the fault is on this node. */
+/** True if most of this node's links are lossy, which suggests that this node is at fault. */
 function isLossyItself({ table, streams }: LocalNode): boolean {
   return 2 * table.self().lossy.length > streams.edges().size;
 }

@@ -1,5 +1,5 @@
-// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues cannot grow without limit,
-// because they contain only IDs of changed members.
+// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because they contain
+// only IDs of changed members.
 
 import { bucketOf } from './digest.ts';
 import {
@@ -19,7 +19,7 @@ interface Neighbour {
   readonly unreported: Set<string>;
   /** Number of consecutive digests from the neighbour that differed from this node's digest. */
   misses: number;
-  /** Earliest time at which the neighbour can request another comparison of the tables. */
+  /** Earliest time at which the neighbour can request another table comparison. */
   comparableAtMs: number;
   /** Buckets that this node has requested but not received yet. */
   asked: Set<number>;
@@ -68,7 +68,7 @@ export class Gossip {
     this.#neighbours.get(neighbour)?.unreported.delete(id);
   }
 
-  /** Takes the next records for a neighbour, as many as fit into one message. */
+  /** Dequeues as many of a neighbour's pending records as fit in one message. */
   take(neighbour: string): CarriedRecord[] {
     const taken: CarriedRecord[] = [];
     const unreported = this.#neighbours.get(neighbour)?.unreported ?? new Set();
@@ -94,7 +94,9 @@ export class Gossip {
       this.#streams.send(neighbour, { kind: 'records', records, buckets: [] });
   }
 
-  /** Compares a neighbour's digest with this node's digest. Returns true if they have differed for longer than an update takes. */
+  /**
+   * Compares a neighbour's digest with this node's digest. Returns true if they have differed for longer than an update takes to propagate.
+   */
   compare(neighbour: string, digest: number): boolean {
     const state = this.#neighbours.get(neighbour);
     if (!state) return false;
@@ -148,7 +150,7 @@ export class Gossip {
   }
 
   /**
-   * Distributes the `wanted` records in `buckets` over as many messages as needed.
+   * Splits the `wanted` records in `buckets` into as many messages as needed.
    * @param isWhole whether the messages contain all records in these buckets. If so, the last message with records from a bucket also lists
    * that bucket, which tells the neighbour to reply with the records that this node lacks
    */
@@ -174,7 +176,7 @@ export class Gossip {
   }
 }
 
-/** Distributes records over messages that stay below the limits. */
+/** Packs records into messages that stay within the size limits. */
 class Packer {
   readonly messages: { readonly records: CarriedRecord[]; readonly buckets: number[]; bytes: number }[] = [];
 

@@ -1,4 +1,4 @@
-// Limits and timeouts of the membership protocol. `make limits` copies the reasons to docs/limits.md.
+// Limits and timeouts for the membership protocol. `make limits` copies the reasons to docs/limits.md.
 
 // --- links and streams ---
 
@@ -8,13 +8,13 @@ export const ringsByMembers: readonly { readonly membersMax: number; readonly ri
   { membersMax: 300, rings: 7 },
   { membersMax: Number.POSITIVE_INFINITY, rings: 9 },
 ];
-/** In a cluster of up to this many members, every member keeps a stream to every other member. */
+/** Maximum cluster size for a full mesh, in which every member keeps a stream to every other member. */
 export const fullMeshMembersMax = 7;
 /** Maximum number of open streams per node: 18 to ring neighbours, up to 6 for Raft, and 8 short-lived ones. */
 export const streamsMax = 32;
-/** Idle timeout for temporary streams. These are left over from joins, indirect probes and neighbour changes. */
+/** Idle timeout for temporary streams, such as those left over from joins, indirect probes and neighbour changes. */
 export const streamIdleMs = 30_000;
-/** Idle timeout for streams to dead members. The member may still be alive, because a lossy path can be silent for a minute. */
+/** Idle timeout for streams to members that have been declared dead. Such a member may still be alive, because a lossy path can stall for a minute. */
 export const deadStreamMs = 120_000;
 /** Interval between checks for idle streams. */
 export const streamSweepMs = 5000;
@@ -31,94 +31,94 @@ export const probeJitter = 0.2;
 export const probeYield = 1.3;
 /** Delay before the first probe of a new neighbour. By then, the stream to the neighbour is normally open. */
 export const firstProbeDelayMs = 1500;
-/** Shortest ping timeout. This prevents a garbage collection pause from looking like a failure. Above this minimum, the timeout is srtt + 4·rttvar (RFC 6298). */
+/** Minimum ping timeout, which prevents a garbage collection pause from being mistaken for a failure. Above this minimum, the timeout is srtt + 4·rttvar (RFC 6298). */
 export const probeTimeoutMinMs = 200;
-/** Longest ping timeout. This ensures that a probe finishes within its interval. */
+/** Maximum ping timeout. This ensures that a probe finishes within its interval. */
 export const probeTimeoutMaxMs = 1000;
-/** Longest ping timeout on a node with a poor local health score (Lifeguard, section IV-A). */
+/** Maximum ping timeout on a node with a poor local health score (Lifeguard, section IV-A). */
 export const slowTimeoutMaxMs = 3000;
-/** Ping timeout before a round trip has been measured. A round trip through a DERP relay can take 300 ms. */
+/** Initial ping timeout, used until the round-trip time has been measured. A round trip through a DERP relay can take 300 ms. */
 export const probeTimeoutFirstMs = 500;
 /** Maximum number of members asked to perform an indirect probe (SWIM's k). */
 export const helpersMax = 3;
-/** Timeout for an indirect probe. It leaves time for a helper to open a stream to the member first. */
+/** Timeout for an indirect probe, including the time needed to open a stream to the target. */
 export const helperTimeoutMs = 600;
 /** Maximum number of concurrent indirect probes a node runs on behalf of other members. */
 export const relaysMax = 64;
-/** TCP probe timeout, after which the machine counts as silent. A slightly longer timeout would not help, because TCP waits 1 s before retransmitting a SYN. */
+/** TCP probe timeout, after which the machine is considered unreachable. A slightly longer timeout would not help, because TCP waits 1 s before retransmitting a SYN. */
 export const tcpProbeTimeoutMs = 500;
-/** Retry interval for unanswered pings. If only the return path is broken, these pings show the other node that this node is alive. */
+/** Retry interval for unacknowledged pings. If only the return path is broken, the retries let the peer know that this node is still alive. */
 export const pingAgainMs = 500;
-/** How long a member must send nothing before a node reports it as `silent`. Even a member that receives nothing sends at least two messages in this time. */
+/** Time without any message from a member before it is reported as `silent`. Even a member that cannot receive traffic sends at least two messages in this period. */
 export const silentAfterMs = 1500;
-/** How long a node waits before reporting a silent member as `stalled` if its machine still accepts TCP connections. The machine may just be overloaded: when 48 agents start on two cores, they take 3 s to respond. */
+/** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine may just be overloaded: when 48 agents start on two cores, they take 3 s to respond. */
 export const stalledAfterMs = 5000;
-/** A stream is considered dead if nothing arrives on it while the member's machine accepts this many consecutive TCP probes. The node then closes it and reconnects (see openraft#1770). */
+/** Number of consecutive successful TCP probes after which a stream with no incoming traffic is considered dead. The node then closes the stream and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
-/** Used instead of `stallsPerStream` on a deaf node (see `deafAfterMs`). With heavy packet loss, this many consecutive TCP probes rarely succeed. */
+/** Replaces `stallsPerStream` on a node that is not receiving traffic reliably (see `deafAfterMs`). Under heavy packet loss, it is rare for this many TCP probes to succeed in a row. */
 export const stallsPerStreamDeaf = 6;
 
 // --- link quality ---
 
-/** Weight of each probe in the smoothed loss rate, which therefore reflects roughly the last twelve probes. */
+/** Weight of each probe in the smoothed loss rate. With this weight, the rate reflects roughly the last twelve probes. */
 export const lossWeight = 1 / 8;
-/** If a good link is silent for this long, the path was probably interrupted or the other process was stopped, so the lost probes do not mark the link as lossy. */
+/** Time without traffic after which a healthy link is assumed to have been interrupted, for example by an outage or a stopped process. Probes lost during an interruption do not cause the link to be marked as lossy. */
 export const brokenAfterMs = 5_000;
-/** Number of consecutive successful probes needed to reset a link's loss rate after an interruption. With 80% packet loss, this almost never happens. */
+/** Number of consecutive successful probes needed to reset a link's loss rate after an interruption. A link with 80% packet loss almost never reaches this number. */
 export const lossResetProbes = 4;
-/** Number of failed probes tolerated before `lossResetProbes` is reached. They may have been sent during the interruption. */
+/** Number of failed probes tolerated before `lossResetProbes` is reached. This allows for probes that were sent during the interruption. */
 export const lossResetMissesMax = 3;
-/** A node stops evaluating a link's loss rate once the link has been silent for this long. Shorter gaps are normal on a lossy link: with 80% packet loss, one in four TCP segments is lost six times in a row, which takes 12.8 s (RFC 6298). */
+/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, one in four TCP segments is lost six times in a row, which delays it by 12.8 s (RFC 6298). */
 export const silenceJudgedMs = 15_000;
 /** Smoothed loss rate above which a link is probed at the minimum interval. */
 export const doubtfulLoss = 0.1;
-/** Smoothed loss rate above which silence counts only as evidence of a stall. On a good path, it takes three consecutive lost probes to exceed this value. */
+/** Smoothed loss rate above which an unresponsive member is reported as `stalled` rather than `silent`. On a healthy path, it takes three consecutive lost probes to exceed this value. */
 export const weakSilenceLoss = 0.3;
 /** Smoothed loss rate above which a link is marked as lossy, after `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** How long a link's loss rate must stay above `lossyFrom` before it is marked as lossy. With 20% packet loss, two observers both measured such a rate for 6 s in only one of 1282 two-minute runs. */
+/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. In tests with 20% packet loss, two observers both measured such a rate for 6 s in only one of 1282 two-minute runs. */
 export const lossyAfterMs = 10_000;
-/** Smoothed loss rate below which a lossy link is marked as good again, after `lossyQuarantineMs`. */
+/** Smoothed loss rate below which a lossy link is marked as healthy again, after `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
-/** How long a lossy link's loss rate must stay below `lossyUntil` before it is marked as good again. The time doubles with each relapse to prevent flapping. */
+/** How long a lossy link's loss rate must stay below `lossyUntil` before the link is marked as healthy again. To prevent flapping, this period doubles each time the link becomes lossy again. */
 export const lossyQuarantineMs = 30_000;
-/** Upper limit for `lossyQuarantineMs` after repeated relapses. */
+/** Upper limit for `lossyQuarantineMs` on a link that repeatedly becomes lossy. */
 export const lossyQuarantineMaxMs = 16 * 60_000;
-/** A link's relapse count is reset after this long without a relapse. */
+/** The quarantine period returns to `lossyQuarantineMs` if this much time has passed since the link last became lossy. */
 export const lossyForgetMs = 60 * 60_000;
 
 // --- suspicion ---
 
-/** Fraction of a member's observers that must accuse it to confirm a suspicion: ceil(2K/3) of 2K observers on K rings. */
+/** Fraction of a member's observers that must accuse it to confirm a suspicion. With K rings, this is ceil(2K/3) of the 2K observers. */
 export const observersShare = 1 / 3;
-/** Minimum number of observers that must accuse a member to confirm a suspicion, if that many are alive. */
+/** Minimum number of observers that must accuse a member to confirm a suspicion, provided that enough observers are alive. */
 export const observersMin = 2;
-/** Time a member is given to refute a confirmed suspicion if its machine refuses connections, which means that the process has exited. This is enough for several round trips, even over a relay. */
+/** Time a member is given to refute a confirmed suspicion if its machine refuses connections (that is, its process has exited). This is enough for several round trips, even over a relay. */
 export const goneHoldMs = 400;
 /** Time a member is given to refute a confirmed suspicion if its machine is not responding. */
 export const silentHoldMs = 1000;
 /** Time a member is given to refute a confirmed suspicion if its machine still accepts connections. Its process may be stopped, swapping or in a long garbage collection pause. */
 export const stalledHoldMs = 8000;
-/** Minimum time a degraded member is given to refute a suspicion, unless its process has exited. With heavy packet loss, a TCP connection can be silent for a minute. */
+/** Minimum time a degraded member is given to refute a suspicion, unless its process has exited. Under heavy packet loss, a TCP connection can stall for a minute. */
 export const degradedHoldMs = 60_000;
-/** Suspects whose suspicion timeouts expire within this window are declared dead together. Each link is probed about once in this time. */
+/** Members whose suspicion timeouts expire within this window are declared dead together. The window is about one probe interval long. */
 export const verdictBatchMs = 2000;
 /** Minimum timeout for an unconfirmed suspicion, multiplied by max(1, log10 N) for N members. This is half of Lifeguard's minimum, because probes run over streams. */
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
-/** If a node is still receiving messages from a suspect after this long, it vouches for the suspect. The suspect has probably not received the accusation, because a refutation takes only a few round trips. */
+/** How long a member must have been suspected before a node that is still receiving its messages vouches for it. A refutation takes only a few round trips, so by then the accusation has probably been lost. */
 export const vouchAfterMs = 1000;
-/** A node considers itself deaf (unable to receive reliably) if it has received nothing from more than half of its neighbours for this long. */
+/** A node considers itself deaf (unable to receive traffic reliably) if more than half of its neighbours have been silent for this long. */
 export const deafAfterMs = 4000;
-/** A node that has received nothing from any member for this long considers itself isolated rather than deaf. */
+/** Time without traffic from any member after which a node considers itself isolated rather than deaf. */
 export const isolatedAfterMs = 30_000;
-/** Maximum number of accusations kept with a record. Even in the largest clusters, six accusations confirm a suspicion. */
+/** Maximum number of accusations stored per member record. Even in the largest clusters, six are enough to confirm a suspicion. */
 export const accusationsMax = 8;
 
 // --- local health ---
 
-/** If a timer fires more than this late, the node assumes that it was stalled and does not count the delay against other members. */
+/** Maximum tolerated timer delay. If a timer fires later than this, the node assumes that it was stalled and does not count the delay against other members. */
 export const lateToleranceMs = 150;
 /** Highest (worst) local health score. Timeouts grow with the score (Lifeguard, section IV-A). */
 export const awarenessMax = 8;
@@ -140,13 +140,13 @@ export const recordBytesPerMessageMax = 1024 * 1024;
 
 // --- dialling ---
 
-/** Delay before the first retry of a failed connection attempt. */
+/** Initial delay before retrying a failed connection attempt. */
 export const dialRetryMinMs = 250;
-/** Maximum delay between connection attempts to an address. A node never stops retrying, so it reconnects within this time once a machine is back online. */
+/** Maximum delay between connection attempts to an address. Nodes retry indefinitely, so they reconnect within this time once a machine is back online. */
 export const dialRetryMaxMs = 3000;
 /** Timeout for a connection attempt. This is only a safeguard, because the transport has a shorter timeout. */
 export const dialGiveUpMs = 25_000;
-/** Delay before connecting to a new ring neighbour. When many members join at once, each one changes the set of neighbours. */
+/** Delay before connecting to a new ring neighbour. This avoids needless connections when many members join at once and the neighbours keep changing. */
 export const edgeSettleMs = 500;
 /** How long the member with the higher ID waits for the other member to connect before opening the stream itself. */
 export const higherIdDialDelayMs = 400;
@@ -156,29 +156,29 @@ export const dialsPerSecond = 5;
 export const dialBurst = 10;
 /** Maximum number of concurrent connection attempts. When handshakes are slow because machines are busy, more attempts would only add load. */
 export const dialsInFlightMax = 5;
-/** Interval at which each node tries to connect to a randomly chosen absent member, so that partitions heal. */
+/** Interval at which each node tries to reconnect to a random dead or departed member, so that the cluster recovers from network partitions. */
 export const healIntervalMs = 5000;
 
 // --- table ---
 
-/** Maximum size of the member table. A node rejects further members to limit its memory use. */
+/** Maximum size of the member table. Additional members are rejected to limit memory usage. */
 export const membersMax = 4096;
-/** How long a dead member stays in the table if it was never admitted. This is long enough for a machine that is off for a weekend. */
+/** Retention period for dead members that were never admitted to the cluster. This allows for a machine being switched off over a weekend. */
 export const reapDeadMs = 7 * 24 * 3600_000;
-/** How long a member that has left stays in the table if it was never admitted. */
+/** Retention period for members that left without ever being admitted to the cluster. */
 export const reapLeftMs = 24 * 3600_000;
-/** Maximum number of dead or departed members kept in the table if they were never admitted. The oldest are dropped first. Each takes about 35 kB with its accusations, and a node with the cluster key could forge thousands. */
+/** Maximum number of records kept for dead or departed members that were never admitted. The oldest are dropped first. Each record takes about 35 kB including accusations, and a node with the cluster key could forge thousands. */
 export const endedStrangersMax = 256;
 /** Interval between checks for expired member records. */
 export const reapIntervalMs = 60_000;
-/** Maximum number of tombstones. A tombstone stores a forgotten member's last epoch, so that old records cannot bring the member back. The oldest are dropped first. */
+/** Maximum number of tombstones. A tombstone stores the last epoch of a deleted member record, so that stale records cannot resurrect the member. The oldest tombstones are dropped first. */
 export const tombstonesMax = 4096;
 
 // --- contents of a record ---
 
-/** Maximum size of one signed claim, in bytes. */
+/** Maximum size of a claim (a member's signed description of itself), in bytes. */
 export const claimBytesMax = 16 * 1024;
-/** Maximum total size of a member's tags as JSON, in bytes. */
+/** Maximum total size of a member's JSON-encoded tags, in bytes. */
 export const tagBytesMax = 4096;
 /** Maximum length of a string in a claim, in characters. */
 export const textLengthMax = 512;
@@ -192,11 +192,11 @@ export const evidenceMax = 16;
 export const lossyMax = streamsMax;
 /** Maximum number of problems in one claim. */
 export const problemsMax = 8;
-/** Maximum number of previous clusters in one claim. If a cluster has been recovered more times than this, the oldest are omitted. */
+/** Maximum number of previous cluster IDs in one claim. If a cluster has been recovered more times than this, the oldest IDs are omitted. */
 export const formerClustersMax = 8;
-/** Largest accepted epoch, incarnation or size. At one change per millisecond, a counter would take three centuries to reach this value. */
+/** Maximum accepted value for an epoch, incarnation or size. At one change per millisecond, a counter would take three centuries to reach this value. */
 export const absurdCount = 10 ** 13;
-/** Maximum increase over the last known incarnation within an epoch. This allows one change per second for a year. */
+/** Maximum increase over the last known incarnation within an epoch. This allows for one change per second for a year. */
 export const incarnationJumpMax = 40_000_000;
-/** Maximum number of duplicate identities a node remembers to avoid reporting them twice. */
+/** Maximum number of duplicate identities a node tracks to avoid reporting them twice. */
 export const duplicatesRememberedMax = 1000;

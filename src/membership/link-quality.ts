@@ -33,11 +33,11 @@ export class LinkQuality {
   get rttMs(): number | undefined {
     return this.#srttMs;
   }
-  /** Fraction of late or lost probes, from 0 to 1. The two ends of the link measure separately, and the higher value counts. */
+  /** Fraction of late or lost probes, from 0 to 1. The two ends of the link measure it independently, and the higher value is used. */
   get loss(): number {
     return Math.max(this.#loss, this.#remoteLoss);
   }
-  /** The loss that this end has measured. It is sent to the other end. */
+  /** The locally measured loss rate, which is reported to the peer. */
   get ownLoss(): number {
     return this.#loss;
   }
@@ -45,7 +45,7 @@ export class LinkQuality {
     return this.#lossy;
   }
 
-  /** Timeout of a direct ping. */
+  /** Timeout for a direct ping. */
   timeoutMs(): number {
     if (this.#srttMs === undefined) return probeTimeoutFirstMs;
     return Math.min(probeTimeoutMaxMs, Math.max(probeTimeoutMinMs, this.#srttMs + 4 * this.#varianceMs));
@@ -55,11 +55,11 @@ export class LinkQuality {
     this.#measure(rttMs);
     this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
-    // The other end has probably stopped probing, because this end is probing. Reduce the loss that the other end measured earlier.
+    // While this end is probing, the peer probably is not, so decay the loss rate it last reported.
     this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 
-  /** Called when a reply arrives after the timeout. The probe counts as lost, but the next timeouts are longer. */
+  /** Called when a reply arrives after the timeout. The probe counts as lost, but subsequent timeouts increase. */
   answeredLate(rttMs: number): void {
     this.#measure(rttMs);
   }
@@ -81,7 +81,7 @@ export class LinkQuality {
     this.#loss += (1 - this.#loss) * lossWeight;
   }
 
-  /** Records the measurements of the other end: the round-trip time, if known, and the loss. */
+  /** Records the peer's measurements: the round-trip time, if known, and the loss rate. */
   reported(rttMs: number, loss: number): void {
     if (rttMs > 0) {
       if (this.#srttMs === undefined) this.#varianceMs = rttMs / 2;
@@ -90,7 +90,7 @@ export class LinkQuality {
     this.#remoteLoss = loss;
   }
 
-  /** Called when a ping arrives from the other end. Reduces the loss that this end has measured. */
+  /** Called when a ping arrives from the peer. Decays the locally measured loss rate. */
   heard(): void {
     this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;

@@ -1,5 +1,6 @@
-// Detects stalls of this node (blocked event loop, SIGSTOP, suspend) and keeps its local health score. During a stall, messages from other
-// members remain unread, so this time must not count against those members. A bad score lengthens all timeouts (Lifeguard, section IV-A).
+// Detects when this node stalls (blocked event loop, SIGSTOP, suspend) and maintains its local health score. During a stall, messages from
+// other members remain unread, so this time must not count against those members. A poor score lengthens all timeouts (Lifeguard, section
+// IV-A).
 import { awarenessMax, lateToleranceMs } from './limits.ts';
 
 export class LocalHealth {

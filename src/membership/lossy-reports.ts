@@ -2,7 +2,7 @@
 import { isEnded, type MemberRecord } from './member.ts';
 
 export class LossyReports {
-  /** Members that report a lossy link, by the member at the other end of the link. */
+  /** Maps each member to the members that report a lossy link to it. */
   readonly #observers = new Map<string, Set<string>>();
 
   /** Returns how many members report a lossy link to `id`. */
@@ -10,7 +10,7 @@ export class LossyReports {
     return this.#observers.get(id)?.size ?? 0;
   }
 
-  /** Updates the reports after the record of their sender has changed. Returns the members that the changed reports are about. */
+  /** Updates the reports after the reporting member's record has changed. Returns the affected members. */
   replace(before: MemberRecord | undefined, after: MemberRecord): ReadonlySet<string> {
     const lossyOf = (record: MemberRecord | undefined) =>
       record && !isEnded(record.state) ? record.lossy : [];

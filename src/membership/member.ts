@@ -1,5 +1,5 @@
-// Defines the record of a member: a description that the member has signed, and accusations from other members. Merging records is
-// commutative, associative and idempotent, so the order in which they arrive does not matter.
+// Defines a member record: a description signed by the member, plus accusations from other members. Merging records is commutative,
+// associative and idempotent, so the order in which they arrive does not matter.
 import { accusationsMax } from './limits.ts';
 
 /**
@@ -36,7 +36,7 @@ export interface ServiceReport {
   readonly evidence?: readonly string[];
 }
 
-/** The description that a member publishes. Each change needs a higher incarnation. */
+/** The description that a member publishes. Each change requires a higher incarnation. */
 export interface MemberDescription {
   readonly name: string;
   /** Address of the member's agent (HOST:PORT). The address can change, so it does not identify the member. */
@@ -68,14 +68,14 @@ export interface Claim extends MemberDescription {
   readonly id: string;
   /** Boot counter. The agent saves it before it sends the first packet. */
   readonly epoch: number;
-  /** Random string for each boot, which distinguishes two machines with the same identity. */
+  /** Random per-boot string that distinguishes two machines with the same identity. */
   readonly boot: string;
   /** Increases with each change and each refutation, and starts at 1 in each epoch. */
   readonly incarnation: number;
   readonly state: 'alive' | 'left';
 }
 
-/** A claim with its signature. The text is kept exactly as it was signed, so that a node can forward fields that it does not know. */
+/** A claim with its signature. The text is kept exactly as it was signed, so that a node can forward fields it does not recognise. */
 export interface SignedClaim {
   /** JSON of a Claim. */
   readonly body: string;
@@ -95,10 +95,7 @@ export interface SignedClaim {
 export const evidences = ['heard', 'stalled', 'silent', 'gone'] as const;
 export type Evidence = (typeof evidences)[number];
 
-/**
- * An observer's signed evidence about one incarnation of a member. The evidence `heard` vouches for the member, and all other evidence
- * accuses it.
- */
+/** An observer's signed evidence about one incarnation of a member. `heard` vouches for the member; any other value accuses it. */
 export interface Accusation {
   readonly observer: string;
   readonly evidence: Evidence;
@@ -123,7 +120,7 @@ export function accusationText({ id, epoch, incarnation }: Claim | MemberRecord,
 
 /**
  * Compares two claims of one member, for `sort`: by epoch, by incarnation, `alive` before `left`, and finally by the signed text. Only a
- * dishonest member can sign claims that differ only in their text.
+ * misbehaving member would sign claims that differ only in their text.
  */
 export function compareClaims(a: OrderedClaim, b: OrderedClaim): number {
   if (a.epoch !== b.epoch) return a.epoch - b.epoch;
@@ -147,7 +144,7 @@ export function mergeRecords(a: MemberRecord, b: MemberRecord): MemberRecord {
   return accusations === a.accusations ? a : { ...a, state: accusedState(a.state, accusations), accusations };
 }
 
-/** Returns the observers that accuse the member, without those that vouch for it. */
+/** Returns the observers that accuse the member, excluding those that vouch for it. */
 export function accusersOf(accusations: readonly Accusation[]): string[] {
   return accusations.filter(({ evidence }) => evidence !== 'heard').map(({ observer }) => observer);
 }
@@ -161,8 +158,8 @@ export function accusedState(state: MemberState, accusations: readonly Accusatio
 }
 
 /**
- * Combines two lists of accusations. Keeps the strongest evidence of each observer, and at most `accusationsMax` entries, sorted by
- * observer. Returns `a` itself if `b` adds nothing.
+ * Combines two lists of accusations. Keeps each observer's strongest evidence, up to `accusationsMax` entries, sorted by observer. Returns
+ * `a` itself if `b` adds nothing.
  */
 export function joinAccusations(a: readonly Accusation[], b: readonly Accusation[]): readonly Accusation[] {
   const strongest = new Map(a.map(each => [each.observer, each]));

@@ -1,4 +1,4 @@
-// The membership state machine of one node, which includes failure detection, gossip and anti-entropy.
+// A node's membership state machine, covering failure detection, gossip and anti-entropy.
 
 import { Counters } from './counters.ts';
 import { evaluateLink, heard, isDeaf, perform, tcpProbed } from './failure-detection.ts';
@@ -13,12 +13,12 @@ import { accuse, announce, hearRecords, publish, reportDuplicate } from './updat
 
 export interface MembershipOptions {
   readonly id: string;
-  /** Boot epoch, which the caller has already increased and saved. */
+  /** Boot epoch, which the caller has already incremented and saved. */
   readonly epoch: number;
   /** Random string that identifies this boot. */
   readonly boot: string;
   readonly description: Omit<MemberDescription, 'lossy'>;
-  /** The saved table; empty at the first start. */
+  /** The saved table; empty on first start. */
   readonly known: readonly SavedRecord[];
   readonly seal: Seal;
   readonly random: () => number;
@@ -215,8 +215,8 @@ export class Membership {
     const { gossip, prober, streams, table } = node;
     const record = table.get(id);
     if (record && epoch < record.epoch) {
-      // This node has already seen a later boot of the peer, so another process is using the same identity. Send the peer the later record,
-      // whose signature proves this.
+      // This node has already seen a later boot of the peer, so another process is using the same identity. Send the peer the newer signed
+      // record as proof.
       streams.opened(id, address, epoch, nowMs);
       gossip.add(id);
       gossip.remind(id, id);
@@ -231,7 +231,7 @@ export class Membership {
       gossip.remind(id, this.id);
       if (record) gossip.remind(id, id);
       gossip.flushTo(id);
-      // One side is enough to start anti-entropy, because it works in both directions.
+      // Only one side needs to start anti-entropy, because it works in both directions.
       if (this.id < id) gossip.ask(id);
       for (const action of prober.met(id)) perform(node, action, nowMs);
     }
@@ -245,7 +245,7 @@ export class Membership {
     gossip.remove(id);
     const record = table.get(id);
     if (!record || record.state === 'left' || reason === 'closed') return;
-    // The end of the stream does not prove that the member is dead, so dial and probe it immediately.
+    // A broken stream does not prove that the member is dead, so redial and probe the member immediately.
     streams.hurry(record.address);
     prober.hurry(id, nowMs);
   }

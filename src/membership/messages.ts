@@ -29,25 +29,25 @@ export type MembershipMessage =
       readonly reached: boolean;
     }
   /**
-   * Gossip, or an anti-entropy response. `buckets` lists the buckets whose records the sender has now sent completely; the receiver
-   * replies with the records that the sender lacks. In gossip messages, `buckets` is empty.
+   * Gossip, or an anti-entropy response. `buckets` lists the buckets for which all records have now been sent; the receiver replies with
+   * the records that the sender lacks. In gossip messages, `buckets` is empty.
    */
   | {
       readonly kind: 'records';
       readonly records: readonly CarriedRecord[];
       readonly buckets: readonly number[];
     }
-  /** Starts anti-entropy with the digest of each bucket of the sender's table. */
+  /** Starts anti-entropy. Carries the per-bucket digests of the sender's table. */
   | { readonly kind: 'buckets'; readonly digests: readonly number[] }
   /** Warns the receiver that another process with the same identity and an earlier boot epoch is running. */
   | { readonly kind: 'duplicate-identity'; readonly epoch: number; readonly address: string };
 
 export type MembershipInput =
-  /** Sent at the time that `nextWakeMs` returned. */
+  /** Sent at the time returned by `nextWakeMs`. */
   | { readonly kind: 'tick' }
   /** A stream to `id` has opened. `epoch` is the boot counter of `id`. */
   | { readonly kind: 'up'; readonly id: string; readonly address: string; readonly epoch: number }
-  /** The stream to `id` has ended. `reset`: because of a failure. `closed`: intentionally, by either side. */
+  /** The stream to `id` has ended. `reset`: it failed. `closed`: either side closed it deliberately. */
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
   /** A process with the identity `id` and an earlier boot epoch is running, although a stream to a later boot is open. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }

@@ -38,11 +38,11 @@ interface Probe {
   probeTcp: TcpProbeOutcome | undefined;
   /** Time at which an unanswered ping is sent again (see `pingAgainMs`). */
   againAtMs: number;
-  /** Time at which monitoring started. It counts as a sign of life, so that a new neighbour has the full time to reply. */
+  /** When monitoring started. Treated as a sign of life, so that a new neighbour gets the full timeout. */
   readonly watchedSinceMs: number;
   /** Time of the last message from the member. */
   heardAtMs: number;
-  /** Loss of the link at the time of `heardAtMs`. */
+  /** The link's loss rate as of `heardAtMs`. */
   lossWhenHeard: number;
   /** Number of consecutive TCP probes that were accepted while the member itself sent nothing. */
   stalls: number;
@@ -65,7 +65,7 @@ export type ProbeAction =
       readonly seq: number;
     }
   | { readonly kind: 'tcp-probe'; readonly subject: string }
-  /** Opens a stream to `subject`, which an indirect probe needs. */
+  /** Opens a stream to `subject` for an indirect probe. */
   | { readonly kind: 'reach'; readonly subject: string }
   | {
       readonly kind: 'report';
@@ -94,7 +94,7 @@ export class Prober {
     this.#random = random;
   }
 
-  /** Number of probes that this node has sent, and the number that were not answered in time. */
+  /** Number of probes that this node has sent, and the number that timed out. */
   get counts(): { readonly sent: number; readonly late: number } {
     return { sent: this.#sent, late: this.#late };
   }
@@ -103,7 +103,7 @@ export class Prober {
     return this.#probes.get(id)?.quality;
   }
 
-  /** Time of the last message from a monitored member; minus infinity if there was none. */
+  /** Time of the last message from a monitored member; negative infinity if there was none. */
   heardAtMs(id: string): number {
     return this.#probes.get(id)?.heardAtMs ?? Number.NEGATIVE_INFINITY;
   }
@@ -143,7 +143,7 @@ export class Prober {
     else if (probe && probe.helpersAsked === 0) probe.deadlineMs = nowMs;
   }
 
-  /** Called when a message arrives from a member. The message also answers pending indirect probes of this member. */
+  /** Called when a message arrives from a member. The message also completes any pending indirect probes of that member. */
   heard(from: string, nowMs: number): ProbeAction[] {
     const probe = this.#probes.get(from);
     if (probe) {
@@ -282,8 +282,8 @@ export class Prober {
   }
 
   /**
-   * Handles the timeout of a probe. After a direct ping, starts indirect probes and a TCP probe. If those have failed too, reports that the
-   * member is silent.
+   * Handles a probe timeout. After a direct ping, starts indirect probes and a TCP probe. If those have failed too, reports that the member
+   * is silent.
    */
   #end(
     id: string,
@@ -333,7 +333,7 @@ export class Prober {
 
   /**
    * Returns the interval between two probes of a member. It grows with the number of links, so that the total rate stays the same, but a
-   * doubtful link is always probed at the shortest interval.
+   * link with recent losses or stalls is always probed at the minimum interval.
    */
   #intervalMs(probe: Probe): number {
     const doubtful = probe.stalls > 0 || probe.quality.loss > doubtfulLoss;

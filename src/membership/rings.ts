@@ -1,5 +1,5 @@
-// Chooses the neighbours that monitor each other (Rapid, section 4.1). Each member has a place on each of K hash rings, and its neighbours
-// are the members before and after it on each ring. All members compute the same result.
+// Chooses the neighbours that monitor each other (Rapid, section 4.1). Each member has a position on each of K hash rings, and its
+// neighbours are the members before and after it on each ring. All members compute the same result.
 import { fullMeshMembersMax, ringsByMembers } from './limits.ts';
 
 /** Number of rings for a cluster of `members`. */
@@ -7,7 +7,7 @@ function ringsFor(members: number): number {
   return ringsByMembers.find(({ membersMax }) => members <= membersMax)?.rings ?? 1;
 }
 
-/** Maximum number of neighbours of a member in a cluster of `members`. */
+/** Maximum number of neighbours per member in a cluster of `members`. */
 export function neighboursFor(members: number): number {
   return members <= fullMeshMembersMax
     ? Math.max(0, members - 1)
@@ -21,7 +21,7 @@ function seedOf(id: string): number {
   return Number.parseInt(id.slice(0, 8), 16) >>> 0;
 }
 
-/** Computes the place of a member on a ring, in [0, 2^32), with the finaliser of MurmurHash3. */
+/** Computes a member's position on a ring, in [0, 2^32), using the MurmurHash3 finaliser. */
 function placeOf(seed: number, ring: number): number {
   let hash = (seed ^ Math.imul(ring + 1, 0x9e3779b9)) >>> 0;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
@@ -29,7 +29,7 @@ function placeOf(seed: number, ring: number): number {
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** The members that a node knows, and its neighbours among them. */
+/** The members known to a node, and its neighbours among them. */
 export class Neighbourhood {
   readonly #id: string;
   /** Hash seeds of the members, keyed by ID. */
@@ -85,7 +85,7 @@ function nextTo(id: string, others: ReadonlyMap<string, number>): ReadonlySet<st
     let [nextDistance, lastDistance] = [modulus, -1];
     for (const [other, seed] of others) {
       const distance = (placeOf(seed, ring) - own + modulus) % modulus;
-      // IDs break ties between equal places, so that all members agree.
+      // IDs break ties between equal positions, so that all members agree.
       if (distance < nextDistance || (distance === nextDistance && other < next))
         [next, nextDistance] = [other, distance];
       if (distance > lastDistance || (distance === lastDistance && other > last))

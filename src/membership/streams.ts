@@ -126,7 +126,7 @@ export class Streams {
     if (this.#open.size < streamsMax) this.#sought.set(id, nowMs + helperTimeoutMs);
     this.isPlanDue = true;
   }
-  /** Dials `address` without waiting for its back-off, if the next plan includes the address. */
+  /** Dials `address` without waiting for its backoff, if the next plan includes the address. */
   hurry(address: string): void {
     this.#hurried.add(address);
   }
@@ -144,7 +144,7 @@ export class Streams {
       for (const id of others) {
         const record = table.get(id);
         if (!record || this.#open.has(id) || wanted.has(record.address)) continue;
-        // A member that left may be back, and may connect this node to another part of the cluster.
+        // A departed member may have returned and could connect this node to another part of the cluster.
         if (this.#sought.has(id) || !table.present.has(id)) wanted.set(record.address, nowMs);
       }
       for (const address of this.#candidates) {

@@ -22,7 +22,7 @@ export function observersNeeded(watchers: number, others: number): number {
 
 /**
  * Duration of a suspicion in milliseconds.
- * @param evidence the evidence of each observer; more observers accuse the suspect than vouch for it
+ * @param evidence each observer's evidence; more observers accuse the suspect than vouch for it
  * @param needed result of `observersNeeded`
  * @param members number of members in the table
  * @param degraded whether the suspect has lossy links, so that silence is normal
@@ -50,8 +50,7 @@ function silenceLifeMs(
   const single = needed < observersMin;
   if (silent >= needed) return single ? minMs : silentHoldMs;
   if (accusing.length >= needed) return stalledHoldMs;
-  // Each accusation shortens the time, and the first ones shorten it most. An unconfirmed suspicion never ends sooner than a confirmed
-  // stall.
+  // Each accusation shortens the timeout, with diminishing effect. An unconfirmed suspicion never ends sooner than a confirmed stall.
   const maxMs = minMs * suspicionMaxFactor;
   const share = Math.log(accusing.length + 1) / Math.log(needed + 1);
   return Math.max(stalledHoldMs, maxMs - share * (maxMs - minMs));

@@ -1,5 +1,5 @@
-// Stores the member table on disk, in LevelDB. The table is only a cache, so unreadable records are reported and skipped. The signatures of
-// the records serve as checksums.
+// Stores the member table on disk, in LevelDB. The table is only a cache, so unreadable records are reported and skipped. The record
+// signatures double as checksums.
 import { Level } from 'level';
 import { z } from 'zod';
 import type { CarriedRecord, MemberRecord } from './member.ts';

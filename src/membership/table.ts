@@ -1,4 +1,4 @@
-// The member table of a node. Validates records and accusations from peers, and derives the state of each member from them.
+// A node's member table. Validates records and accusations from peers and derives each member's state from them.
 import { claimFrom, claimText } from './claim-codec.ts';
 import { TableDigest } from './digest.ts';
 import {
@@ -31,13 +31,13 @@ import { Neighbourhood, neighboursFor } from './rings.ts';
 import type { Seal } from './seal.ts';
 import { observersNeeded, suspicionLifeMs } from './suspicion.ts';
 
-/** A changed record of a member. */
+/** A change to a member's record. */
 export interface Change {
   readonly before: MemberRecord | undefined;
   readonly after: MemberRecord;
 }
 
-/** Result of processing a record from a peer or from the disk. */
+/** Result of processing a record from a peer or from disk. */
 export interface Hearing {
   readonly rejections: readonly { readonly subject: string; readonly reason: Rejection }[];
   readonly changes: readonly Change[];
@@ -117,7 +117,7 @@ export class Table {
     return this.#put({ ...claim, signed, accusations: [] }, nowMs);
   }
 
-  /** Validates a record from a peer or from the disk, and merges it. */
+  /** Validates a record from a peer or from disk and merges it. */
   hear(carried: CarriedRecord, nowMs: number): Hearing {
     const { signed } = carried;
     const holder = this.#holders.get(signed.signature);
@@ -167,8 +167,7 @@ export class Table {
 
   /**
    * Declares suspects dead if they have not refuted the accusations in time.
-   * @param isDeaf whether this node probably has a fault itself. If so, the suspicion timer restarts for each suspect that only this
-   * node accuses
+   * @param isDeaf whether this node is probably at fault. If so, the suspicion timer restarts for each suspect that only this node accuses
    */
   expireSuspects(isDeaf: () => boolean, nowMs: number): readonly Change[] {
     const changes: Change[] = [];
@@ -221,7 +220,7 @@ export class Table {
   }
 
   /**
-   * If the table is full, forgets a member that has died or left and was never admitted. Otherwise, a hostile node could fill the table
+   * If the table is full, forgets a member that has died or left and was never admitted. Otherwise, a malicious node could fill the table
    * with fake members and keep new ones out. Returns false if the table remains full.
    */
   #makeRoom(): boolean {
@@ -236,7 +235,7 @@ export class Table {
     return false;
   }
 
-  /** Forgets members that died or left long enough ago, and the oldest of them if there are too many. Returns their IDs. */
+  /** Forgets dead or departed members whose records have expired, plus the oldest ones if there are too many. Returns their IDs. */
   reap(nowMs: number): readonly string[] {
     const reaped = this.#forgotten.splice(0);
     const strangers = [...this.#endedAtMs].filter(([id]) => !this.#held.has(id));
@@ -318,10 +317,7 @@ export class Table {
       this.#byAddress.set(after.address, (this.#byAddress.get(after.address) ?? new Set()).add(after.id));
   }
 
-  /**
-   * Updates the times at which a member became a suspect and at which it died or left. Each new incarnation of a suspect gets the full time
-   * to refute.
-   */
+  /** Records when a member became a suspect and when it died or left. Each new incarnation restarts the suspicion timer. */
   #keepTime(before: MemberRecord | undefined, after: MemberRecord, nowMs: number): void {
     const { id, state } = after;
     const same = before?.epoch === after.epoch && before.incarnation === after.incarnation;
@@ -331,9 +327,7 @@ export class Table {
     else if (before?.state !== state) this.#endedAtMs.set(id, nowMs);
   }
 
-  /**
-   * Returns the number of observers that are needed to confirm a suspicion. Suspects also count as observers, because they may be healthy.
-   */
+  /** Returns the number of observers needed to confirm a suspicion. Suspects also count as observers, because they may be healthy. */
   #observersNeeded(): number {
     const { size } = this.present;
     return observersNeeded(neighboursFor(size + 1), size);

@@ -1,4 +1,4 @@
-// A token bucket, which limits how many operations can start at once and per second.
+// A token bucket, which limits the rate and burst size of an operation.
 
 /** Tolerance for rounding errors. */
 const slack = 1e-6;

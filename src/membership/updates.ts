@@ -4,7 +4,7 @@ import type { LocalNode } from './local-node.ts';
 import type { CarriedRecord, Claim, Evidence, MemberDescription } from './member.ts';
 import type { Change, Hearing } from './table.ts';
 
-/** Merges the records that the member `from` has sent. */
+/** Merges the records received from member `from`. */
 export function hearRecords(
   node: LocalNode,
   records: readonly CarriedRecord[],
@@ -89,7 +89,7 @@ export function announce(node: LocalNode, changes: readonly Change[], nowMs: num
     if (before?.signed !== after.signed || before.accusations !== after.accusations)
       node.gossip.news(after.id, from, nowMs);
     node.streams.isPlanDue = true;
-    // A new boot means that the machine is back, so dial it without waiting for the back-off.
+    // A new boot means that the machine is back, so dial it without waiting for the backoff.
     if (before && after.epoch > before.epoch) node.streams.hurry(after.address);
   }
 }

@@ -202,5 +202,5 @@ inCluster('S32: one of two machines with the same identity exits', 3, 40, async 
 async function exitsAfterLosingLog(world: World, victim: Machine): Promise<void> {
   world.boot(victim);
   await world.runUntil(() => victim.fatal !== undefined, 20_000, 'the process exits');
-  assert.match(String(victim.fatal), /has lost log entries of cluster lab that it had acknowledged/);
+  assert.match(String(victim.fatal), /has lost previously acknowledged log entries for cluster lab/);
 }
