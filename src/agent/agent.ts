@@ -1,5 +1,5 @@
-// Connects membership, election and the service reconciler. The agent accesses the outside world only through its Environment, so that the
-// simulator can run the same class.
+// Wires together the membership core, the election core and the service reconciler. The agent accesses the outside world only through its
+// Environment, so that the simulator can run the same class.
 
 import type { ClusterState } from '../election/cluster-state.ts';
 import type { Configuration } from '../election/quorum.ts';
@@ -129,7 +129,7 @@ export class Agent {
     return this.options.sealer.seal(this.secretBytes(bytes));
   }
 
-  /** Returns all member records. Includes a removed member only while its agent still responds. */
+  /** Returns all member records. Includes a removed member only while its agent is still responding. */
   records(): readonly MemberRecord[] {
     const records = this.#context.membership.records();
     return records.filter(({ id, state }) => !this.isRemoved(id) || isReachable(state));

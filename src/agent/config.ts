@@ -42,12 +42,12 @@ const settings = {
     .min(1, 'must not be empty')
     .max(253, 'must be at most 253 characters')
     .default(() => hostname())
-    .describe('Name of this member. Set it before the first start, because it cannot be changed later.'),
+    .describe('Name of this member. It cannot be changed after the first start.'),
   clusterName: z
     .string()
     .regex(/^[a-z0-9][a-z0-9-]{0,38}$/, 'must be 1 to 39 lower-case letters, digits and dashes')
     .default('lab')
-    .describe('Name of the cluster, if this node creates one.'),
+    .describe('Cluster name to use if this node creates a new cluster.'),
   bind: hostPort
     .default(() => `${ownAddress()}:${peerPort}`)
     .describe('Address to listen on for other agents. Defaults to the current tailnet address.'),
@@ -58,7 +58,7 @@ const settings = {
   tags: tags
     .default({})
     .describe(
-      'Labels of this member, such as `{site: north}`. As an environment variable: `site=north,rack=3`.',
+      'Labels for this member, such as `{site: north}`. As an environment variable: `site=north,rack=3`.',
     ),
   dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
   clusterKey: path
@@ -77,7 +77,7 @@ const settings = {
   ),
   'http.bind': hostPort
     .default('127.0.0.1:7480')
-    .describe('Address of the web page, `/metrics` and `/healthz`.'),
+    .describe('Listen address for the web page, `/metrics` and `/healthz`.'),
   'integrations.tailscale.enabled': toggle.describe(
     '`auto` uses Tailscale if it is installed, unless `bind` is outside the tailnet.',
   ),
@@ -130,14 +130,14 @@ export function variableOf(name: string): string {
 }
 
 export interface ConfigInputs {
-  /** Settings file named on the command line. If none is named, the default file is read if it exists. */
+  /** Settings file specified on the command line. If omitted, the default file is used if it exists. */
   readonly file: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Settings from the command line: dotted name, value and flag. */
   readonly flags: readonly { readonly name: string; readonly value: unknown; readonly flag: string }[];
 }
 
-/** Reads and checks all settings. @throws StartError with the setting, its source and the fix */
+/** Reads and validates all settings. @throws StartError with the setting, its source and the fix */
 export async function loadConfig({ file, environment, flags }: ConfigInputs): Promise<Config> {
   const given = new Map<string, { readonly value: unknown; readonly source: string }>();
   const put = (name: string, value: unknown, source: string) => {

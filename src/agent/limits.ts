@@ -10,29 +10,29 @@ export const eventsMax = 1000;
 export const tableWriteDelayMs = 200;
 /** Delay before a failed write of the member table is retried. */
 export const tableRetryMs = 10_000;
-/** Pause between a leadership transfer and the leave message, so that the new leader can commit an entry first. */
+/** Delay between a leadership transfer and the leave message, so that the new leader can commit an entry first. */
 export const handOverPauseMs = 100;
-/** How long a stopping node waits for its leave message to spread. This is several gossip intervals. */
+/** How long a stopping node waits for its leave message to propagate. This covers several gossip intervals. */
 export const leaveGraceMs = 400;
 /** Maximum time between reconciler passes. Regular passes repair drift on the machine even if the cluster state has not changed. */
 export const reconcileIntervalMs = 10_000;
-/** Delay before a reconciler's next pass if the last pass failed or left work to do. */
+/** Delay before a reconciler's next pass if the last pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
-/** The leader assigns the first role once the set of admitted nodes has been stable for this long. Until then, a single node can still join a larger cluster. */
+/** How long the set of admitted nodes must be stable before the leader assigns the first role. Until then, a single node can still join a larger cluster. */
 export const settleMs = 2500;
 /** How long a single node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
 export const aloneSettleMs = 60_000;
 /** Time limit for the TCP connection, the TLS handshake and both Hello messages. Even a relayed connection needs less than this. */
 export const handshakeTimeoutMs = 5000;
-/** Total handshake timeout for a machine that accepts TCP connections but is too busy to respond promptly. */
+/** Overall handshake timeout for a peer that accepts TCP connections but is too busy to respond promptly. */
 export const handshakeBusyTimeoutMs = 20_000;
 /** Maximum number of unsent bytes per peer stream. Further messages to that peer are dropped. */
 export const streamBufferBytesMax = 4 * 1024 * 1024;
-/** Maximum number of unsent bytes across all streams. Without this limit, many peers that never read could exhaust memory. */
+/** Maximum number of unsent bytes across all streams. Without this limit, a large number of stalled peers could exhaust memory. */
 export const streamsBufferBytesMax = 32 * 1024 * 1024;
-/** Number of unsent bytes each stream is always allowed, even if the total exceeds `streamsBufferBytesMax`. A peer that reads its messages rarely needs more. */
+/** Number of bytes each stream may always buffer, even if the total exceeds `streamsBufferBytesMax`. A healthy peer rarely needs more. */
 export const streamBufferBytesMin = 64 * 1024;
-/** How long to wait after a stream ends to see whether gRPC also cancels it. If it does, the connection broke. Otherwise, the peer closed the stream deliberately. */
+/** How long to wait after a stream ends to see whether gRPC also cancels it. This distinguishes a broken connection from a clean close by the peer. */
 export const streamEndMs = 50;
 /** How long this node waits for a peer to close its side of a stream before it closes the connection. */
 export const streamCloseMs = 1000;
@@ -40,7 +40,7 @@ export const streamCloseMs = 1000;
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
 /** A certificate older than this is renewed before the next handshake. */
 export const certificateRenewMs = 24 * 3600 * 1000;
-/** A new node that has never reached a peer exits with an error after its cluster key is rejected this many times. */
+/** Number of cluster key rejections after which a new node exits with an error, unless it has already connected to a peer. */
 export const keyRefusalsMax = 3;
 /** Minimum time between events about the same peer problem. */
 export const problemRepeatMs = 600_000;
@@ -48,7 +48,7 @@ export const problemRepeatMs = 600_000;
 export const problemsRememberedMax = 1000;
 /** Interval between free space checks on the log disk. The check does not call fsync, so an idle disk can sleep. */
 export const diskCheckMs = 2000;
-/** If a log write takes longer than this, the disk is considered slow. If the leader's disk hangs, the other voters elect a new leader much sooner. */
+/** If a log write takes longer than this, the disk is considered slow. If the leader's disk hangs, the other voters elect a new leader well before this deadline. */
 export const diskDeadlineMs = 5000;
 /** How long a disk is still considered slow after a slow write. This is shorter than the delay before a voter with a slow disk is replaced. */
 export const diskSlowHoldMs = 30_000;
@@ -56,37 +56,37 @@ export const diskSlowHoldMs = 30_000;
 export const diskReserveBytes = 16 * 1024 * 1024;
 /** If the log disk has less free space than this, the node cannot be the leader. */
 export const diskLowBytes = 16 * 1024 * 1024;
-/** Free log disk space required before the node can be the leader again. This leaves enough space once the reserve file is recreated. */
+/** Free log disk space required before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
 export const diskRecoveredBytes = 64 * 1024 * 1024;
 /** Free space needed to open the log, because LevelDB first writes its journal to a new table. */
 export const diskNeededBytes = 8 * 1024 * 1024;
 /** Time limit for requests that need a majority of the voters. */
 export const readTimeoutMs = 3000;
-/** Time limit for a clean shutdown. After this time, the process exits even if the agent has not finished stopping. */
+/** Time limit for a clean shutdown. When it expires, the process exits even if the shutdown is incomplete. */
 export const stopTimeoutMs = 5000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */
 export const handshakesPerSecond = 20;
-/** Number of handshakes that may start at once before `handshakesPerSecond` applies. */
+/** Number of handshakes allowed in a burst before `handshakesPerSecond` applies. */
 export const handshakeBurst = 40;
 /** Fraction of the handshake limits that one address may use, so that a hostile device cannot lock out other machines. */
 export const handshakeShare = 0.25;
 /** Maximum number of addresses tracked for handshake rate limiting. This is enough for the largest supported cluster. */
 export const handshakeSourcesMax = 4096;
-/** Maximum number of open connections from one address that have not completed a handshake. */
+/** Maximum number of unauthenticated connections per address. */
 export const strangerSocketsMax = 16;
-/** Maximum number of open connections from one member. A member needs one for its stream, one for requests and one for each service state that it copies. */
+/** Maximum number of open connections per member. A member needs one for its stream, one for requests and one for each service whose state it replicates. */
 export const memberSocketsMax = 8;
-/** Maximum number of concurrent requests on one connection. An agent needs only a few. */
+/** Maximum number of concurrent requests per connection. An agent needs only a few. */
 export const callsPerConnectionMax = 32;
-/** Idle timeout for RPC connections to peers. A new handshake costs more than most requests. */
+/** Idle timeout for RPC connections to peers. Connections are reused because a handshake costs more than most requests. */
 export const peerCallIdleMs = 60_000;
-/** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters takes less time. */
+/** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
 /** Maximum time to wait for a moved role to start on its new node. The old node must first stop the service, and the new node must install the state copy. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
-/** Retry interval for the ready message to systemd. Without this message, units that wait for the agent never start. */
+/** Retry interval for the ready message to systemd. Without this message, units that depend on the agent never start. */
 export const notifyRetryMs = 5000;
 /** Number of keep-alive pings sent per systemd watchdog period, so that one late ping does not trigger a restart. */
 export const watchdogPingsPerPeriod = 3;
@@ -94,9 +94,9 @@ export const watchdogPingsPerPeriod = 3;
 export const tailnetKeyLifeMaxS = 90 * 86_400;
 /** Timeout for each command, connection and request in a doctor check. A DNS lookup takes five seconds if the name server does not respond. */
 export const doctorTimeoutMs = 6000;
-/** Interval at which the agent checks tailscaled while this machine has no usable tailnet address. */
+/** Interval at which the agent polls tailscaled while this machine has no usable tailnet address. */
 export const tailnetRetryMs = 1000;
-/** Interval at which the agent checks tailscaled for new devices and a new address. A new machine dials the others as soon as it starts. */
+/** Interval at which the agent polls tailscaled for new devices and address changes. A new machine dials its peers as soon as it starts. */
 export const tailnetPollMs = 2000;
 /** How long a connection must stay relayed before the agent reports it. If a direct path exists, Tailscale finds it within seconds. */
 export const relayedNoticeMs = 55_000;
@@ -106,17 +106,17 @@ export const whoisCacheMs = 2000;
 export const whoisRememberedMax = 4096;
 /** Retry interval when the agent cannot listen on the machine's new tailnet address. */
 export const moveRetryMs = 2000;
-/** The agent stops waiting for a service to apply new settings this long before the client's deadline, so that the response arrives in time. */
+/** Time reserved for sending the response before the client's deadline when the agent is waiting for a service to apply new settings. */
 export const responseMarginMs = 3000;
 /** Maximum time to wait for a service to apply new settings if the client has no timeout. */
 export const settingsFollowedMsMax = 600_000;
 /** Maximum time to wait for all reachable members to switch to a new key. Some members must first restart the service that uses the key. */
 export const keySwitchTimeoutMs = 25_000;
-/** How long an operator's command is retried while leadership changes. An election takes less time. */
+/** How long an operator's command is retried during a leadership change. An election normally completes within this time. */
 export const decisionTimeoutMs = 3000;
-/** Retry interval for an operator's command while no new leader is known. */
+/** Retry interval for an operator's command while waiting for a new leader. */
 export const decisionRetryMs = 200;
-/** Maximum time to wait for this node to apply a committed command. After that, the response may still show the previous state. */
+/** Maximum time to wait for this node to apply a committed command. If the wait times out, the response may show stale state. */
 export const decisionSeenMs = 1000;
 /** Timeout for a request to another member. The member may need to run a program, and the connection may be relayed. */
 export const peerAnswerTimeoutMs = 3000;
@@ -124,31 +124,31 @@ export const peerAnswerTimeoutMs = 3000;
 export const serviceCallTimeoutMs = 150_000;
 /** Process stalls of at least this duration are reported as events. Shorter stalls are only counted. */
 export const stallReportMs = 1000;
-/** Members that fail within this time of each other count as having failed together. */
+/** Time window within which member failures are treated as simultaneous. */
 export const failedTogetherMs = 100;
-/** Number of members that must fail together before an event reports a likely common cause. */
+/** Minimum number of simultaneous member failures that triggers an event about a likely common cause. */
 export const failedTogetherMin = 3;
-/** Time limit for an HTTP request and its response. A scrape over a slow link takes far less. */
+/** Time limit for an HTTP request and its response. Even a scrape over a slow link completes well within this time. */
 export const httpRequestTimeoutMs = 3000;
 /** Maximum size of an HTTP request header. Prometheus sends less than 1 kB. */
 export const httpHeaderBytesMax = 4 * 1024;
 /** Maximum number of open HTTP connections. This is enough for a few Prometheus servers and users. */
 export const httpConnectionsMax = 32;
-/** A monitored member is shown as silent if it has not responded directly to this node for this long, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
+/** Time without a direct response after which a monitored member is shown as silent, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
 export const directSilenceMs = 6000;
 /** How long the holder of an exclusive role waits for a new state before telling a standby that nothing has changed. */
 export const stateLongPollMs = 1000;
-/** A standby and the role holder disconnect after this long without a message. Otherwise, a connection to a crashed machine would stay open. */
+/** Idle timeout for the connection between a standby and the role holder. Without it, a connection to a crashed machine would stay open. */
 export const stateSilenceMs = 4000;
 /** Initial delay before a standby reconnects to the role holder. The delay doubles with each attempt. */
 export const stateRetryMs = 100;
 /** Maximum delay before a standby reconnects to the role holder. Kept short so that the standby finds a restarted holder quickly. */
 export const stateRetryMaxMs = 2000;
-/** Maximum number of manifest entries in one message. Even with the longest paths, such a message is far smaller than gRPC's limit. */
+/** Maximum number of manifest entries in one message. This keeps messages well below gRPC's size limit, even with the longest paths. */
 export const manifestEntriesPerMessage = 500;
 /** Maximum amount of file content per message. Larger messages would delay other messages on the same connection. */
 export const contentPieceBytes = 64 * 1024;
-/** Number of files that a standby requests in one call, so that the request stays far below gRPC's size limit. */
+/** Number of files that a standby requests in one call, so that the request stays well below gRPC's size limit. */
 export const contentsPerCallMax = 256;
 /** A state file transfer is cancelled if no data arrives for this long. */
 export const contentSilenceMs = 10_000;
@@ -156,7 +156,7 @@ export const contentSilenceMs = 10_000;
 export const releaseAckMs = 1000;
 /** How long a removed node stays connected, so that it learns of its removal and shuts down cleanly. */
 export const removalNoticeMs = 500;
-/** Maximum number of new cluster keys that a node stores before the cluster switches to one of them. A node stores more than one only if several operators replace the key at the same time. */
+/** Maximum number of pending cluster keys that a node stores. Multiple keys are pending only if several operators rotate the key at the same time. */
 export const nextKeysMax = 4;
 /** Timeout for fetching the cluster key from a peer. The cluster may first need to record that a ticket was used. */
 export const keyRequestTimeoutMs = 15_000;
@@ -172,7 +172,7 @@ export const keyTrialMs = 60_000;
 export const voterReplacedMs = 10_000;
 /** How long a node tries to notify the other process before exiting because of a duplicate identity. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
-/** Maximum number of open connections from one address. A machine normally runs one agent, but tests run many. */
+/** Maximum number of open connections per address. A machine normally runs one agent, but tests run many. */
 export const addressSocketsMax = 256;
 /** How long the leader batches events before adding them to the history. A machine failure causes about ten events within a second. */
 export const historyDelayMs = 1000;
@@ -182,7 +182,7 @@ export const historyMessageMax = 500;
 export const workloadLifeMs = 5000;
 /** Refresh interval for an open web page. */
 export const overviewIntervalMs = 2000;
-/** Number of events on the web page. `clusterctl events` shows all of them. */
+/** Number of events shown on the web page. `clusterctl events` shows all of them. */
 export const overviewEventsMax = 50;
 /** Maximum size of a request from the web page. The longest field is the drain reason. */
 export const httpBodyBytesMax = 4096;
@@ -194,9 +194,9 @@ export const streamTimeoutMs = 30_000;
 export const overviewPagesMax = 20;
 /** Timeout for responding to an HTTP request. The slowest handler waits up to 5 s for SLURM, and then for other members. */
 export const httpAnswerTimeoutMs = 15_000;
-/** Delay before open connections are closed after the access settings change, so that the response still arrives. */
+/** Delay before connections are closed after an access settings change, so that the caller still receives the response. */
 export const accessChangeMs = 1000;
 /** Maximum number of connections from one user's computer. A browser opens up to six per page. */
 export const userSocketsMax = 16;
-/** Maximum size of a request from an unauthorised caller. The response is an error that gives the reason. */
+/** Maximum size of a request from an unauthorised caller. The agent responds with an error explaining why access was denied. */
 export const refusedMessageBytesMax = 1024;

@@ -39,7 +39,7 @@ withSettings(program.command('init'))
   });
 
 withSettings(program.command('info'))
-  .description('Show the identity of this node and every setting with its source')
+  .description('Show the node identity, the settings and where each setting comes from')
   .option('-o, --output <FORMAT>', 'output format: table or json', formatFrom, 'table')
   .action(async flags => {
     const { info, infoText } = await import('./commands/info.ts');
@@ -48,7 +48,7 @@ withSettings(program.command('info'))
   });
 
 withSettings(program.command('status'))
-  .description('Show whether the agent on this machine is running')
+  .description('Show whether the agent is running on this machine')
   .option('-o, --output <FORMAT>', 'output format: table or json', formatFrom, 'table')
   .action(async flags => {
     const { status, statusText } = await import('./commands/status.ts');
@@ -79,7 +79,7 @@ withSettings(program.command('doctor'))
 
 withSettings(program.command('recover'))
   .description('Create a new cluster from this node if a majority of the voters is permanently lost')
-  .requiredOption('--from-this-node', 'use the state of this node; stop its agent first')
+  .requiredOption('--from-this-node', 'recover from the state on this node (stop the agent first)')
   .option('--dry-run', 'show what would happen, without changing anything')
   .option('--yes', 'do not ask for confirmation')
   .action(async flags => {
@@ -89,9 +89,9 @@ withSettings(program.command('recover'))
   });
 
 withSettings(program.command('wifi'))
-  .summary('Change or apply the WiFi settings of this machine')
+  .summary('Change or apply the WiFi settings on this machine')
   .description(
-    'Change the WiFi network of this machine ("set --file FILE") or apply its settings ("apply"). A change that cuts off the tailnet is rolled back. See "node-agent wifi set --help"',
+    'Change the WiFi network ("set --file FILE") or apply the saved settings ("apply"). Changes that break tailnet connectivity are rolled back. See "node-agent wifi set --help"',
   )
   .argument('<set|apply>')
   .argument('[arguments...]', 'arguments for wifi-setup')
@@ -115,7 +115,7 @@ program
     ),
   );
 
-/** Checks the format before the command runs. @throws StartError */
+/** Validates the output format before the command runs. @throws StartError */
 function formatFrom(format: string): string {
   if (['table', 'json'].includes(format)) return format;
   throw usageError(`invalid value "${format}" for --output: use table or json`);

@@ -1,4 +1,4 @@
-// Errors that an operator can fix. Each error has one line with the problem and the fix, and an exit code.
+// Errors that an operator can fix. Each error has an exit code and a one-line message stating the problem and the fix.
 
 /** Exit codes of node-agent (docs/operations.md). */
 export const exitCode = { done: 0, failed: 1, usage: 2, notRunning: 3, denied: 4 } as const;
@@ -16,7 +16,7 @@ export class StartError extends Error {
 
 export const usageError = (message: string) => new StartError(message, exitCode.usage);
 
-/** Another process runs with this node's identity. A restart does not help, so the next start must fail as well. */
+/** Another process is running with this node's identity. A restart does not help, so the next start must fail as well. */
 export class IdentityConflict extends StartError {
   /** HOST:PORT of the other process; empty if unknown. */
   readonly address: string;

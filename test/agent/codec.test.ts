@@ -121,16 +121,19 @@ test('malformed frames are rejected with a reason', () => {
     [records({ body: 'x'.repeat(claimBytesMax + 1) }), /a record is longer than/],
     [accused({ observer: 'short' }), /observer is not a valid ID/],
     [accused({ evidence: 'rumour' }), /unknown evidence "rumour"/],
-    [overTheWire({ hello: { epoch: '9007199254740993', address: 'a:1' } }), /epoch is not a whole number/],
-    [overTheWire({ hello: { address: 'nowhere' } }), /not HOST:PORT/],
-    [overTheWire({ hello: { address: '100.64.0.9:99999' } }), /not HOST:PORT/],
+    [
+      overTheWire({ hello: { epoch: '9007199254740993', address: 'a:1' } }),
+      /epoch is not a non-negative integer/,
+    ],
+    [overTheWire({ hello: { address: 'nowhere' } }), /not in HOST:PORT format/],
+    [overTheWire({ hello: { address: '100.64.0.9:99999' } }), /not in HOST:PORT format/],
     [overTheWire({ hello: { address: 'a:1', name: 'x'.repeat(5000) } }), /name is longer than/],
     [overTheWire({ ping: { loss: Number.NaN } }), /loss is not between 0 and 1/],
     [overTheWire({ buckets: { digests: Array(1000).fill(1) } }), /digests has more than/],
     [append('{'), /log entry 5 is not JSON/],
     [append('{"kind":"command","command":{"kind":"dance"}}'), /unknown command dance/],
     [append('{"kind":"command","command":{"kind":"admit","node":7}}'), /the command admit is malformed/],
-    [append('{"kind":"noop"}', 9), /log entry 9 arrived instead of 5/],
+    [append('{"kind":"noop"}', 9), /expected log entry 5, but received 9/],
   ];
   for (const [frame, expected] of cases) {
     assert.throws(

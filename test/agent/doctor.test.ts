@@ -126,7 +126,7 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
   [
     'a configured address that this machine does not have',
     { bind: '100.64.0.5:7443' },
-    /^address: setting bind is 100\.64\.0\.5:7443/,
+    /^address: bind is set to 100\.64\.0\.5:7443/,
   ],
   [
     'an agent that hangs',

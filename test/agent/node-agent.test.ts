@@ -65,7 +65,7 @@ test('the error for an address that cannot be used contains the fix', async t =>
   await new Promise<void>(resolve => server.listen({ host: '127.0.0.1', port }, resolve));
   t.after(() => server.close());
   await refused(1, /cannot listen on 127.0.0.1:\d+: the port is in use.*--bind/, flags);
-  const elsewhere = /cannot listen on 100.64.99.99:7443: this machine does not have this address/;
+  const elsewhere = /cannot listen on 100.64.99.99:7443: the address is not assigned to this machine/;
   await refused(1, elsewhere, [...flags, '--bind=100.64.99.99:7443']);
 });
 

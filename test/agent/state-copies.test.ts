@@ -174,7 +174,7 @@ test('a standby ignores a holder with an older role assignment', async t => {
   await dance(former.folder, 'job_state', 'of the earlier assignment');
   await former.copies.hold(7, former.folder);
   standby.copies.follow(former);
-  await reports(standby, /fencing token 7, but this node's copy has the later token 8/);
+  await reports(standby, /fencing token 7, but this node's copy has the newer token 8/);
   assert.deepEqual(await standby.copies.newestFrom([former], 5000), { copy, missed: [] });
 });
 
@@ -335,7 +335,7 @@ test('a connection to a peer that does not answer ends', async t => {
     setTimer(100, run),
   );
   t.after(() => link.close());
-  await assert.rejects(link.newerThan(undefined), /no message arrived in time/);
+  await assert.rejects(link.newerThan(undefined), /timed out waiting for a message/);
 });
 
 test('the standbys keep their copies when the holder loses its folder', async t => {

@@ -26,7 +26,7 @@
 #admin:
 #  socket: /run/clusteros/agent.sock
 
-# Address of the web page, /metrics and /healthz.
+# Listen address for the web page, /metrics and /healthz.
 #http:
 #  enabled: auto
 #  bind: 127.0.0.1:7480

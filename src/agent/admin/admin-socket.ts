@@ -12,7 +12,7 @@ import { adminHandlers } from './requests.ts';
 
 const otherPath = 'choose another path with --set admin.socket=PATH';
 
-/** Creates the folder for the socket and removes a stale socket. @throws StartError if another agent uses the socket */
+/** Creates the folder for the socket and removes a stale socket. @throws StartError if another agent is using the socket */
 export async function clearAdminSocket(path: string): Promise<void> {
   const isInUse = await new Promise<boolean>(resolve => {
     const socket = connect(path, () => {

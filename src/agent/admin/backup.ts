@@ -1,4 +1,4 @@
-// Backs up and restores the cluster state. A backup is readable JSON with a checksum. The secrets in a backup stay encrypted.
+// Backs up and restores the cluster state. A backup is human-readable JSON with a checksum. Secrets remain encrypted.
 import { type ClusterState, isClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import { snapshotContent, snapshotText } from '../../election/snapshot.ts';
@@ -11,7 +11,7 @@ import { confirmed } from './leader.ts';
 import { invalid, unavailable } from './refusal.ts';
 
 export interface Backup {
-  /** Time of the backup on the agent's wall clock, in milliseconds since 1970. */
+  /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   /** Log index of the last entry in the backup. */
   readonly index: number;
@@ -40,7 +40,7 @@ export function backupFrom(text: string): Backup {
   if (rest.format !== format) throw new Error(`it is not a ${format} file`);
   const inner = JSON.stringify(decided) ?? '';
   if (checksumOf(Buffer.from(inner)) !== checksum)
-    throw new Error('its checksum does not match; the file was changed or damaged');
+    throw new Error('its checksum does not match; the file has been modified or corrupted');
   const { state } = snapshotContent(inner);
   if (typeof atMs !== 'number' || typeof index !== 'number' || !isClusterState(state))
     throw new Error('it is incomplete');
@@ -129,7 +129,7 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
     const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
     if (!isChanged) continue;
     if (!backedUp) {
-      // Returning to the defaults would, for example, delete all users.
+      // Reverting to the defaults would, for example, delete all users.
       refused[name] = 'the backup has no settings for this service';
       continue;
     }

@@ -1,4 +1,4 @@
-// The person or program that sends a request to the admin API, and what they may do.
+// The identity and permissions of an admin API caller.
 import { type AccessRole, accessRoles } from '../../integrations/access/settings.ts';
 import { denied } from './refusal.ts';
 

@@ -1,6 +1,6 @@
-// Replaces the cluster key in a running cluster, and creates tickets. With a ticket, a machine can join without the cluster key. All
-// reachable members store the new key before the leader commits the change, so that they can switch immediately. A member that was offline
-// receives the new key when it reconnects.
+// Rotates the key of a running cluster and creates tickets. A ticket lets a machine join without the cluster key. All reachable members
+// store the new key before the leader commits the change, so that they can switch immediately. A member that was offline receives the new
+// key when it reconnects.
 import type { ExpectKeyReply } from '../../api/gen/clusteros/v1/ExpectKeyReply.ts';
 import { ticketLifeMaxMs } from '../../election/limits.ts';
 import { isQuorum } from '../../election/quorum.ts';

@@ -1,5 +1,5 @@
-// Sends operators' commands to the leader. Any agent accepts these commands. Each command has a session, so that it takes effect only once,
-// even if it is retried with a new leader.
+// Forwards operator commands to the leader. Any agent accepts these commands. Each command has a session, so that it takes effect only
+// once, even if it is retried with a new leader.
 import { randomUUID } from 'node:crypto';
 import { type OperatorCommand, operatorCommandFrom } from '../../election/command.ts';
 import type { MemberRecord } from '../../membership/member.ts';
@@ -14,7 +14,7 @@ export const refusalTexts = {
   'older-members': 'some members run an older agent that does not support this command: upgrade them first',
   'too-large': 'the command is larger than 1 MiB',
   'last-node': 'cannot remove the last node of the cluster',
-  'moved-meanwhile': 'the role has moved in the meantime: check where it is and try again',
+  'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
   'not-drained': 'the node is not drained',
   'already-running': 'the same operation is already running: see "clusterctl operations"',
   'settings-changed-meanwhile': 'the settings have changed in the meantime: check them and try again',
@@ -67,7 +67,7 @@ export async function decide(
       if (refused === 'no-leader') throw noLeader(agent);
       throw unavailable(refused, `the leader did not commit the command (${refused})`);
     }
-    // Retry at once if the leader changes. Otherwise wait a moment, because the current leader may just be busy.
+    // Retry immediately if the leader changes. Otherwise wait briefly, because the current leader may just be busy.
     await agent.until(() => !['', leader].includes(agent.leadership.leader), decisionRetryMs);
   }
 }
@@ -87,7 +87,7 @@ export function noLeader({ consensus: { waitingFor } }: Agent): Refusal {
   );
 }
 
-/** Returns the address for requests to the member `id`. */
+/** Returns the RPC address of member `id`. */
 export function peerNamed(agent: Agent, id: string): PeerAddress {
   return { id, address: agent.record(id)?.address ?? '' };
 }

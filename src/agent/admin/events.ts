@@ -6,7 +6,7 @@ import type { Agent } from '../agent.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 import type { Handler } from './handler.ts';
 
-/** Calls `send` now, after each change of `source`, and when a slow client has read the last message. */
+/** Calls `send` immediately, whenever `source` changes, and when a slow client catches up. */
 function follow<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   source: { listen(listener: () => void): () => void },
@@ -60,7 +60,7 @@ export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
   }
 };
 
-/** Converts an event to the form that the admin API sends. */
+/** Converts an event to its admin API representation. */
 export function wireEvent(entry: ClusterEvent | HistoryEntry): Event {
   const { atMs, event, level, member, message } = entry;
   const fields = 'fields' in entry ? entry.fields : {};

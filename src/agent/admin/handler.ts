@@ -1,4 +1,4 @@
-// The type of the functions that handle admin API requests, and what they may use.
+// Types for admin API handlers and their context.
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { AdminServiceHandlers } from '../../api/gen/clusteros/v1/AdminService.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -17,19 +17,19 @@ export interface AdminContext {
   readonly host: Host;
   readonly diagnose: () => AsyncIterable<Finding>;
   readonly copies: StateCopies;
-  /** Returns what runs on the cluster. */
+  /** Returns the cluster's current workload. */
   readonly workload: () => Promise<WorkloadReply>;
-  /** Who sent the current request. */
+  /** Sender of the current request. */
   readonly caller: Caller;
 }
 
-/** Without the index signature that gRPC adds. */
+/** Admin API method names, excluding the index signature that gRPC adds. */
 export type AdminMethod = keyof {
   [Method in keyof AdminServiceHandlers as string extends Method ? never : Method]: unknown;
 };
 
 /**
- * Handles one kind of request. A stream of replies is written to `call`.
+ * Handles one kind of request. Streaming handlers write their replies to `call`.
  * @throws Refusal
  */
 export type Handler<Method extends AdminMethod> =

@@ -1,5 +1,5 @@
 // Adds events to the cluster history, so that they survive restarts. Only the leader does this, because otherwise each event would be
-// recorded several times. Operators' commands are not recorded here: the cluster state adds them itself (election/history.ts).
+// recorded several times. Operator commands are not recorded here: the cluster state adds them itself (election/history.ts).
 import { randomUUID } from 'node:crypto';
 import type { RecordedEvent } from '../../election/command.ts';
 import { recordedEventsMax } from '../../election/limits.ts';
@@ -7,7 +7,7 @@ import type { Agent } from '../agent.ts';
 import { historyDelayMs, historyMessageMax } from '../limits.ts';
 import type { EventName } from '../runtime/event-log.ts';
 
-/** The events that concern the whole cluster. The others concern only the node that reports them. */
+/** Cluster-wide events. All other events are local to the node that reports them. */
 const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'cluster.founded',
   'cluster.recovered',
@@ -37,8 +37,8 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
 ]);
 
 /**
- * Starts recording the events that this node reports while it is the leader. Waits a moment before each command, so that one command
- * contains all events of a failure.
+ * Starts recording the events that this node reports while it is the leader. Waits briefly before each command, so that all events from one
+ * failure are batched together.
  */
 export function recordHistory(agent: Agent): void {
   const client = randomUUID();

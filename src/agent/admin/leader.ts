@@ -72,7 +72,7 @@ export const showVoting: Handler<'Voting'> = async ({ agent }) => {
   return { wanted, nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)) };
 };
 
-/** Overrides the leader's choice for a member, and changes the number of voters. */
+/** Sets a member's voter override, the number of voters, or both. */
 export const changeVoting: Handler<'ChangeVoting'> = async (admin, { member, override, count, client }) => {
   const rule = 'the number of voters must be 1, 3 or 5, and an override must be always, never or none';
   const commands = [

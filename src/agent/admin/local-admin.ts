@@ -1,4 +1,4 @@
-// Gives the web server in this process the same replies that clusterctl gets over the admin socket.
+// In-process admin API client for the web server. Returns the same replies that clusterctl receives over the admin socket.
 import { AdminError } from '../../api/admin-client.ts';
 import type { Event__Output } from '../../api/gen/clusteros/v1/Event.ts';
 import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -12,7 +12,7 @@ import { membersOf, operationsOf, statusOf } from './replies.ts';
 
 export interface LocalAdmin extends HealthSource {
   workload(): Promise<WorkloadReply__Output>;
-  /** The newest entries of the history, oldest first. */
+  /** The most recent history entries, oldest first. */
   history(max: number): readonly Event__Output[];
 }
 

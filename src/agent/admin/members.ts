@@ -1,4 +1,4 @@
-// Shows, changes, drains and removes members, and lets an operator decide which new machines may join.
+// Shows, changes, drains and removes members, and handles the approval of new machines.
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
@@ -82,7 +82,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
     );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
-  // `force` overrides this objection only for an unreachable member, because a reachable member can still hand over its data.
+  // `force` overrides this check only for an unreachable member, because a reachable member can still hand over its data.
   if (harm && (isReachable(state) || !force))
     throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);
   const { voters } = agent.configuration;
@@ -91,7 +91,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   return { id, name };
 };
 
-/** Makes another member a voter before the only voter is removed. Without any voter, the cluster could not commit changes. */
+/** Makes another member a voter before the only voter is removed. Without a voter, the cluster could not commit changes. */
 async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> {
   const { agent } = admin;
   if (Object.keys(agent.state.nodes).length === 1) throw rejected('last-node', refusalTexts['last-node']);

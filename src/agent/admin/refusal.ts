@@ -1,4 +1,4 @@
-// Admin API errors. Each error has a gRPC code, a reason code for programs and one line of text.
+// Admin API errors. Each error has a gRPC code, a machine-readable reason and a one-line message.
 import { Metadata, status } from '@grpc/grpc-js';
 import { reasonKey } from '../../api/admin-client.ts';
 
@@ -20,7 +20,7 @@ export class Refusal extends Error {
 export const notFound = (reason: string, text: string) => new Refusal(status.NOT_FOUND, reason, text);
 export const invalid = (reason: string, text: string) => new Refusal(status.INVALID_ARGUMENT, reason, text);
 export const denied = (text: string) => new Refusal(status.PERMISSION_DENIED, 'no-access', text);
-/** The state of the cluster does not allow the request. */
+/** The request is not allowed in the current cluster state. */
 export const rejected = (reason: string, text: string) =>
   new Refusal(status.FAILED_PRECONDITION, reason, text);
 /** A retry may succeed. */

@@ -33,7 +33,7 @@ import { cancelJob } from './workload.ts';
 
 /**
  * The required role and the handler for each request. A viewer can only read, and cancel their own jobs. An operator can also move work
- * between machines. Everything that changes members, settings or keys, or that returns a secret, needs an administrator.
+ * between machines. Requests that change members, settings or keys, or that return a secret, require an administrator.
  */
 export const requests: {
   readonly [Method in AdminMethod]: readonly [needed: AccessRole, answer: Handler<Method>];

@@ -1,4 +1,4 @@
-// Shows and changes the settings of a service. Checks new settings before the leader commits them, then waits until the service uses them.
+// Shows and changes the settings of a service. Validates new settings before they are committed, then waits for the service to apply them.
 import type { SettingsReply } from '../../api/gen/clusteros/v1/SettingsReply.ts';
 import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
@@ -41,8 +41,8 @@ export const configure: Handler<'Configure'> = async (
 };
 
 /**
- * Returns whether a service uses its current settings, and why not. Some services need the settings on every reachable member, and others
- * only on the node with the exclusive role.
+ * Returns whether a service has applied its current settings, and if not, why. Some services need the settings on every reachable member,
+ * and others only on the node with the exclusive role.
  */
 function progressOf(agent: Agent, service: string) {
   const { version = 0 } = agent.state.settings[service] ?? {};

@@ -1,4 +1,4 @@
-// Shows the roles of a service, moves its exclusive role, replaces its key, and runs the operator's commands for it.
+// Admin API handlers for services: showing roles, moving the exclusive role, rotating keys and running operator commands.
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { RotateKeyReply } from '../../api/gen/clusteros/v1/RotateKeyReply.ts';
 import type { ServicePart } from '../../api/gen/clusteros/v1/ServicePart.ts';
@@ -31,7 +31,7 @@ export function exclusiveOf({ state }: Agent, service: string): Assignment | und
   return state.assignments.find(each => each.service === service && each.exclusive);
 }
 
-/** Returns what a node reports about a role assignment. */
+/** Returns a node's status report for a role assignment. */
 export function reportOf(
   agent: Agent,
   { service, role, node, token }: Assignment,
@@ -41,7 +41,7 @@ export function reportOf(
     ?.services.find(each => each.service === service && each.role === role && each.token === token);
 }
 
-/** Returns the state of each role of a service: first the exclusive role, then by role and name. */
+/** Returns the state of each service role. The exclusive role comes first; the rest are sorted by role and name. */
 export const showService: Handler<'ShowService'> = async (admin, { service }) => {
   const { agent, peers, copies } = admin;
   const exclusive = exclusiveOf(agent, service);
@@ -69,7 +69,7 @@ export const showService: Handler<'ShowService'> = async (admin, { service }) =>
     );
   if (parts.length === 0 && !agent.state.assignments.some(each => each.service === service)) {
     const idle = integrationNamed(agent, service).commands?.idleReason(agent.view());
-    throw notFound('no-role', `${service} is not running: ${idle || 'no member has a role in it'}`);
+    throw notFound('no-role', `${service} is not running: ${idle || 'no member has been assigned a role'}`);
   }
   const order = ({ holds, report, member }: ServicePart) => `${holds ? 0 : 1} ${report?.role} ${member}`;
   return { service, parts: (await Promise.all(parts)).sort((a, b) => order(a).localeCompare(order(b))) };
@@ -85,7 +85,7 @@ function nearness(
   return { copy: 'behind', behindMs: Math.max(0, newest.atMs - copy.atMs) };
 }
 
-/** Moves the exclusive role of a service to another member, and waits until the service runs there. */
+/** Moves the exclusive role of a service to another member, and waits until the service is running there. */
 export const moveService: Handler<'MoveService'> = async (admin, { service, member }) => {
   const { agent } = admin;
   const exclusive = exclusiveOf(agent, service);

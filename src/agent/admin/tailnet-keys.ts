@@ -1,5 +1,5 @@
-// Uses an OAuth client to create Tailscale auth keys for new machines. The cluster state contains the client's credentials in encrypted
-// form, so that any member can use them and no disk stores them in plain text. The admin API never returns the credentials.
+// Uses an OAuth client to create Tailscale auth keys for new machines. The credentials are stored encrypted in the cluster state, so any
+// member can use them and they are never written to disk in plain text. The admin API never returns the credentials.
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import {

@@ -1,5 +1,5 @@
-// Collects what runs on the cluster, and how busy each member is. The holders of the exclusive SLURM and Kubernetes roles know the jobs and
-// pods, and each member knows its own load.
+// Collects the cluster's workload and each member's load. The holders of the exclusive SLURM and Kubernetes roles report jobs and pods, and
+// each member reports its own load.
 import { freemem, loadavg } from 'node:os';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -13,12 +13,12 @@ import { exclusiveOf } from './services.ts';
 
 type Asking = Pick<AdminContext, 'agent' | 'peers'>;
 
-/** How busy this machine is. */
+/** Returns this machine's load average and available memory. */
 export function ownUsage(): Required<UsageReply> {
   return { load: loadavg()[0] ?? 0, memoryAvailableMib: Math.round(freemem() / 2 ** 20) };
 }
 
-/** Returns a function that calls `collect` at most once every `lifeMs`, because many people may watch the same cluster. */
+/** Returns a function that calls `collect` at most once every `lifeMs`, because many clients may be watching the cluster. */
 export function reused<Result>(lifeMs: number, collect: () => Promise<Result>): () => Promise<Result> {
   let kept: { readonly result: Promise<Result>; readonly untilMs: number } | undefined;
   return () => {
@@ -71,7 +71,7 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
   };
 }
 
-/** Sends a question to the member with the exclusive role of `service`. @throws Error with a message for the operator */
+/** Queries the member that holds the exclusive role for `service`. @throws Error with a message for the operator */
 async function askHolder({ agent, peers }: Asking, service: string, question: string): Promise<string> {
   const holder = exclusiveOf(agent, service)?.node;
   if (holder === undefined) throw unavailable('no-role', `${service} is not running`);

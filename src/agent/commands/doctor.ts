@@ -40,7 +40,7 @@ export async function* findings(config: Config, host: Host = realHost()): AsyncG
   }
 }
 
-/** Formats a finding as one line, with a second line for the fix if necessary. */
+/** Formats a finding as one line, followed by a line with the fix, if any. */
 export function findingText({ stage, state, text, fix }: Finding): string {
   const line = `${stage.padEnd(10)} ${state.padEnd(7)} ${text}`;
   return fix === '' ? line : `${line}\n${' '.repeat(19)}fix: ${fix}`;

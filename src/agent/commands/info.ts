@@ -1,4 +1,5 @@
-// `node-agent info`: shows the identity of this node and every setting with its source. Works without a running agent and changes nothing.
+// `node-agent info`: shows this node's identity and settings, including the source of each setting. Works without a running agent and
+// changes nothing.
 import { version } from '../../api/version.ts';
 import { type Config, settingNames, variableOf } from '../config.ts';
 import { peekIdentity, readEpoch } from '../identity/identity.ts';
@@ -26,8 +27,7 @@ export function infoText({ id, epoch, settings }: Awaited<ReturnType<typeof info
     ([name = '', value = '', source = '']) =>
       `${name.padEnd(widths[0] ?? 0)}  ${value.padEnd(widths[1] ?? 0)}  ${source}`,
   );
-  const who =
-    id === null ? 'id       none (created at the first start)' : `id       ${id}\nboots    ${epoch}`;
+  const who = id === null ? 'id       none (created on first start)' : `id       ${id}\nboots    ${epoch}`;
   return `${who}\nversion  ${version}\n\n${table.join('\n')}`;
 }
 

@@ -1,4 +1,4 @@
-// `node-agent init`: creates the data folder and checks the cluster key, as the first start would. Idempotent.
+// `node-agent init`: creates the data folder and checks the cluster key, as the agent does on first start. Idempotent.
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nothingSaved } from '../../election/replica.ts';

@@ -59,7 +59,7 @@ function allIntegrations({ values }: Config, { copies, wallMs, admin }: AgentPar
   ];
 }
 
-/** Returns the integrations that the settings do not disable. @throws StartError if a required one is not installed */
+/** Returns the integrations that are not disabled. @throws StartError if a required one is not installed */
 export async function enabledIntegrations(config: Config, parts: AgentParts): Promise<Integration[]> {
   const integrations: Integration[] = [];
   for (const integration of allIntegrations(config, parts)) {
@@ -72,10 +72,10 @@ export async function enabledIntegrations(config: Config, parts: AgentParts): Pr
 
 const missingTexts: Readonly<Record<string, string>> = {
   slurm:
-    'setting integrations.slurm.enabled is true, but slurmctld and slurmd are not installed: ' +
+    'integrations.slurm.enabled is true, but slurmctld and slurmd are not installed: ' +
     'run "apt-get install slurm-wlm munge", or change the setting to auto',
   k3s:
-    'setting integrations.k3s.enabled is true, but no usable k3s binary was found: ' +
+    'integrations.k3s.enabled is true, but no usable k3s binary was found: ' +
     'copy the k3s binary to /usr/local/bin, or change the setting to auto',
 };
 

@@ -1,5 +1,5 @@
-// `node-agent recover --from-this-node`: creates a new cluster from the log of this node after a majority of the voters has been
-// permanently lost. The agent must be stopped. The other nodes join the new cluster automatically once the old cluster has no leader.
+// `node-agent recover --from-this-node`: creates a new cluster from this node's log after a majority of the voters has been permanently
+// lost. The agent must be stopped. The other nodes join the new cluster automatically once the old cluster has no leader.
 import { randomBytes } from 'node:crypto';
 import { cp, open } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,7 +20,9 @@ export async function recover(
 ): Promise<void> {
   const identity = await peekIdentity(dataDir);
   if (!identity)
-    throw usageError(`data folder ${dataDir} has no node identity: choose the right folder with --data-dir`);
+    throw usageError(
+      `data folder ${dataDir} has no node identity: specify the correct folder with --data-dir`,
+    );
   const saved = await withLog(dataDir, log => log.load());
   const planned = planFrom(saved, identity.id);
   for (const line of textOf(planned, identity.id)) print(line);

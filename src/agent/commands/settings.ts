@@ -40,7 +40,7 @@ export function withSettings(command: Command): Command {
     .option('--name <NAME>', 'name of this node (default: its host name)')
     .option(
       '--set <NAME=VALUE>',
-      'set any setting, for example --set bootstrap=expect:3; repeatable',
+      'override any setting, for example --set bootstrap=expect:3; repeatable',
       pairFrom,
     );
 }

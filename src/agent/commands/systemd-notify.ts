@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {
-  /** Lets systemd start the units that wait for the agent. */
+  /** Lets systemd start the units that depend on the agent. */
   ready(): void;
   /** Sets the status text that `systemctl status` shows. */
   status(text: string): void;

@@ -69,7 +69,7 @@ export function peersFinding(
         );
   const reachable = `${others.length - lost.length} of ${others.length} other members reachable`;
   if (lost.length === 0) return ok('peers', reachable);
-  const fix = `check ${lost.slice(0, 3).join(', ')}: each machine must be on, "tailscale ping ${lost[0]}" must succeed, and the tailnet policy must allow tcp:7443`;
+  const fix = `check ${lost.slice(0, 3).join(', ')}: each machine must be powered on, "tailscale ping ${lost[0]}" must succeed, and the tailnet policy must allow tcp:7443`;
   return lost.length === others.length
     ? broken('peers', reachable, fix)
     : note('peers', `${reachable}; unreachable: ${lost.join(', ')}`, fix);
@@ -95,7 +95,7 @@ export async function leaderFinding(agent: AgentInputs, waitingFor: string): Pro
   }
 }
 
-/** Checks what this node reports about a service. munge has its own stage, because SLURM depends on it. */
+/** Checks this node's reported status for a service. munge has its own stage, because SLURM depends on it. */
 export function serviceFinding(stage: 'munge' | 'slurm' | 'k3s', own: Member__Output | undefined): Finding {
   const service = stage === 'munge' ? 'slurm' : stage;
   const reports = (own?.services ?? []).filter(each => each.service === service);
@@ -123,8 +123,8 @@ export function serviceFinding(stage: 'munge' | 'slurm' | 'k3s', own: Member__Ou
 }
 
 /**
- * Checks k3s, including what it needs on a machine without internet access. Reports missing images or a missing default route only as a
- * note, because k3s runs without them until a pod needs them.
+ * Checks k3s, including its requirements for air-gapped operation. Reports missing images or a missing default route only as a note,
+ * because k3s runs without them until a pod needs them.
  */
 export async function kubernetesFinding(host: Host, own: Member__Output | undefined): Promise<Finding> {
   const finding = serviceFinding('k3s', own);

@@ -5,9 +5,9 @@ export interface Finding {
   readonly stage: string;
   /** `note`: the check passed, with a warning. `skipped`: the check does not apply to this machine. */
   readonly state: 'ok' | 'note' | 'skipped' | 'broken';
-  /** One line: the result. */
+  /** One-line description of the result. */
   readonly text: string;
-  /** One line: how to fix the problem; may be empty. */
+  /** One-line description of the fix; may be empty. */
   readonly fix: string;
 }
 

@@ -24,14 +24,14 @@ export interface MachineInputs {
   readonly clusterKeyFile: string;
 }
 
-/** With a wrong clock, this machine and its peers reject each other's certificates. */
+/** If the clock is wrong, this machine and its peers reject each other's certificates. */
 export async function clockFinding({ host, wallMs }: MachineInputs): Promise<Finding> {
   const now = `${new Date(wallMs()).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
   const fix = 'run "timedatectl set-ntp true", or set the time with "date -s" if there is no network';
   if (wallMs() < clockEarliestMs)
     return broken(
       'clock',
-      `the clock is wrong: it shows ${now}, which is before the release of this program`,
+      `the clock is wrong: it shows ${now}, which is before the release date of this software`,
       fix,
     );
   const args = ['show', '--property=NTPSynchronized', '--value'];
@@ -73,7 +73,7 @@ const isVirtual = /^(lo$|tailscale|docker|veth|cni|flannel|cali|kube|br-|virbr|d
 const boundIps = ({ interfaces }: MachineInputs): ReadonlySet<string> =>
   new Set([...interfaces().values()].flat());
 
-/** Asks tailscaled once, for all checks that need its status. */
+/** Queries tailscaled once for all checks that need its status. */
 export async function tailnetStage(machine: MachineInputs): Promise<Stage | undefined> {
   const { tailscaled, tag } = machine;
   if (!tailscaled) return undefined;
@@ -94,7 +94,7 @@ export async function dnsFinding(
   if (!url) return skipped('dns', "this machine's control server is unknown");
   const { hostname } = url;
   if (/^[\d.]+$|:/.test(hostname))
-    return skipped('dns', `the control server is configured by its IP address (${hostname})`);
+    return skipped('dns', `the control server is specified by IP address (${hostname})`);
   const { exitCode } = await host.run('getent', ['ahosts', hostname], { timeoutMs: doctorTimeoutMs });
   if (exitCode === 0) return ok('dns', `${hostname} resolves`);
   const fix = 'check "resolvectl status" and /etc/resolv.conf';
@@ -113,7 +113,7 @@ async function controlServer(host: Host, tailscaled: LocalApi): Promise<URL | nu
   return URL.parse(set ?? '') ?? URL.parse(used?.ControlURL ?? '');
 }
 
-/** Returns the check that fails in a stage; in the other stages, the machine is signed in. */
+/** Returns the check that fails at this stage; empty if the machine is signed in. */
 function failedCheck({ name }: Stage): string {
   if (['no-socket', 'not-answering', 'denied'].includes(name)) return 'tailscaled';
   return ['no-address', 'ready'].includes(name) ? '' : 'login';
@@ -140,11 +140,11 @@ export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefine
     /^(0\.0\.0\.0|::)$/.test(ip) ||
     !/^[\d.]+$|:/.test(ip)
   )
-    yield ok('address', `${ip} is an address of this machine`);
+    yield ok('address', `${ip} is assigned to this machine`);
   else
     yield broken(
       'address',
-      `setting bind is ${bind}, but no interface of this machine has the address ${ip}`,
+      `bind is set to ${bind}, but no interface on this machine has the address ${ip}`,
       'change or remove this setting in /etc/clusteros/node.yaml, then run "systemctl restart node-agent"',
     );
 }

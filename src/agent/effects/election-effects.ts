@@ -204,7 +204,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
   }
 }
 
-/** Returns what a member publishes about its cluster. */
+/** Returns the cluster information that a member advertises. */
 export function clusterDescription({ clusterId, nodes, recoveries }: ClusterState) {
   const formerClusters = recoveries.map(({ formerId }) => formerId);
   return {

@@ -45,7 +45,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
       this.#isChanged = false;
       this.#awaitedStrangers = awaitsStrangers;
       const members = membership.records().map(adviceFrom);
-      // Sort the members, so that equal advice has equal JSON.
+      // Sort the members, so that identical advice serialises to identical JSON.
       members.sort((a, b) => (a.id < b.id ? -1 : 1));
       const text = JSON.stringify([members, awaitsStrangers]);
       if (text !== this.#advised) electionQueue.submit({ kind: 'advice', members, awaitsStrangers });
@@ -136,7 +136,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     );
   }
 
-  /** Waits a moment after a failure, so that members that fail together, for example behind one switch, are reported together. */
+  /** Waits briefly after a failure, so that simultaneous failures (for example, behind one switch) are reported in one event. */
   #hasFailed(id: string): void {
     this.#failed.push(id);
     if (this.#failed.length > 1) return;

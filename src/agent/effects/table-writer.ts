@@ -1,5 +1,5 @@
 // Writes changed member records to the table store in batches. The table is only a cache. A failed write is retried later. If the agent
-// stops before the retry, only its next start takes longer.
+// stops before the retry, the only cost is a slower next start.
 import type { MemberRecord } from '../../membership/member.ts';
 import { tableRetryMs, tableWriteDelayMs } from '../limits.ts';
 import type { Environment } from '../runtime/environment.ts';
@@ -36,7 +36,7 @@ export function tableWriter(
   };
 
   const schedule = () => {
-    // A full disk stays full for a while.
+    // Back off after a failure, because a full disk is unlikely to recover quickly.
     cancelTimer ??= environment.setTimer(isFailing ? tableRetryMs : tableWriteDelayMs, () => {
       writing = write().then(() => {
         cancelTimer = undefined;

@@ -47,7 +47,7 @@ export function httpServer(routes: Routes | Promise<Routes>): Server {
         const page = await answerTo(request, response, await routes);
         if (page) reply(response, page);
       } catch {
-        // The stream to a web page has already sent its headers, so it cannot report an error.
+        // An event stream has already sent its headers, so it is too late to send an error response.
         response.destroy();
       }
     },

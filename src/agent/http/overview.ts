@@ -39,7 +39,7 @@ export class OverviewFeed {
     while (!response.destroyed) {
       const message = await this.#message();
       if (!(await mayWatch())) response.destroy();
-      // A slow page skips this message.
+      // Skip this message if the client is slow.
       else if (!response.destroyed && !response.writableNeedDrain) response.write(message);
       await pause(overviewIntervalMs);
     }

@@ -1,12 +1,12 @@
-// Loads the files of the web page from src/page. The packaged programs do not include these files, so the build replaces this module with
-// one that contains them (deploy/package/page-module.ts).
+// Loads the web page's files from src/page. The packaged programs do not include these files, so the build replaces this module with one
+// that contains them (deploy/package/page-module.ts).
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 
 const textOf = (name: string) => readFileSync(new URL(`../../page/${name}`, import.meta.url), 'utf8');
 const scriptOf = (name: string) => stripTypeScriptTypes(textOf(name));
 
-/** The keys are the names under which a browser requests the files. The browser gets the scripts without their types. */
+/** Keyed by the file name that the browser requests. Scripts are served with their type annotations stripped. */
 export const pageFiles = {
   'page.html': textOf('page.html'),
   'page.css': textOf('page.css'),

@@ -1,6 +1,6 @@
 // Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
-// `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled knows who is calling, so there are no
-// passwords. Browsers and clusterctl use the same port: only connections from clusterctl begin with the HTTP/2 preface (RFC 9113, section
+// `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
+// are needed. Browsers and clusterctl use the same port: only connections from clusterctl begin with the HTTP/2 preface (RFC 9113, section
 // 3.4).
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -54,7 +54,7 @@ export class RemoteAccess {
     this.#open?.close();
   }
 
-  /** Finds out who is calling from a tailnet address. @throws Refusal if they have no access */
+  /** Identifies the caller at a tailnet address. @throws Refusal if they have no access */
   async callerAt(ip: string): Promise<Caller> {
     const { tailnet, admin } = this.#options;
     const { agent } = admin;
@@ -75,7 +75,7 @@ export class RemoteAccess {
     );
   }
 
-  /** Opens and closes the server as the settings and the address of this machine change. */
+  /** Opens and closes the server when the settings or this machine's address change. */
   async #run(): Promise<void> {
     const { agent } = this.#options.admin;
     /** The address is empty if nobody has access. */
@@ -96,7 +96,7 @@ export class RemoteAccess {
       former = { ip, version };
       const isChanged = () => situation().ip !== ip || situation().version !== version;
       await agent.until(isChanged, accessRetryMs);
-      // Wait a moment, so that the person who changed the settings still receives the response.
+      // Wait briefly, so that the user who changed the settings still receives the response.
       if (this.#open && isChanged()) await agent.until(() => false, accessChangeMs);
     }
     this.#open?.close();

@@ -18,7 +18,7 @@ export interface Site {
   readonly admin: AdminContext;
   readonly feed: OverviewFeed;
   readonly metrics: () => Promise<readonly Metric[]>;
-  /** Returns who sent the request. Rejects with a Refusal if they have no access. */
+  /** Identifies the sender of the request. Rejects with a Refusal if they have no access. */
   readonly callerOf: (request: IncomingMessage) => Promise<Caller>;
 }
 
@@ -107,7 +107,7 @@ function isOwnName(host: string): boolean {
 async function fieldsOf(request: IncomingMessage): Promise<Record<'member' | 'reason' | 'id', string>> {
   const { 'content-type': type, 'content-length': length } = request.headers;
   if (type !== 'application/json') throw invalid('bad-request', 'the content type must be application/json');
-  if (!(Number(length) <= httpBodyBytesMax)) throw invalid('bad-request', 'the request is too long');
+  if (!(Number(length) <= httpBodyBytesMax)) throw invalid('bad-request', 'the request body is too large');
   const { member = '', reason = '', id = '' } = Object(await json(request).catch(() => undefined));
   return { member: String(member), reason: String(reason), id: String(id) };
 }

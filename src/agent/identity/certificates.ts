@@ -1,5 +1,5 @@
 // Issues the node's certificates with a certificate authority that is derived from the cluster key. A TLS 1.3 handshake with such a
-// certificate proves that the peer has the cluster key, and proves the peer's node id.
+// certificate proves both the peer's node id and its possession of the cluster key.
 import 'reflect-metadata';
 import { createHash, createPublicKey, hkdfSync } from 'node:crypto';
 import {
@@ -13,14 +13,14 @@ import { keyIdOf } from './cluster-keys.ts';
 import { type Identity, privateKeyFrom } from './identity.ts';
 
 const algorithm = { name: 'Ed25519' };
-// The authority never expires, because it must last as long as the cluster key. The authority is valid from 1970, because a machine's clock
-// may start at that date.
+// The CA certificate never expires, because it must last as long as the cluster key. It is valid from 1970, because a machine's clock may
+// start at that date.
 const authorityFrom = new Date('1970-01-01T00:00:00Z');
 const authorityUntil = new Date('9999-12-31T23:59:59Z');
 
 /** Certificate and key that a node uses in handshakes. The field names match the Node.js TLS options. */
 export interface Credentials {
-  /** PEM certificate of the authority. Identical on all nodes with the same cluster key. */
+  /** PEM-encoded CA certificate. Identical on all nodes with the same cluster key. */
   readonly ca: string;
   /** PEM certificate for the node's identity key. */
   readonly cert: string;
@@ -29,7 +29,7 @@ export interface Credentials {
   readonly issuedAtMs: number;
 }
 
-/** Derives the authority from `clusterKey` (32 bytes). */
+/** Derives the CA from `clusterKey` (32 bytes). */
 async function authorityOf(clusterKey: Uint8Array) {
   const seed = new Uint8Array(hkdfSync('sha256', clusterKey, 'clusteros/ca/v1', 'ed25519', 32));
   const secret = privateKeyFrom(seed);
@@ -38,8 +38,8 @@ async function authorityOf(clusterKey: Uint8Array) {
     privateKey: secret.toCryptoKey(algorithm, true, ['sign']),
     publicKey: open.toCryptoKey(algorithm, true, ['verify']),
   };
-  // The name contains a hash of the public key. Therefore, OpenSSL reports an unknown issuer for a certificate from another cluster,
-  // instead of a broken signature.
+  // The name contains a hash of the public key. For a certificate from another cluster, OpenSSL therefore reports an unknown issuer rather
+  // than an invalid signature.
   const spki = open.export({ format: 'der', type: 'spki' });
   const subject = `CN=clusteros ${createHash('sha256').update(spki).digest('hex').slice(0, 16)}`;
   const certificate = await X509CertificateGenerator.createSelfSigned({
@@ -57,7 +57,7 @@ async function authorityOf(clusterKey: Uint8Array) {
   return { ca: certificate.toString('pem'), subject, ...keys };
 }
 
-/** Issues a certificate for `identity`. @param wallMs current time on the wall clock */
+/** Issues a certificate for `identity`. @param wallMs current wall-clock time */
 export async function issueCredentials(
   clusterKey: Uint8Array,
   identity: Identity,

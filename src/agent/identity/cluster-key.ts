@@ -1,5 +1,5 @@
-// Reads the cluster key: 32 random bytes in base64 that all nodes share. On a new machine, the key file can contain a ticket instead. A
-// ticket works only once, and only for a short time.
+// Reads the cluster key: 32 random bytes, base64-encoded and shared by all nodes. On a new machine, the key file can contain a ticket
+// instead. Tickets are single-use and short-lived.
 import { readFile, stat } from 'node:fs/promises';
 import { exitCode, StartError, usageError } from '../start-error.ts';
 
@@ -29,8 +29,7 @@ export async function readClusterKey(path: string): Promise<KeyFile> {
       ENOENT: `is missing: copy it from a member of the cluster, or create one with "clusterctl key create --out ${path}"`,
       EACCES: 'cannot be read: start the agent as root or as the owner of the file',
     };
-    const problem =
-      problems[code] ?? `cannot be read (${code}): set the path of the key file with --cluster-key`;
+    const problem = problems[code] ?? `cannot be read (${code}): specify the key file with --cluster-key`;
     throw new StartError(
       `cluster key ${path} ${problem}`,
       code === 'EACCES' ? exitCode.denied : exitCode.usage,

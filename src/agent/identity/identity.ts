@@ -1,5 +1,4 @@
-// A node's identity is an Ed25519 key, which is created at the first start and kept in the data folder. The node id is derived from this
-// key.
+// A node's identity is an Ed25519 key, which is created on first start and stored in the data folder. The node id is derived from this key.
 import {
   createHash,
   createPrivateKey,
@@ -82,7 +81,7 @@ export async function peekIdentity(dataDir: string): Promise<Identity | undefine
   return identityFrom(seed);
 }
 
-/** Reads the identity in `dataDir`, or creates it at the first start. */
+/** Reads the identity in `dataDir`, or creates it on first start. */
 export async function loadIdentity(dataDir: string): Promise<Identity> {
   const known = await peekIdentity(dataDir);
   if (known) return known;

@@ -36,7 +36,7 @@ export async function openKeyFiles(
   const save = async ({ current, former, next }: StoredKeys) => {
     const texts = { current: textOf(current), former: former.map(textOf), next: next.map(textOf) };
     await writeDurably(own, JSON.stringify(texts));
-    // While there are new keys, the current key has not changed.
+    // While new keys are pending, the current key has not changed.
     if (next.length === 0) await copy(current);
   };
   const stored = await readJson(own, storedShape, 'start the agent again');

@@ -1,10 +1,10 @@
-// Tracks the accepted connections, and limits how many each peer may have.
+// Tracks accepted connections and enforces per-peer connection limits.
 import type { TLSSocket } from 'node:tls';
 import { idIn } from '../identity/identity.ts';
 import { addressSocketsMax, memberSocketsMax, streamCloseMs } from '../limits.ts';
 
 export class AcceptedSockets {
-  /** The id of each peer, which its certificate proves. */
+  /** The authenticated peer id for each connection. */
   readonly #ids = new Map<TLSSocket, string>();
 
   /** Adds a connection. If the peer has too many connections or did not prove its id, closes the new connection and returns false. */
@@ -33,7 +33,7 @@ export class AcceptedSockets {
     setTimeout(() => socket?.destroy(), streamCloseMs).unref();
   }
 
-  /** Closes all connections of the peer `id`. */
+  /** Closes all connections from peer `id`. */
   closeAll(id: string): void {
     for (const [socket, peer] of this.#ids) if (peer === id) socket.destroy();
   }

@@ -1,5 +1,5 @@
-// Sends requests to other agents for an operator or an integration, for example to change tags or to run a command on the leader. The peer
-// must prove that it has the expected id.
+// Sends requests to other agents on behalf of an operator or an integration, for example to change tags or to run a command on the leader.
+// The peer must prove that it has the expected id.
 import type { MethodDefinition } from '@grpc/grpc-js';
 import type { DecideReply__Output } from '../../api/gen/clusteros/v1/DecideReply.ts';
 import type { DescribeCopyReply__Output } from '../../api/gen/clusteros/v1/DescribeCopyReply.ts';
@@ -89,7 +89,7 @@ export class PeerCalls {
     return this.#ask(peer, service.ExpectKey, { key: Buffer.from(key) });
   }
 
-  /** Sends a question to the integration `name` on `peer`. Returns the answer. */
+  /** Queries the integration `name` on `peer` and returns its response. */
   async ask(peer: PeerAddress, name: string, question: string, timeoutMs?: number): Promise<string> {
     return (await this.#ask(peer, service.Counterpart, { service: name, question }, timeoutMs)).answer;
   }

@@ -9,8 +9,8 @@ import { serverNameOf } from './node-credentials.ts';
 export type PeerClient = InstanceType<typeof v1.PeerService>;
 
 /**
- * Returns a client for the agent at `address` (HOST:PORT). The client connects at the first call.
- * @param onIdentity called with the id that the handshake proved; returns an Error to reject the peer
+ * Returns a client for the agent at `address` (HOST:PORT). The client connects on the first call.
+ * @param onIdentity called with the authenticated peer id; returns an Error to reject the peer
  */
 export function peerClient(
   own: Credentials,
@@ -20,7 +20,7 @@ export function peerClient(
   return new v1.PeerService(address, ...channelFor(own, onIdentity));
 }
 
-/** Returns gRPC's arguments for a client. @param onIdentity see {@link peerClient} */
+/** Returns the credentials and options for a gRPC client. @param onIdentity see {@link peerClient} */
 export function channelFor(
   { keyId, ca, cert, key }: Credentials,
   onIdentity: (id: string) => Error | undefined = () => undefined,

@@ -37,15 +37,19 @@ function checked<Value>(value: Value, isValid: boolean, problem: string): Value 
 const atMost = (value: number, most: number, name: string) =>
   checked(value, value >= 0 && value <= most, `${name} is not between 0 and ${most}`);
 const count = (value: number, name: string) =>
-  checked(value, Number.isSafeInteger(value) && value >= 0, `${name} is not a whole number below 2^53`);
+  checked(
+    value,
+    Number.isSafeInteger(value) && value >= 0,
+    `${name} is not a non-negative integer below 2^53`,
+  );
 const checksumIn = (value: string) =>
-  checked(value, /^[0-9a-f]{8}$/.test(value), 'a checksum is not 8 hex digits');
+  checked(value, /^[0-9a-f]{8}$/.test(value), 'checksum is not 8 hex digits');
 const text = (value: string, name: string) =>
   checked(value, value.length <= textLengthMax, `${name} is longer than ${textLengthMax} characters`);
 const id = (value: string, name: string) =>
   checked(value, /^[0-9a-f]{32}$/.test(value), `${name} is not a valid ID`);
 const addressIn = (value: string) =>
-  checked(value, isAddress(text(value, 'address')), 'an address is not HOST:PORT');
+  checked(value, isAddress(text(value, 'address')), 'address is not in HOST:PORT format');
 const list = <Item>(values: readonly Item[], name: string) =>
   checked(values, values.length <= listLengthMax, `${name} has more than ${listLengthMax} entries`);
 
@@ -102,12 +106,12 @@ const base64 = (text: string) => Buffer.from(text, 'base64');
 export function decodeFrame(frame: Frame__Output): PeerMessage {
   const { body } = frame;
   const content = body && body !== 'hello' && frame[body];
-  if (!content) throw new FrameError('a frame is empty or uses a newer protocol version', true);
+  if (!content) throw new FrameError('the frame is empty or uses a newer protocol version', true);
   const kind = body.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`);
   const fields = Object.entries(content).map(([name, value]) => [name, fieldIn(name, value)]);
   const message = { kind, ...Object.fromEntries(fields) };
   checkOrder(message);
-  // Every election message names the cluster, and no membership message does.
+  // Only election messages carry a cluster id, and they always do.
   return { layer: 'clusterId' in content ? 'election' : 'membership', message } as PeerMessage;
 }
 
@@ -138,7 +142,7 @@ function checkOrder({ prevLogIndex = 0, entries = [] }: { prevLogIndex?: number;
     checked(
       index,
       index === prevLogIndex + 1 + at,
-      `log entry ${index} arrived instead of ${prevLogIndex + 1 + at}`,
+      `expected log entry ${prevLogIndex + 1 + at}, but received ${index}`,
     );
 }
 

@@ -1,4 +1,4 @@
-// The requests that members send to each other for an operator or an integration.
+// The requests that members send to each other on behalf of an operator or an integration.
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { PeerServiceHandlers } from '../../api/gen/clusteros/v1/PeerService.ts';
 

@@ -57,7 +57,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
       refuse('protocol', `the address is outside the network of ${boundIp}`);
       return;
     }
-    // Start the handshake only at the first byte, because a TCP probe sends nothing.
+    // Wait for the first byte before starting the handshake, because a TCP probe sends nothing.
     socket.setTimeout(handshakeTimeoutMs, () => socket.destroy());
     await once(socket, 'readable');
     socket.setTimeout(0);
@@ -66,7 +66,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
       return;
     }
     const refusal = await options.refusalOf(source);
-    // A handshake on a closed connection would only fail after its time limit, and would be reported.
+    // A handshake on a closed connection would time out and be reported as a failure.
     if (socket.destroyed) return;
     if (refusal !== '') refuse('device', refusal);
     else if (!limit.admits(source)) socket.destroy();
@@ -145,7 +145,7 @@ async function shakeHands(
     else if (!/ECONNRESET|EPIPE|socket hang up|disconnected before/i.test(`${message} ${code}`))
       refuse('protocol', `the TLS handshake failed: ${message}`);
     // A peer that rejects this node's certificate closes the connection without an alert, because the Node.js TLS client sends none. Do not
-    // report connections without any data.
+    // report connections that exchanged no data.
     else if (socket.bytesRead > 0 && socket.bytesWritten > 0)
       refuse(
         'key-refused',
@@ -160,7 +160,7 @@ function listenError({ code = '', message }: NodeJS.ErrnoException, address: str
     EADDRINUSE:
       'the port is in use. Run "node-agent status" to see whether another agent is running, or choose another port with --bind',
     EADDRNOTAVAIL:
-      'this machine does not have this address. Run "tailscale status" to check the tailnet, or choose another address with --bind',
+      'the address is not assigned to this machine. Run "tailscale status" to check the tailnet, or choose another address with --bind',
     EACCES: 'permission denied. Choose a port above 1023 with --bind',
   };
   const problem = problems[code];

@@ -16,7 +16,7 @@ export type Call = ClientDuplexStream<Frame, Frame__Output> | ServerDuplexStream
 
 /** How a stream was opened, and how to end it. */
 export interface StreamSide {
-  /** Id of the peer, proved by its certificate. */
+  /** Peer id, authenticated by its certificate. */
   readonly id: string;
   readonly dialledByUs: boolean;
   readonly call: Call;
@@ -54,7 +54,7 @@ export class PeerStream {
   #unsentBytes = 0;
   #isOpen = true;
 
-  /** @param allUnsent counts the bytes that all streams of this node have not sent yet */
+  /** @param allUnsent total number of unsent bytes across all of this node's streams */
   constructor(side: StreamSide, epoch: number, allUnsent: { bytes: number }) {
     this.side = side;
     this.epoch = epoch;
@@ -73,7 +73,7 @@ export class PeerStream {
     return dialledByUs === former.side.dialledByUs || dialledByUs === own < id;
   }
 
-  /** Sends the frame that `encode` returns. If the peer reads too slowly, encodes and sends nothing, and returns false. */
+  /** Sends the frame that `encode` returns. If the peer is reading too slowly, returns false without calling `encode`. */
   send(encode: () => Frame): boolean {
     const isFull = this.#unsentBytes > streamBufferBytesMax || this.#allUnsent.bytes > streamsBufferBytesMax;
     if (isFull && this.#unsentBytes > streamBufferBytesMin) return false;
@@ -91,8 +91,8 @@ export class PeerStream {
   }
 
   /**
-   * Starts passing everything that arrives from the peer to `listener`. No event follows `gone` or a call to `close`. `rejected` is called
-   * for a frame that cannot be decoded.
+   * Starts delivering the peer's messages to `listener`. No events are delivered after `gone` or `close`. `rejected` is called for a frame
+   * that cannot be decoded.
    */
   listen(listener: {
     message(message: PeerMessage): void;
@@ -113,7 +113,7 @@ export class PeerStream {
         message = decodeFrame(frame);
       } catch (error) {
         listener.rejected((error as Error).message);
-        // A newer agent may send messages that this agent does not know, so keep the stream open.
+        // A newer agent may send messages that this agent does not recognise, so keep the stream open.
         if (!(error instanceof FrameError && error.isNewer)) gone('closed');
         return;
       }

@@ -1,4 +1,4 @@
-// Runs the reconciler of one role group on this machine, after each change and periodically. Never runs two passes at the same time.
+// Runs the reconciler of one role group on this machine, after each change and periodically. Passes never overlap.
 import type { ClusterView, ServiceReport } from '../../integrations/cluster-view.ts';
 import type { RoleGroup } from '../../integrations/integration.ts';
 import { SerialQueue } from '../../integrations/serial.ts';

@@ -1,6 +1,6 @@
 // The lease for exclusive roles. This node may act in an exclusive role only while the lease is valid. If the role has already moved to
-// another node, that node waits until this lease must have expired, or until this node has released the role. The role lease is based on
-// the election lease (election/lease.ts).
+// another node, that node waits until this lease is guaranteed to have expired, or until this node has released the role. The role lease is
+// based on the election lease (election/lease.ts).
 import type { Assignment } from '../../election/cluster-state.ts';
 import type { RoleLeaseView } from '../../integrations/cluster-view.ts';
 import { roleLeaseAloneMs, roleLeaseMs, roleLeaseRenewMs } from '../../integrations/limits.ts';
@@ -11,9 +11,9 @@ export interface RoleLeaseOptions {
   readonly self: string;
   readonly environment: Pick<Environment, 'nowMs' | 'setTimer'>;
   readonly membership: Pick<Membership, 'record'>;
-  /** Called when the lease expires, for each service whose exclusive role this node has or has just lost. */
+  /** Called when the lease expires, for each service whose exclusive role this node holds or has just lost. */
   readonly onLapse: (service: string) => void;
-  /** Called periodically while the lease is valid, with the services whose exclusive role this node has. */
+  /** Called periodically while the lease is valid, with the services whose exclusive role this node holds. */
   readonly onRenewed: (services: ReadonlySet<string>) => void;
 }
 
@@ -31,7 +31,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
   const startedAtMs = nowMs();
   /** When this process learnt of each exclusive assignment, by token. */
   const knownSinceMs = new Map<number, number>();
-  /** Functions that cancel the timer for the end of the lease, by service. */
+  /** Cancel functions for the lease expiry timers, keyed by service. */
   const timers = new Map<string, () => void>();
   let untilMs = Number.NEGATIVE_INFINITY;
   let renewedAtMs = Number.NEGATIVE_INFINITY;

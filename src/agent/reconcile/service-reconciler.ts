@@ -1,6 +1,6 @@
 // Runs the services that are assigned to this node, and stops exclusive roles as soon as their lease expires. On the leader, also asks each
-// integration which decisions are due, and proposes them. Uses only committed state, so that a new leader continues where the old leader
-// stopped.
+// integration which decisions are due, and proposes them. Uses only committed state, so that a new leader resumes where the old leader left
+// off.
 import type { ClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
@@ -104,7 +104,7 @@ export class ServiceReconciler {
     }
   }
 
-  /** Hands over the exclusive roles of this node and prevents further passes. */
+  /** Hands over this node's exclusive roles and prevents further passes. */
   async stop(): Promise<void> {
     const { options, environment, log } = this.#context;
     this.#isClosed = true;
@@ -133,7 +133,7 @@ export class ServiceReconciler {
     this.#context.membershipQueue.submit({ kind: 'describe', change: { services } });
   }
 
-  /** Stops the exclusive role of `service` at once, because the role lease has expired. */
+  /** Stops the exclusive role of `service` immediately, because the role lease has expired. */
   #onLapse(service: string): void {
     const { options, environment, log, onFatal } = this.#context;
     const integration = options.integrations.find(({ name }) => name === service);
@@ -146,7 +146,7 @@ export class ServiceReconciler {
     }, onFatal);
   }
 
-  /** On the leader, proposes the decisions that are due now, or after the current ones. */
+  /** On the leader, proposes pending decisions, either immediately or after the current batch. */
   #drive(): void {
     const { options, environment, consensus, onFatal } = this.#context;
     this.#cancelSettle();

@@ -20,7 +20,7 @@ export interface StateCopiesOptions {
   readonly rules: FolderRules;
   /** Opens a connection to a peer. */
   readonly link: (peer: PeerAddress) => StateLink;
-  /** Asks a peer which copy it has. */
+  /** Queries a peer for the version of its copy. */
   readonly describe: (peer: PeerAddress) => Promise<CopyName>;
   readonly nowMs: () => number;
   readonly wallMs: () => number;
@@ -60,7 +60,7 @@ export class StateCopies implements Copies {
     this.#store = store;
   }
 
-  /** Opens the copy on the disk. Reports and ignores a damaged copy. */
+  /** Opens the on-disk copy. Reports and ignores a damaged copy. */
   static async open(options: StateCopiesOptions): Promise<StateCopies> {
     const store = await CopyStore.open(options.folder);
     if (store.damage !== undefined) options.onProblem(store.damage);
@@ -101,7 +101,7 @@ export class StateCopies implements Copies {
     const token = this.served?.token ?? held.token;
     if (token < held.token)
       throw new Error(
-        `the peer's state has fencing token ${token}, but this node's copy has the later token ${held.token}`,
+        `the peer's state has fencing token ${token}, but this node's copy has the newer token ${held.token}`,
       );
     const sent = this.#standbys.get(id)?.sent;
     const standby: Standby = { held, heardAtMs: this.#options.nowMs(), sent };
@@ -151,7 +151,7 @@ export class StateCopies implements Copies {
     });
   }
 
-  /** Stores the folder's final state, and waits a moment for the standbys to fetch it. */
+  /** Stores the folder's final state, and waits briefly for the standbys to fetch it. */
   release(): Promise<void> {
     return this.#queue.run(async () => {
       await this.#source?.of.stop();
@@ -168,7 +168,7 @@ export class StateCopies implements Copies {
     if (holder) this.#copyFrom(holder);
   }
 
-  /** Copies each new state of `holder`, until this node follows another one. */
+  /** Replicates each new state from `holder` until this node switches to another holder. */
   async #copyFrom(holder: PeerAddress): Promise<void> {
     const { link, setTimer, onProblem } = this.#options;
     let problem = '';

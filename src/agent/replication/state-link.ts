@@ -7,7 +7,7 @@ import { contentSilenceMs, contentsPerCallMax, stateSilenceMs } from '../limits.
 import type { PeerClient } from '../peers/client.ts';
 import { manifestFrom } from './manifest-parts.ts';
 
-/** A connection to one peer, for one call at a time. Each call rejects if the peer cannot be reached. */
+/** A connection to one peer that handles one call at a time. Each call rejects if the peer cannot be reached. */
 export class StateLink {
   readonly #client: Promise<PeerClient>;
   readonly #setTimer: (delayMs: number, run: () => void) => () => void;
@@ -79,7 +79,7 @@ export class StateLink {
     const call = open(client);
     this.#call = call;
     const limit = () =>
-      this.#setTimer(silenceMs, () => call.destroy(new Error('no message arrived in time')));
+      this.#setTimer(silenceMs, () => call.destroy(new Error('timed out waiting for a message')));
     let cancelLimit = limit();
     try {
       for await (const message of call) {

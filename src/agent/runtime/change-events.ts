@@ -67,7 +67,7 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
   for (const { service, role, node, token } of after.assignments) {
     if (token <= newest) continue;
     const member = nameIn(node);
-    const message = `${member} was assigned the role ${service} ${role}`;
+    const message = `${member} was assigned the ${service} ${role} role`;
     log.report('service.assigned', message, { member, fields: { service, role, token } });
   }
   for (const operation of after.operations) {

@@ -1,4 +1,4 @@
-// The leader, the voters and the cluster state as this node knows them, and requests to change them.
+// This node's view of the leader, the voters and the cluster state, and requests to change them.
 import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import type { Election } from '../../election/election.ts';
@@ -12,7 +12,7 @@ import type { WorkQueue } from './work-queue.ts';
 export interface Leadership {
   readonly role: Role;
   readonly term: number;
-  /** Id; empty when no leader is known. */
+  /** Leader id; empty when no leader is known. */
   readonly leader: string;
   /** Monotonic time at which this leader and term were first seen. */
   readonly sinceMs: number;
@@ -31,7 +31,7 @@ export class Consensus {
   configuration: Configuration;
   leadership: Leadership;
   appliedIndex: number;
-  /** For the operator: why this node has not joined a cluster yet. */
+  /** Operator-facing explanation of why this node has not joined a cluster yet. */
   waitingText = '';
   readonly #core: Election;
   readonly #queue: WorkQueue<ElectionInput>;
@@ -71,8 +71,8 @@ export class Consensus {
   }
 
   /**
-   * Transfers leadership from this node to a voter (id; empty for the most up-to-date one). Resolves with undefined once this node no
-   * longer leads, or with the reason if it still does.
+   * Transfers leadership from this node to a voter (id; empty for the most up-to-date one). Resolves with undefined once this node has
+   * stepped down, or with the reason if the transfer fails.
    */
   async handOver(target: string): Promise<string | undefined> {
     return (await this.#ask(request => ({ kind: 'transfer', request, target }))).refused;

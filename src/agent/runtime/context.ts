@@ -44,6 +44,6 @@ export interface AgentContext {
   readonly electionQueue: WorkQueue<ElectionInput>;
   readonly consensus: Consensus;
   readonly nameOf: (id: string) => string;
-  /** Stops the agent, because it cannot continue. */
+  /** Stops the agent after an unrecoverable error. */
   readonly onFatal: (error: unknown) => void;
 }

@@ -23,7 +23,7 @@ export type UnreachableReason =
   | 'clock'
   /** The tailnet does not allow a peer at this address. */
   | 'device'
-  /** The peer's tailnet device is not the one that the peer or its record names. */
+  /** The peer's tailnet device does not match the device named by the peer or its record. */
   | 'other-device'
   | 'protocol'
   | 'duplicate'
@@ -37,7 +37,7 @@ export interface PeerRefusal {
   readonly address: string;
   readonly reason: UnreachableReason;
   readonly detail: string;
-  /** Id that the peer proved in the handshake; empty if the connection failed earlier. */
+  /** Peer id authenticated in the handshake; empty if the connection failed earlier. */
   readonly id?: string;
 }
 
@@ -60,7 +60,7 @@ export type TransportEvent =
 /** The first message on a stream, in which a node introduces itself. */
 export interface Greeting {
   readonly epoch: number;
-  /** Random for each boot. It distinguishes this process from a clone with the same epoch. */
+  /** Random per-boot value that distinguishes this process from a clone with the same epoch. */
   readonly boot: string;
   readonly name: string;
   /** HOST:PORT on which the node listens. */
@@ -79,7 +79,7 @@ export interface PeerTransport {
   probeTcp(address: string): void;
   /** Closes the stream to `id`. The peer sees `closed`, not `reset`; this side gets no event. */
   disconnect(id: string): void;
-  /** Like {@link disconnect}, but also closes all other connections of `id`. */
+  /** Like {@link disconnect}, but also closes all other connections from `id`. */
   expel(id: string): void;
   /** Sends a message. Drops the message if there is no stream or the send buffer is full. Other messages arrive in order. */
   send(to: string, message: PeerMessage): void;
@@ -96,8 +96,8 @@ export interface Environment {
   random(): number;
   secretBytes(count: number): Uint8Array;
   /**
-   * Calls `run` once after `delayMs`, but first delivers all messages that have arrived by then. Otherwise, a peer would count as silent
-   * although its response is already waiting in a socket. The returned function cancels the timer.
+   * Calls `run` once after `delayMs`, but first delivers all messages that have arrived by then. Otherwise, a peer would be considered
+   * unresponsive even though its response is already waiting in a socket. The returned function cancels the timer.
    */
   setTimer(delayMs: number, run: () => void): () => void;
   readonly seal: Seal;

@@ -1,11 +1,11 @@
-// The events of this agent. The names are the same in the log, in `clusterctl events` and in the docs. Only the latest events stay in
-// memory.
+// This agent's event log. The log output, `clusterctl events` and the docs all use the same event names. Only the most recent events are
+// kept in memory.
 import { eventsMax } from '../limits.ts';
 
-/** All events with their usual level and their meaning. docs/reference.md lists them. */
+/** All events with their default level and description. docs/reference.md lists them. */
 export const events = {
   'agent.ready': ['info', 'The agent has joined a cluster and is ready.'],
-  'agent.waiting': ['info', 'The agent has not joined a cluster yet; the message says why.'],
+  'agent.waiting': ['info', 'The agent has not joined a cluster yet; the message gives the reason.'],
   'agent.stopping': ['info', 'The agent is stopping and notifying the other members.'],
   'agent.stalled': ['warn', 'The agent was stalled, for example because the machine is overloaded.'],
   'agent.expelled': ['error', 'This node no longer belongs to the cluster, and its agent is stopping.'],
@@ -22,8 +22,8 @@ export const events = {
   'member.failed': ['warn', 'A member failed.'],
   'members.failed-together': ['error', 'Several members failed at the same time.'],
   'member.left': ['info', "A member's agent was stopped."],
-  'member.refuted': ['warn', 'A suspect member has shown that it is alive.'],
-  'member.disbelieved': ['warn', 'This node rejected a record about a member.'],
+  'member.refuted': ['warn', 'A suspect member has confirmed that it is alive.'],
+  'member.disbelieved': ['warn', 'This node rejected a member record.'],
   'member.too-old': ['warn', 'A member is running an agent that is too old for the cluster.'],
   'member.log-lost': ['error', 'A member lost log entries that it had acknowledged.'],
   'node.admitted': ['info', 'A node became a member.'],
@@ -48,20 +48,20 @@ export const events = {
   'service.ready': ['info', 'A service role is ready.'],
   'service.warned': ['warn', 'A service role is ready, but has a problem.'],
   'service.failed': ['warn', 'A service role is failing; the message contains the fix.'],
-  'service.drained': ['info', 'A drained member has no more jobs (SLURM) or pods (Kubernetes).'],
+  'service.drained': ['info', 'A drained member has no remaining jobs (SLURM) or pods (Kubernetes).'],
   'service.lapsed': ['warn', 'This node stopped an exclusive role, because the role lease expired.'],
   'service.withdrawn': ['info', 'This node was removed from the cluster and stopped its services.'],
   'service.stop-failed': ['error', 'This node could not stop an exclusive role cleanly.'],
   'operation.started': ['info', 'The leader started an operation, such as setting up a service role.'],
-  'operation.advanced': ['info', 'An operation finished a step.'],
+  'operation.advanced': ['info', 'An operation completed a step.'],
   'operation.done': ['info', 'An operation finished.'],
-  'operation.failed': ['error', 'An operation failed; the message says why.'],
+  'operation.failed': ['error', 'An operation failed; the message gives the reason.'],
   'job.recovered': ['warn', 'ClusterOS resubmitted a job that SLURM had not saved, and put it on hold.'],
   'job.lost': ['error', 'ClusterOS could not resubmit a job that SLURM had not saved.'],
   'peer.key-refused': ['error', 'A peer has a different cluster key.'],
   'peer.turned-away': ['warn', 'This node rejected a connection.'],
   'peer.other-device': ['error', "Another tailnet device is using a member's identity."],
-  'access.failed': ['warn', 'Users cannot reach this member over the tailnet; the message says why.'],
+  'access.failed': ['warn', 'Users cannot reach this member over the tailnet; the message gives the reason.'],
   'tailnet.changed': ['info', "This node's tailnet address or the list of tailnet devices changed."],
   'tailnet.warned': ['warn', 'Tailscale has a problem; the message contains the fix.'],
 } as const satisfies Readonly<Record<string, readonly [EventLevel, string]>>;
@@ -83,7 +83,7 @@ export interface ClusterEvent {
   readonly fields: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** The details of an event; the defaults are no member, the usual level of the event, and no fields. */
+/** Optional event details. If `level` is omitted, the event's default level is used. */
 export type EventDetails = Partial<Pick<ClusterEvent, 'member' | 'level' | 'fields'>>;
 
 export class EventLog {

@@ -25,12 +25,12 @@ export class PeerProblems {
     this.#context = context;
   }
 
-  /** Records that a peer has the same key, which proves that this node's key is right. */
+  /** Records that a peer has the same key, which proves that this node's key is correct. */
   met(): void {
     this.#hasMet = true;
   }
 
-  /** Handles a connection that failed. @param found addresses of the discovered peers */
+  /** Handles a failed connection attempt. @param found addresses of the discovered peers */
   unreachable({ reason, address, detail, id = '' }: PeerRefusal, found: readonly string[]): void {
     const { options, onFatal } = this.#context;
     if (reason === 'other-device') this.#otherDevice(id, address, detail);
@@ -108,11 +108,11 @@ export class PeerProblems {
     onFatal(new StartError(message, exitCode.denied));
   }
 
-  /** Reports a problem, but not more than once in `problemRepeatMs`. @param about id of the member that the event is about */
+  /** Reports a problem, at most once per `problemRepeatMs`. @param about id of the member that the event is about */
   #report(event: EventName, message: string, fields: Record<string, string | number> = {}, about = ''): void {
     const { log, environment, nameOf } = this.#context;
     const nowMs = environment.nowMs();
-    // The port of a caller changes with each attempt.
+    // The caller's source port changes with each attempt.
     const key = `${event} ${message.replace(/:\d+\b/g, '')}`;
     if (nowMs - (this.#reportedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < problemRepeatMs) return;
     if (this.#reportedAtMs.size >= problemsRememberedMax) this.#reportedAtMs.clear();

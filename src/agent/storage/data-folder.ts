@@ -1,4 +1,4 @@
-// Creates and checks the data folder, and opens the stores in it. Rejects a folder that is not writable or that another agent uses.
+// Creates and checks the data folder, and opens the stores in it. Rejects a folder that is not writable or is in use by another agent.
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -46,7 +46,7 @@ export async function openStores(dataDir: string, onTable: (what: string) => voi
   return { logStore, tableStore };
 }
 
-/** Opens the log in a data folder. @throws StartError if another agent uses the log; LogStoreError as in `openLogStore` */
+/** Opens the log in a data folder. @throws StartError if another agent is using the log; LogStoreError as in `openLogStore` */
 export function openLogIn(dataDir: string): Promise<LogStore> {
   return openLogStore(join(dataDir, 'log')).catch(async error => {
     throw (await lockedBy(dataDir, error)) ?? error;

@@ -1,4 +1,4 @@
-// Writes small files in the data folder. After a crash, each file has either its complete old content or its complete new content.
+// Atomically writes small files in the data folder. After a crash, each file contains either the old or the new content, never a mix.
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { z } from 'zod';
@@ -17,7 +17,7 @@ export async function writeDurably(path: string, data: string): Promise<void> {
   } catch (error) {
     const { code = (error as Error).message } = error as NodeJS.ErrnoException;
     const fix = code === 'ENOSPC' ? 'free some space on its disk' : 'check its folder and its disk ("dmesg")';
-    throw new StartError(`${path} cannot be written (${code}): ${fix}, then start the agent again`);
+    throw new StartError(`cannot write ${path} (${code}): ${fix}, then start the agent again`);
   }
 }
 
@@ -28,7 +28,7 @@ export async function readIfThere(path: string): Promise<string | undefined> {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new StartError(
-      `${path} cannot be read (${(error as Error).message}): start the agent as the owner of its data folder`,
+      `cannot read ${path} (${(error as Error).message}): start the agent as the owner of its data folder`,
     );
   }
 }

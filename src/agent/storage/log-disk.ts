@@ -1,4 +1,4 @@
-// Measures the free space of the data folder's disk, and keeps a reserve file that can be deleted when the disk is full.
+// Measures free space on the data folder's disk, and keeps a reserve file that can be deleted when the disk is full.
 import { rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskNeededBytes, diskReserveBytes } from '../limits.ts';
@@ -12,7 +12,7 @@ export interface LogDisk {
   release(): Promise<void>;
 }
 
-/** Returns the disk of `dataDir`. The folder must exist. */
+/** Returns the disk containing `dataDir`. The folder must exist. */
 export function logDiskOf(dataDir: string): LogDisk {
   const reserve = join(dataDir, 'reserve');
   return {
@@ -33,14 +33,16 @@ export function logDiskOf(dataDir: string): LogDisk {
   };
 }
 
-/** Makes sure that the log can be opened, if necessary by deleting the reserve file. @throws StartError if the disk is still full */
+/**
+ * Ensures that there is enough space to open the log, deleting the reserve file if necessary. @throws StartError if the disk is still full
+ */
 export async function makeRoom(disk: LogDisk, dataDir: string): Promise<void> {
   if ((await disk.freeBytes()) >= diskNeededBytes) return;
   await disk.release();
   const bytes = await disk.freeBytes();
   if (bytes >= diskNeededBytes) return;
   throw new StartError(
-    `the disk that contains data folder ${dataDir} is full (${Math.floor(bytes / 1024)} KiB left): free ${diskNeededBytes / 1024 / 1024} MiB ` +
+    `the disk containing the data folder ${dataDir} is full (${Math.floor(bytes / 1024)} KiB left): free ${diskNeededBytes / 1024 / 1024} MiB ` +
       'and start the agent again. No data has been lost',
   );
 }

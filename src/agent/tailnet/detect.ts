@@ -41,11 +41,11 @@ export async function detectTailnet(
   const ip = hostOf(values.bind);
   if (sources.bind !== 'default' && isIP(ip) > 0 && !isTailnetAddress(ip) && !isAnyAddress(ip))
     throw usageError(
-      `setting bind (from ${sources.bind}) is ${values.bind}, which is outside the tailnet, but integrations.tailscale.enabled is true: remove one of these settings`,
+      `bind is set to ${values.bind} (from ${sources.bind}), which is outside the tailnet, but integrations.tailscale.enabled is true: remove one of these settings`,
     );
   if (!(await isInstalled(values, host)))
     throw usageError(
-      `setting integrations.tailscale.enabled is true, but neither tailscaled nor its socket ${socket} exists: install Tailscale, or set integrations.tailscale.enabled to auto`,
+      `integrations.tailscale.enabled is true, but neither tailscaled nor its socket ${socket} exists: install Tailscale, or set integrations.tailscale.enabled to auto`,
     );
   return new TailnetWatcher({
     ...clocks,

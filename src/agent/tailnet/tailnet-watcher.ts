@@ -31,7 +31,7 @@ export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wall
 }
 
 export interface TailnetState {
-  /** This machine's progress towards a working tailnet; undefined until tailscaled has been asked. */
+  /** This machine's progress towards a working tailnet; undefined until tailscaled has been queried. */
   readonly stage?: Stage;
   /** The tailnet address of this machine; empty if there is none. */
   readonly ip: string;
@@ -116,13 +116,13 @@ export class TailnetWatcher implements PeerGate {
       const refusals = await Promise.all(addresses.map(({ address }) => this.refusalOf(address)));
       return refusals.find(each => each !== '') ?? '';
     } catch (error) {
-      return `host name ${name} cannot be resolved (${(error as NodeJS.ErrnoException).code})`;
+      return `cannot resolve host name ${name} (${(error as NodeJS.ErrnoException).code})`;
     }
   }
 
   mismatchOf(ip: string, device: string): string {
     const known = this.#whois.get(ip);
-    // The address of a host name may have just changed.
+    // A host name may have just started resolving to a different address.
     if (!known) return `tailscaled has not identified ${ip} yet`;
     const { found } = known;
     if (device === '' || !found || found.stableId === device) return '';
