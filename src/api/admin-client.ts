@@ -12,7 +12,7 @@ import type { AdminServiceClient } from './gen/clusteros/v1/AdminService.ts';
 
 /** Maximum size of a reply, enough for several thousand members or events. gRPC's default of 4 MiB could be too small. */
 const replyBytesMax = 32 * 1024 * 1024;
-/** If the agent stops or hangs, a stream fails within the sum of these two times. */
+/** If the agent stops or hangs, streams fail within the keepalive interval plus the keepalive timeout. */
 const keepaliveIntervalMs = 10_000;
 const keepaliveTimeoutMs = 5000;
 /** Interval between attempts to reconnect to the agent. gRPC's default interval grows to two minutes. */
@@ -22,7 +22,8 @@ const connectNoticeMs = 100;
 /** Metadata key for the reason code of a rejected call. */
 export const reasonKey = 'clusteros-reason';
 /**
- * Metadata key for the name of the local user, for the history. Only root can open the agent's socket, so the agent trusts this name.
+ * Metadata key for the local user's name, which is recorded in the history. Only root can open the agent's socket, so the agent trusts this
+ * name.
  */
 export const userKey = 'clusteros-user';
 
@@ -99,9 +100,9 @@ const streams: ReadonlySet<string> = new Set(['watchMembers', 'watchOperations',
 type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
 
 /**
- * Creates a client for the agent at `endpoint`. The client connects at the first call, and reconnects after a lost connection.
+ * Creates a client for the agent at `endpoint`. The client connects on the first call and reconnects if the connection is lost.
  * @param endpoint `unix:PATH`, or `tcp:MEMBER,MEMBER,...` for any of these members on the tailnet
- * @param timeoutMs timeout of each call; for a watch, it limits only the time to connect
+ * @param timeoutMs per-call timeout; for watches, applies only to establishing the connection
  * @param user name of the local user, for the cluster history
  * @param onDelay called if connecting takes a while
  */
@@ -138,7 +139,7 @@ export function openAdminClient(
     request: { readonly follow?: boolean },
   ): AsyncGenerator<unknown, void> {
     const isEndless = name.startsWith('watch') || request.follow === true;
-    // The stream may be silent for hours, so a call with a timeout first proves that the agent is responding.
+    // The stream may be silent for hours, so first check that the agent is responding, using a call that has a timeout.
     if (isEndless) await ask('version', {});
     const { client, metadata, errorFrom } = await connected();
     const options = isEndless ? {} : deadline();
@@ -160,11 +161,11 @@ export function openAdminClient(
   }
 
   const close = () => void connection?.then(({ client }) => client.close());
-  // The method names are not known yet, because gRPC and the definitions are loaded only at the first call.
+  // The method names are not known yet, because gRPC and the definitions are loaded lazily on the first call.
   return new Proxy({} as AdminClient, {
     get(_target, name) {
       if (name === 'close') return close;
-      // Otherwise, a promise could not resolve with a client.
+      // The client must not look like a thenable, or promises could not resolve with it.
       if (name === 'then') return undefined;
       const call = streams.has(String(name)) ? stream : ask;
       return (request: object = {}) => call(String(name), request);

@@ -1,4 +1,5 @@
-// Exits the process without losing output that a pipe has not accepted yet. A pipe buffers at most 64 KiB of unread output (pipe(7)).
+// Exits the process after flushing any output that is still waiting to be written to a pipe. A pipe buffers at most 64 KiB of unread output
+// (pipe(7)).
 
 export async function endProcess(exitCode = process.exitCode): Promise<never> {
   const streams = [process.stdout, process.stderr];

@@ -19,7 +19,7 @@ export interface Check {
   readonly fix: string;
 }
 
-/** The overall result: `settling` means that all problems are expected to disappear soon without any action. */
+/** The overall result: `settling` means that all problems are expected to resolve on their own shortly. */
 export type Verdict = 'healthy' | 'settling' | 'degraded';
 
 export interface Health {
@@ -65,8 +65,8 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 }
 
 /**
- * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. If the leader itself sends a reply
- * without a confirmation, it may have lost its majority. If another node sends such a reply, the confirmation may just be late.
+ * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. An unconfirmed reply from the leader
+ * itself means that it may have lost its majority. On other nodes, the confirmation may just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
@@ -83,7 +83,7 @@ function leaderCheck(leader: LeaderReply__Output | AdminError, { id }: StatusRep
   return check('leader', 'ok', `${leader.name}, term ${leader.term}, for ${spanText(leader.sinceMs)}`);
 }
 
-/** A member that has left on purpose is not a problem. */
+/** Ignores members that left the cluster gracefully. */
 function membersCheck(members: readonly Member__Output[]): Check {
   const here = members.filter(({ admitted, state }) => admitted && state !== 'left');
   if (here.length === 0) return check('members', 'none', 'no node has been admitted yet');
@@ -123,7 +123,7 @@ function votersCheck({ voters, votersAnswering, quorum }: StatusReply__Output): 
   return check('voters', 'reduced', detail, 'Run "clusterctl voters", and start the missing voters.');
 }
 
-/** There can be two clusters with the same key if the network was split when they started, or if the old voters return after a recovery. */
+/** Two clusters can share a key if they started during a network partition, or if the old voters return after a recovery. */
 function conflictChecks({ otherClusters, clusterId }: StatusReply__Output): Check[] {
   if (otherClusters.length === 0 || clusterId === '') return [];
   const detail = `another cluster has the same key: ${someOf(otherClusters)}`;
@@ -145,7 +145,7 @@ function operationsCheck(status: StatusReply__Output, operations: readonly Opera
 }
 
 function serviceChecks(members: readonly Member__Output[]): Check[] {
-  // Skip dead members: `membersCheck` already reports them, and their last service reports are outdated.
+  // Skip dead members: `membersCheck` already reports them, and their last service reports are stale.
   const reports = members
     .filter(({ state }) => state !== 'dead' && state !== 'left')
     .flatMap(member => activeReports(member).map(report => ({ ...report, member: member.name })));
@@ -167,7 +167,7 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
   });
 }
 
-/** A newer agent may report states that this version does not know. They count as `starting`, never as `ready`. */
+/** A newer agent may report states that this version does not recognise. These count as `starting`, never as `ready`. */
 function levelOf({ state, reason }: ServiceReport__Output): string {
   if (state === 'ready') return reason === '' ? 'ready' : 'warning';
   return ['failing', 'draining', 'drained', 'released', 'absent'].includes(state) ? state : 'starting';
@@ -175,7 +175,7 @@ function levelOf({ state, reason }: ServiceReport__Output): string {
 
 const worstFirst = ['failing', 'starting', 'draining', 'drained', 'warning', 'ready', 'released', 'absent'];
 
-/** Returns the worst report of a member for each service. A member can have several roles in a service, with one report for each role. */
+/** Returns a member's worst report for each service. A member can have several roles in a service, each with its own report. */
 export function worstReports({ services }: Member__Output): ServiceReport__Output[] {
   const rank = (report: ServiceReport__Output) => worstFirst.indexOf(levelOf(report));
   return [...Map.groupBy(services, ({ service }) => service).values()].flatMap(reports =>
@@ -183,7 +183,7 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
   );
 }
 
-/** Returns the worst reports, without the services in which the member has no role or whose programs are not installed. */
+/** Returns the worst reports, excluding services in which the member has no role or whose programs are not installed. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   return worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
 }

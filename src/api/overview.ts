@@ -1,4 +1,4 @@
-// Combines the agent's replies into one picture of the cluster, for the web page and `clusterctl top`. Has no side effects.
+// Combines the agent's replies into a single view of the cluster, for the web page and `clusterctl top`. Has no side effects.
 import type { Event__Output } from './gen/clusteros/v1/Event.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
@@ -11,7 +11,7 @@ export interface OverviewMember {
   readonly name: string;
   /** The state of the member. For a drained member that is up, `draining` while it still has work, and then `drained`. */
   readonly state: string;
-  /** Whether the member responds. */
+  /** Whether the member is responding. */
   readonly isUp: boolean;
   readonly role: string;
   readonly address: string;
@@ -28,7 +28,7 @@ export interface OverviewMember {
   readonly memoryAvailableMib: number;
   readonly coresAllocated: number;
   readonly gpusAllocated: number;
-  /** IDs of the SLURM jobs that run on the member. */
+  /** IDs of the SLURM jobs running on the member. */
   readonly jobs: readonly string[];
   readonly pods: readonly string[];
   readonly services: readonly { readonly name: string; readonly state: string; readonly detail: string }[];
@@ -40,7 +40,7 @@ export interface Overview {
   /** Name of the member whose agent sent the data. */
   readonly reporter: string;
   readonly verdict: Verdict;
-  /** One sentence about the health of the cluster. */
+  /** One-sentence summary of cluster health. */
   readonly summary: string;
   /** What to do about the problem; empty if nothing is wrong, or if no action is necessary. */
   readonly fix: string;
@@ -119,7 +119,7 @@ export function overviewOf(
   };
 }
 
-/** The health of the cluster in one sentence, and what to do if something is wrong. */
+/** Returns a one-sentence health summary, and a suggested fix if something is wrong. */
 function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix' | 'others'> {
   if (status.clusterId === '')
     return {

@@ -1,5 +1,5 @@
-// Finds a member that accepts clusterctl over the tailnet. clusterctl rejects addresses outside the tailnet, because only Tailscale
-// encrypts the connection.
+// Finds a member that accepts clusterctl connections over the tailnet. Other addresses are rejected, because clusterctl relies on Tailscale
+// for encryption.
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -16,7 +16,7 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Resolves with the address (HOST:PORT) of the member that accepts a connection first.
+ * Resolves with the address (HOST:PORT) of the first member to accept a connection.
  * @param members host names or IP addresses
  * @throws Error with a message for the user
  */

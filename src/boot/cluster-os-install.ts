@@ -104,7 +104,7 @@ async function main(): Promise<number> {
   }
   await confirm(disk, machine, selector, flags.yes === true);
   await refuseIfChanged(host, disk);
-  // Load the code that writes to a disk only now, so that the read-only commands cannot run it.
+  // Import the disk-writing code lazily so that read-only commands cannot run it.
   const { Installation } = await import('./install/install.ts');
   await new Installation(host, machine, disk).run();
   console.log(doneText(device.path));

@@ -6,8 +6,8 @@ import { BootError } from './exit.ts';
 import { settingsBytesMax } from './limits.ts';
 
 /**
- * Matches names that are safe to repeat in an error, because they look like misspelt settings. Other text before an "=" could be part of a
- * cluster key or a passphrase.
+ * Matches names that are safe to include in error messages, because they look like misspelt settings. Other text before an "=" could be
+ * part of a cluster key or a passphrase.
  */
 const isSafeToShow = /^(?=.{1,40}$)[A-Z]+(_[A-Z0-9]+)+$/;
 

@@ -56,7 +56,7 @@ export function newProgram(name: string, description: string, help: string): Com
     .addHelpText('after', help);
 }
 
-/** Runs a boot program and exits with its exit code. Prints errors and hints to stderr, without the secrets that `hide` removes. */
+/** Runs a boot program and exits with its exit code. Prints errors and hints to stderr, using `hide` to redact secrets. */
 export async function runProgram(
   main: () => Promise<number>,
   hide: (text: string) => string = text => text,
@@ -84,7 +84,7 @@ export async function runProgram(
   }
 }
 
-/** Carries out a change, and then prints what was done. */
+/** Applies a change, then prints what was done. */
 export type Act = (what: string, change: () => Promise<unknown>) => Promise<void>;
 
 /** Counts the changes a program makes. In a dry run, only prints them. */

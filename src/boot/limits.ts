@@ -1,31 +1,31 @@
 // Limits for the programs that run before the agent, with their units and reasons.
 
 /**
- * Default timeout for `tailscale-auth`: enough for several attempts with a slow API. After a timeout, systemd restarts `tailscale-auth`.
+ * Default timeout for `tailscale-auth`. Allows for several attempts against a slow API. If the command times out, systemd restarts it.
  */
 export const signInTimeoutMsDefault = 120_000;
-/** Default timeout for `wait-for-tailscale`: long enough for a machine with a slow network. */
+/** Default timeout for `wait-for-tailscale`. Long enough for a machine on a slow network. */
 export const waitTimeoutMsDefault = 120_000;
 /** Interval at which `tailscale-auth` and `wait-for-tailscale` poll tailscaled. A longer interval would delay the boot. */
 export const stagePollMs = 500;
 /** Interval at which `wait-for-tailscale` repeats its status message. */
 export const stageReminderMs = 60_000;
-/** Maximum size of a settings file in bytes. A settings file is only a few lines long, so anything larger is the wrong file. */
+/** Maximum size of a settings file in bytes. A settings file is only a few lines long, so a larger file was probably supplied by mistake. */
 export const settingsBytesMax = 64 * 1024;
-/** Maximum number of retries when requesting a key from the API. The delay starts at one second and doubles after each failure. */
+/** Maximum number of retries when requesting an auth key from the Tailscale API. The delay starts at one second and doubles after each failure. */
 export const signInRetriesMax = 5;
 /**
- * Maximum number of keys that `tailscale-auth` creates per run. If a response from the control server is lost, the key is used up, and
- * the next attempt needs a new one.
+ * Maximum number of auth keys that `tailscale-auth` creates per run. If a response from the control server is lost, the key has already
+ * been consumed, so the next attempt needs a new one.
  */
 export const mintedKeysMax = 3;
 /** Value of `tailscale up --timeout`, in seconds. tailscaled keeps trying after this timeout, and reports the result in its state. */
 export const upTimeoutS = 20;
 /** Delay before retrying `tailscale up`, because tailscaled may still be reporting the error from an earlier attempt. */
 export const formerErrorMs = 2000;
-/** Grace period after its own timeout before `tailscale up` is killed. */
+/** How long `tailscale up` may run past its own timeout before it is killed. */
 export const upGraceMs = 10_000;
-/** Maximum number of networks in wifi.env. The machine tries them one at a time. */
+/** Maximum number of networks in wifi.env. The networks are tried one at a time. */
 export const wifiNetworksMax = 16;
 /** Route metric for wired networks. It is lower than the WiFi metric, so Linux prefers wired networks. Must match deploy/netplan. */
 export const wiredRouteMetric = 100;
@@ -36,8 +36,8 @@ export const wifiCardWaitMs = 10_000;
 /** Interval at which `wifi-setup` checks for a WiFi card. */
 export const wifiCardPollMs = 500;
 /**
- * Timeout for a netplan command. netplan waits for udev and restarts wpa_supplicant, which takes a few seconds, or longer during a busy
- * boot.
+ * Timeout for a netplan command. netplan waits for udev and restarts wpa_supplicant, which takes a few seconds, or longer on a machine that
+ * is still booting.
  */
 export const netplanTimeoutMs = 120_000;
 /**
@@ -47,27 +47,27 @@ export const netplanTimeoutMs = 120_000;
 export const wifiTrialTimeoutMsDefault = 120_000;
 /** Interval at which `wifi-setup set` checks the tailnet. */
 export const wifiTrialPollMs = 1000;
-/** How long the tailnet must stay up before new WiFi settings are kept, because the old connection may still deliver a last packet or two. */
+/** How long the tailnet must stay up before new WiFi settings are saved. The old connection may still deliver a few packets. */
 export const wifiTrialSettleMs = 5000;
-/** Grace period after `wifi-setup set` times out before systemd restores the old WiFi settings, in case the command was killed. */
+/** How long systemd waits past the `wifi-setup set` timeout before restoring the old WiFi settings, in case the command was killed. */
 export const wifiDeadManGraceMs = 60_000;
 /** Timeout for systemctl and systemd-run during boot. */
 export const systemctlTimeoutMs = 10_000;
 /** Maximum number of members that a reachability check tries to connect to. One successful connection is enough. */
 export const reachPeersMax = 16;
-/** Timeout for each connection in a reachability check: long enough for a slow relay and a lost packet. */
+/** Timeout for each connection in a reachability check. Allows for a slow relay and a lost packet. */
 export const reachTimeoutMs = 4000;
 /** Default agent port (`peerPort` in src/agent/limits.ts). */
 export const peerPortDefault = 7443;
 /** Timeout for lsblk, blkid and similar programs. They read only a few sectors, but a disk may need to spin up first. */
 export const probeTimeoutMs = 30_000;
-/** Timeout for each GRUB command. These take a few seconds, or up to two minutes with many disks or an ESP on a slow stick. */
+/** Timeout for each GRUB command. Most take a few seconds, but many disks or a slow USB stick can increase this to two minutes. */
 export const grubTimeoutMs = 300_000;
 /** How long `first-boot` waits for network cards, in seconds. The host name is derived from a card's MAC address. */
 export const udevSettleS = 15;
 /** Timeout for each local command that `first-boot` runs. The commands do little work, but loading them from a slow SD card takes time. */
 export const firstBootCommandTimeoutMs = 10_000;
 /**
- * Timeout for `ssh-keygen -A`. Creating an RSA key took 20 s on the slowest boards, and the kernel may need time to gather entropy.
+ * Timeout for `ssh-keygen -A`. Generating an RSA key takes 20 s on the slowest boards, and the kernel may need time to gather entropy.
  */
 export const sshKeysTimeoutMs = 120_000;

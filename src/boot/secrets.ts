@@ -1,4 +1,4 @@
-// Removes secrets from output and log messages. The tailscale command or an API may repeat a secret in an error message.
+// Removes secrets from output and log messages. The tailscale command or an API may echo a secret in an error message.
 
 /** Matches all Tailscale and headscale keys, even if they were not passed to `Secrets.add`. */
 const keyPattern = /\b(tskey|hskey)-[A-Za-z0-9_-]{4,}/g;
@@ -12,7 +12,7 @@ export class Secrets {
     for (const secret of secrets) if (secret !== undefined && secret.length >= 6) this.#known.add(secret);
   }
 
-  /** Returns the text with its secrets replaced. */
+  /** Returns the text with all secrets redacted. */
   readonly hide = (text: string): string => {
     let hidden = text;
     for (const secret of this.#known) {

@@ -1,4 +1,4 @@
-// `tailscale-auth`: signs this machine in to its tailnet at boot, without an operator. Does nothing if the machine is already signed in.
+// `tailscale-auth`: signs this machine in to its tailnet automatically at boot. Does nothing if the machine is already signed in.
 // Never prints secrets.
 import { realHost } from '../integrations/host.ts';
 import { isPrivateWay } from '../integrations/tailscale/auth-key.ts';

@@ -1,5 +1,5 @@
-// The clusters that this computer can administer over the tailnet, in ~/.config/clusterctl/clusters.json. On a cluster machine, the file
-// normally does not exist, and clusterctl uses the socket of the local agent.
+// Stores the clusters that this computer can administer over the tailnet in ~/.config/clusterctl/clusters.json. Cluster machines normally
+// do not have this file, so clusterctl uses the local agent's socket.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -36,7 +36,7 @@ export function writeClusters(shell: Pick<Shell, 'env'>, clusters: Clusters): vo
   renameSync(`${file}.new`, file);
 }
 
-/** The endpoint of a cluster in the file. @throws CliError (usage) if it is unknown */
+/** Returns the endpoint of a saved cluster. @throws CliError (usage) if the cluster is unknown */
 export function endpointOf({ clusters }: Clusters, name: string): string {
   const members = Object.hasOwn(clusters, name) ? clusters[name] : undefined;
   if (members) return `tcp:${members.join(',')}`;

@@ -14,7 +14,7 @@ export async function readInput(path: string): Promise<Buffer> {
 
 /**
  * Writes a new file that only its owner can read. Never leaves an incomplete file behind.
- * @param exists exit code and hint if the file already exists, because it is never overwritten
+ * @param exists exit code and hint to report if the file already exists; existing files are never overwritten
  * @throws CliError
  */
 export async function writeNewFile(

@@ -1,9 +1,9 @@
-// Lays out the help texts.
+// Formats the help output.
 import { Help, type HelpConfiguration } from 'commander';
 
 export const commonOptionsTitle = 'Common options:';
 
-/** Commander prints the sections in the order in which the options were defined. Print the options of a command after its subcommands. */
+/** Sections to print last, so that options follow subcommands. By default, Commander prints sections in definition order. */
 const last = ['Options:', commonOptionsTitle];
 
 export const helpLayout: HelpConfiguration = {

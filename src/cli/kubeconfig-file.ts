@@ -1,4 +1,4 @@
-// Adds a cluster to the user's kubeconfig file, and keeps all other entries.
+// Adds a cluster to the user's kubeconfig file, preserving all other entries.
 import {
   chmod,
   chown,
@@ -41,7 +41,7 @@ export interface KubeconfigFile {
 }
 
 /**
- * Reads the file to which kubectl writes (Kubernetes documentation, "Organizing Cluster Access Using kubeconfig Files").
+ * Reads the file that kubectl writes to (Kubernetes documentation, "Organizing Cluster Access Using kubeconfig Files").
  * @throws CliError if the file is not a kubeconfig
  */
 export async function readKubeconfig(
@@ -90,10 +90,10 @@ export async function mergeKubeconfig(
     'current-context': present['current-context'] || added['current-context'],
   };
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  // Replace the file itself and not a symbolic link to it.
+  // Resolve symbolic links so that the target is replaced, not the link.
   const file = content ? await realpath(path) : path;
   const [next, before] = [`${file}.new`, `${path}.before`];
-  // Rename a complete file, because an interrupted write would lose the credentials of all clusters.
+  // Replace the file atomically, because an interrupted write would lose the credentials of all clusters.
   await rm(next, { force: true });
   await writeFile(next, stringify(merged), { mode: 0o600, flag: 'wx', flush: true });
   if (content) {

@@ -2,23 +2,23 @@
 
 /** Default timeout for requests to the local agent. The leader may need 3 s to reach a majority, or longer on a busy machine. */
 export const timeoutMsDefault = 10_000;
-/** Default timeout for `wait`. On a slow disk, SLURM and k3s take minutes to start for the first time. */
+/** Default timeout for `wait`. On a slow disk, SLURM and k3s can take several minutes to start for the first time. */
 export const waitTimeoutMsDefault = 5 * 60_000;
-/** Default timeout for changes that several members must apply. The slowest is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
+/** Default timeout for commands that change several members. The slowest such command is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
 export const moveTimeoutMsDefault = 30_000;
-/** Default timeout for `home set`. GlusterFS needs a dozen commands to create a volume, which took 20 to 35 s with three members on one computer. */
+/** Default timeout for `home set`. Creating a GlusterFS volume takes a dozen commands, measured at 20 to 35 s in total with three members on one host. */
 export const homeTimeoutMsDefault = 180_000;
-/** Timeout for fetching member names for shell completion. It is short because the shell blocks in the meantime. A local agent responds within a few milliseconds. */
+/** Timeout for fetching member names for shell completion. Kept short because completion blocks the shell. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;
-/** A member last seen within this time is shown as seen "now". Slightly longer than one probe round. */
+/** Members seen within this interval are displayed as "now". The interval is slightly longer than one probe round. */
 export const seenNowMs = 2000;
 /** Cluster key length in bytes. The agent requires 256 bits. */
 export const clusterKeyBytes = 32;
-/** Default timeout for `doctor`, which runs one check at a time. Each check can take a few seconds. */
+/** Default timeout for `doctor`, which runs its checks sequentially. Each check can take a few seconds. */
 export const doctorTimeoutMsDefault = 60_000;
 /** Default timeout for `k3s snapshot save`, which writes the whole datastore. */
 export const snapshotTimeoutMsDefault = 150_000;
-/** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one to copy its datastore and restart k3s. */
+/** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one of them to copy its datastore and restart k3s. */
 export const recoverTimeoutMsDefault = 900_000;
 /** Timeout for querying a server's datastore status or snapshots. The server only reads a few files. */
 export const serverCheckMs = 10_000;
@@ -26,5 +26,5 @@ export const serverCheckMs = 10_000;
 export const topIntervalMs = 2000;
 /** Polling interval for commands such as `wait` and `member drain`. Some checks make the leader contact the voters, so polling faster would add load to the cluster. */
 export const progressPollMs = 500;
-/** Minimum interval between progress messages. Some messages contain ages, so without this limit there would be a new message every second. */
+/** Minimum interval between progress messages. Without this limit, messages that include an elapsed time would be reprinted every second. */
 export const progressIntervalMs = 5000;

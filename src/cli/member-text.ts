@@ -1,4 +1,4 @@
-// Formats the addresses, round-trip time, message loss, age and tags of members.
+// Formats member details: address, round-trip time, message loss, age and tags.
 
 import type { Member__Output } from '../api/gen/clusteros/v1/Member.ts';
 import { ageText } from '../api/text.ts';

@@ -1,5 +1,5 @@
-// Prints replies in the format that --output selects. Scripts rely on the JSON and YAML output. You can add fields, but never change the
-// meaning of a field. Table layouts can change.
+// Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so fields may be added but must never change
+// meaning. Table layouts may change.
 import { plain, type Shell } from './shell.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
@@ -15,7 +15,7 @@ export interface Output {
 
 export interface Column<Row> {
   readonly title: string;
-  /** Minimum width in characters. Keeps the columns in the same place when the content changes. */
+  /** Minimum width in characters. Keeps columns from shifting when the content changes. */
   readonly widthMin?: number;
   /** Shown only with `-o wide`. */
   readonly wide?: true;
@@ -55,7 +55,7 @@ export async function print({ shell, format }: Output, value: unknown, text: str
 
 /**
  * Prints the rows that are new or have changed since the last update of a watch. Each update contains all rows.
- * @param textOf a row has changed if this text is different
+ * @param textOf returns the text that is compared to detect changes to a row
  */
 export async function printChanges<Update, Row extends { readonly id: unknown }>(
   output: Output,

@@ -1,12 +1,12 @@
-// Waits until something is finished, and prints the progress.
+// Prints progress while waiting for a task to finish.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { progressIntervalMs, progressPollMs } from './limits.ts';
 import { note } from './shell.ts';
 import type { Session } from './verb.ts';
 
 /**
- * Calls `poll` until it returns undefined. Prints the state that `poll` returns when it changes.
- * @returns the last state if it is not finished after `timeoutMs`; undefined if it is
+ * Calls `poll` until it returns undefined. Prints the returned state whenever it changes.
+ * @returns the last state on timeout, or undefined on completion
  */
 export async function untilDone(
   { shell }: Session,
@@ -30,7 +30,7 @@ export async function untilDone(
   }
 }
 
-/** Waits for `work`, and regularly prints the text that `poll` returns, unless it is empty. */
+/** Waits for `work`, periodically printing any non-empty text that `poll` returns. */
 export async function withProgress<T>(
   { shell }: Session,
   work: Promise<T>,

@@ -1,4 +1,4 @@
-// Shows and changes the settings of a service. Users and the access list are also settings.
+// Shows and changes the settings of a service. Users and the access list are also stored as settings.
 import { AdminError } from '../api/admin-client.ts';
 import type { SettingsReply__Output } from '../api/gen/clusteros/v1/SettingsReply.ts';
 import { exitCode } from './exit.ts';
@@ -7,7 +7,7 @@ import { withProgress } from './progress.ts';
 import { confirm, hint, note, type Shell } from './shell.ts';
 import type { Session } from './verb.ts';
 
-/** Returns the settings of a service. The agent has checked them. */
+/** Returns a service's settings, already validated by the agent. */
 export async function settingsOf<Settings>({ client }: Session, service: string): Promise<Settings> {
   return settingsIn(await client.showSettings({ service }));
 }
@@ -23,13 +23,13 @@ export interface ChangeFlags {
   readonly yes: boolean;
   /** Apply the settings even if this ends running jobs. */
   readonly force?: boolean;
-  /** The new settings replace all current ones, so they must not overwrite a change that another operator makes at the same time. */
+  /** Whether the new settings replace all current ones. If so, a conflict is not retried, to avoid overwriting a concurrent change. */
   readonly replacesAll?: boolean;
 }
 
 /**
  * Changes the settings of a service with `edit`, and waits until all reachable members use them.
- * @param what describes the change, for the confirmation
+ * @param what description of the change, shown in the confirmation prompt
  * @param expected the word that confirms the change
  */
 export async function changeSettings<Settings>(
@@ -65,7 +65,7 @@ export async function changeSettings<Settings>(
   } catch (error) {
     const isLate = error instanceof AdminError && error.code === 'settings-changed-meanwhile';
     if (!isLate || !yes || replacesAll) throw error;
-    // Another operator has changed the settings at the same time.
+    // Retry, because another operator changed the settings concurrently.
     return await changeSettings(session, service, edit, flags);
   }
 }

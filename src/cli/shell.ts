@@ -1,9 +1,9 @@
-// The environment of a command: output, clock and terminal. Tests replace it.
+// A command's environment: output streams, clock and terminal. Replaced in tests.
 import { CliError, exitCode, usageError } from './exit.ts';
 
 export interface Shell {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Only for the result of the command. */
+  /** Reserved for the command's result. */
   readonly stdout: {
     write(text: string | Uint8Array): unknown;
     readonly isTTY?: boolean;
@@ -26,7 +26,7 @@ export function hint(shell: Shell, text: string): void {
   note(shell, `hint: ${text}`);
 }
 
-/** Puts `text` on one line and replaces control characters, so that text from another machine cannot control the terminal. */
+/** Collapses `text` to one line and replaces control characters, so that text from another machine cannot control the terminal. */
 export function plain(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/\p{Cc}/gu, '?');
 }
@@ -34,7 +34,7 @@ export function plain(text: string): string {
 /**
  * Asks the user to confirm a change by typing `expected`, unless `yes` is set.
  * @param what describes the change in full sentences
- * @throws CliError if the answer differs, or if there is no terminal
+ * @throws CliError if the answer does not match, or if there is no terminal
  */
 export async function confirm(shell: Shell, what: string, expected: string, yes: boolean): Promise<void> {
   if (yes) return;

@@ -9,7 +9,7 @@ import { timeoutMsDefault } from './limits.ts';
 import type { Format, Output } from './output.ts';
 import { note, type Shell } from './shell.ts';
 
-/** What a command gets: the common options, and a client for the agent. */
+/** Context passed to each command: the common options and an agent client. */
 export interface Session extends Output {
   /** Connects to the agent on the first request. */
   readonly client: AdminClient;

@@ -23,7 +23,7 @@ export function nodesOf({ html: text }: Html): DocumentFragment {
   return template.content;
 }
 
-/** Makes the content of `present` equal to that of `wanted`, with as few changes as possible. */
+/** Updates the content of `present` to match `wanted`, with as few changes as possible. */
 export function update(present: Element, wanted: Element | DocumentFragment): void {
   const after = [...wanted.childNodes];
   for (const [at, node] of after.entries()) {

@@ -8,7 +8,7 @@ import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
 type View = ReturnType<typeof html>;
 type Job = Overview['jobs'][number];
 
-/** Time without data after which the page shows a stale data warning. The agent sends data every two seconds. */
+/** How long the page waits for data before it shows a stale data warning. The agent sends data every two seconds. */
 const staleMs = 8000;
 
 const find = (id: string) => document.getElementById(id) as HTMLElement;
@@ -245,7 +245,7 @@ function linksView({ links = [] }: ShowMemberReply): View {
     </table>`;
 }
 
-/** What a button does. The keys are the names of its data attributes, whose values are the arguments. */
+/** Button handlers, keyed by data attribute name. The attribute's value is passed as the argument. */
 const actions: Readonly<Record<string, (argument: string) => void>> = {
   show: showMember,
   close: () => dialog.close(),
@@ -283,7 +283,7 @@ function connect(): void {
     showAge();
     render();
   };
-  // A browser reconnects automatically, but not after an HTTP error.
+  // Browsers reconnect automatically, except after an HTTP error.
   stream.onerror = () => {
     if (stream.readyState === EventSource.CLOSED) setTimeout(connect, staleMs);
   };

@@ -1,4 +1,4 @@
-// Texts and colours for numbers, times and states.
+// Labels and colours for numbers, times and states.
 
 export const plural = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`;
 export const gib = (mib: number) => `${(mib / 1024).toFixed(mib < 10_240 ? 1 : 0)} GiB`;
@@ -33,7 +33,7 @@ const tones: Readonly<Record<string, string>> = {
 };
 export const toneOf = (word: string) => tones[word] ?? 'quiet';
 
-/** Explains why SLURM does not start a job (squeue(1), JOB REASON CODES). */
+/** Explains why SLURM has not started a job (squeue(1), JOB REASON CODES). */
 const reasons: Readonly<Record<string, string>> = {
   Priority: 'waiting for higher-priority jobs',
   Resources: 'waiting for free cores, memory or GPUs',

@@ -43,7 +43,7 @@ export async function inspectDevices(host: Host): Promise<readonly Device[]> {
   return devicesFrom(stdout);
 }
 
-/** Parses the output of lsblk. A device that is stored on several others, such as a RAID, is listed several times. */
+/** Parses the output of lsblk. A device with several parents, such as a RAID array, appears once per parent in that output. */
 export function devicesFrom(json: string): readonly Device[] {
   const found = new Map<string, Device>();
   const add = (row: { readonly children?: readonly object[] }, parents: readonly string[]) => {
@@ -56,13 +56,13 @@ export function devicesFrom(json: string): readonly Device[] {
   return [...found.values()];
 }
 
-/** Returns all devices that are stored on this device, directly or indirectly, such as its partitions and the volumes on them. */
+/** Returns all devices stacked on this device, directly or indirectly, such as its partitions and the volumes on them. */
 export function above(device: Device, devices: readonly Device[]): readonly Device[] {
   const next = devices.filter(({ parents }) => parents.includes(device.kname));
   return [...new Set(next.flatMap(each => [each, ...above(each, devices)]))];
 }
 
-/** Returns the disks that this device is stored on, or the device itself if it is a disk. */
+/** Returns the disks that back this device, or the device itself if it is a disk. */
 export function below(device: Device, devices: readonly Device[]): readonly Device[] {
   if (device.parents.length === 0) return [device];
   const next = devices.filter(({ kname }) => device.parents.includes(kname));

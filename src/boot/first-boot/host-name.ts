@@ -25,7 +25,7 @@ const defaults = new Set([
 
 export const isDefaultName = (name: string): boolean => defaults.has(name.toLowerCase());
 
-/** Whether the name is a single DNS label. Member names may be longer, so not every member name is a valid host name. */
+/** Whether the name is a single DNS label. Member names may be longer, so they are not always valid host names. */
 export const isHostName = (name: string): boolean =>
   /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/.test(name);
 

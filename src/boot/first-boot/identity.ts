@@ -1,5 +1,5 @@
-// Creates the identity of this machine on its first boot, and detects a disk that comes from another machine. Never deletes files: moves the
-// old identity to a subfolder on the same file system, so that an operator can move it back.
+// Creates the identity of this machine on its first boot, and detects a disk that comes from another machine. The old identity is moved to
+// a subfolder on the same file system rather than deleted, so that an operator can restore it.
 import { z } from 'zod';
 import { textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host } from '../../integrations/host.ts';
@@ -23,7 +23,7 @@ const recordFile = '/var/lib/clusteros/machine.json';
 const recordShape = z.object({ machine: z.string() });
 
 /**
- * Names of files that belong to one node, by folder. After these files have been moved away, `first-boot` creates new SSH host keys, and each
+ * Node-specific file names, by folder. Once these files have been moved aside, `first-boot` creates new SSH host keys, and each
  * service creates a new identity.
  */
 const nodeFiles: readonly (readonly [string, RegExp])[] = [
@@ -40,8 +40,8 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
 ];
 
 /**
- * If the boot is interrupted, the next boot carries out the missing steps.
- * @param adopts whether the operator says that this is the same node on new hardware (`--adopt`)
+ * If the boot is interrupted, the next boot completes the remaining steps.
+ * @param adopts whether to treat this machine as the same node on new hardware (`--adopt`)
  * @param say receives warnings
  */
 export async function createIdentity(
@@ -65,7 +65,7 @@ export async function createIdentity(
       'this disk comes from another machine, so this machine will become a new node. To keep the old node on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
     );
     await refuseWhileInUse(host);
-    // The next step moves away tailnet.json, which may be the only evidence that the disk comes from another machine.
+    // The next step moves tailnet.json aside, and that file may be the only evidence that the disk comes from another machine.
     if (recorded === undefined)
       await act('record which machine this disk comes from', () => record(host, former));
     await moveAside(host, dataDir, former, act);
@@ -181,7 +181,7 @@ async function nameHost(
 ): Promise<void> {
   const [former = ''] = (await textOrEmpty(host, '/etc/hostname')).trim().split('\n');
   if (!isDefaultName(former) && !(isCopy && isDerivedName(former))) return;
-  // The name may depend on the network cards, which may still be starting.
+  // The name may depend on the network cards, which may still be initialising.
   await host.run('udevadm', ['settle', `--timeout=${udevSettleS}`], {
     timeoutMs: udevSettleS * 1000 + firstBootCommandTimeoutMs,
   });

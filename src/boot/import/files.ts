@@ -1,5 +1,5 @@
-// Recognises the files that people put on the settings partition, and checks their content. Pure. Problems are printed and written to the
-// stick, so they never contain parts of a file.
+// Recognises and validates the files that users put on the settings partition. Has no side effects. Problem descriptions are printed and
+// written to the stick, so they never quote file contents.
 import { BootError, type Problem } from '../exit.ts';
 import { settingsBytesMax } from '../limits.ts';
 import { settingsFrom, signInSettings } from '../tailnet/settings.ts';
@@ -31,7 +31,7 @@ const ownFiles = new Set(['readme.txt', takenFile.toLowerCase(), problemsFile.to
  * machine already has a copy.
  */
 export const wipePrefix = 'clusteros-wipe-';
-/** This file fills the free space in order to overwrite it. If the file already exists, an earlier run was interrupted. */
+/** Filler file used to overwrite the free space. If the file already exists, an earlier run was interrupted. */
 export const wipeRestFile = `${wipePrefix}rest`;
 /** Files that macOS, Windows and Linux create on a stick automatically. */
 const systemFiles =
@@ -86,7 +86,7 @@ export function textFrom(bytes: Uint8Array): string | Problem {
   return `${text.replace(/\r\n?/g, '\n').trimEnd()}\n`;
 }
 
-/** Returns what is wrong with the content of a file; undefined if it is valid. The agent checks node.yaml instead (`nodeYamlProblem`). */
+/** Validates a file's content and returns the problem, if any. node.yaml is validated by the agent instead (`nodeYamlProblem`). */
 export function contentProblem(name: Exclude<ImportedFile, 'node.yaml'>, text: string): Problem | undefined {
   if (name === 'cluster.key') return clusterKeyProblem(text);
   if (name === 'authorized_keys') return sshKeysProblem(text);
@@ -115,9 +115,9 @@ export function clusterKeyProblem(text: string): Problem | undefined {
   };
 }
 
-/** Converts an error of `node-agent info --config` to a problem, without the values that the error may contain. */
+/** Converts an error from `node-agent info --config` to a problem, omitting any setting values. */
 export function nodeYamlProblem(stderr: string): Problem {
-  // Repeat only positions, and names made of letters and dots, which are settings or misspelt settings. Anything else may be a secret.
+  // Include only positions and possible setting names (letters and dots). Anything else may be a secret.
   const [place] =
     /at line \d+, column \d+|(unknown )?setting [A-Za-z.]{1,40}(?= (in|\(from) )/.exec(stderr) ?? [];
   return {

@@ -11,7 +11,7 @@ export async function findPartition(host: Host): Promise<Device | undefined> {
   const devices = await inspectDevices(host);
   const root = devices.find(({ mountpoints }) => mountpoints.includes('/'));
   const disks = root === undefined ? [] : below(root, devices);
-  // If the root file system is on several disks, the system does not run from a stick.
+  // If the root file system spans several disks, the system is not running from a stick.
   const [disk] = disks.length === 1 ? disks : [];
   const found: Device[] = [];
   for (const each of devices)

@@ -1,5 +1,5 @@
-// Imports the files on the settings partition: installs each valid file, then wipes it there, and writes reports to the partition. The only
-// file that writes to the partition.
+// Imports the files on the settings partition: installs each valid file, wipes the original and writes reports. No other module writes to
+// the partition.
 import { execFile } from 'node:child_process';
 import { appendFile, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -25,11 +25,11 @@ import {
 import { agentTimeoutMs, freeSpaceBytesMax } from './limits.ts';
 import { withSshKeys } from './ssh-keys.ts';
 
-/** /run is in memory, so no secret stays on the disk if the program crashes. */
+/** /run is in memory, so no secrets are left on disk if the program crashes. */
 export const runFolder = '/run/import-settings';
 
 export interface Imported {
-  /** Files that stay on the partition, each with the reason. */
+  /** Rejected files, with the reason for each. These remain on the partition. */
   readonly refused: readonly (Problem & { readonly name: string })[];
   readonly unknown: readonly string[];
 }
@@ -76,7 +76,7 @@ export async function importSettings(host: Host, folder: string, act: Act): Prom
 
 /** Returns the text that the installed file should have, or the reason why the file is not imported. */
 async function newText(host: Host, kind: ImportedFile, path: string): Promise<string | Problem> {
-  // A damaged file must not prevent the import of the others, which would then stay on the stick with their secrets.
+  // A damaged file must not block the other imports, which would leave their secrets on the stick.
   const bytes = await startOf(path).catch(() => undefined);
   if (bytes === undefined) return { why: 'cannot be read', fix: 'copy the file to the stick again' };
   const text = textFrom(bytes);
@@ -127,7 +127,7 @@ async function install(host: Host, path: string, text: string): Promise<void> {
   await host.writeFile(path, text, { mode: 0o600 });
 }
 
-/** Overwrites the file before it is deleted, because anyone who finds the stick could recover a key that was only deleted. */
+/** Overwrites the file before deleting it, because anyone who finds the stick could recover a key that was only deleted. */
 async function wipe(folder: string, name: string): Promise<void> {
   // If the power fails, this file makes the next run overwrite the free space.
   await writeFile(join(folder, wipeRestFile), '');

@@ -2,10 +2,10 @@
 
 /** Timeout for mounting and unmounting a 32 MiB FAT partition, including the time to flush cached writes. */
 export const mountTimeoutMs = 30_000;
-/** Timeout for `node-agent info`. The command takes half a second, or up to half a minute on a slow board with a slow stick. */
+/** Timeout for `node-agent info`. The command takes half a second, or up to half a minute on a slow board running from a slow USB stick. */
 export const agentTimeoutMs = 60_000;
 /**
- * Maximum free space to overwrite after an import, in bytes: twice the size of the settings partition that ClusterOS creates. This takes
- * 20 s on a slow stick.
+ * Maximum amount of free space to overwrite after an import, in bytes. This is twice the size of the standard settings partition and takes
+ * 20 s to write on a slow USB stick.
  */
 export const freeSpaceBytesMax = 64 * 2 ** 20;

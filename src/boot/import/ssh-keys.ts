@@ -1,4 +1,5 @@
-// Parses public SSH keys in the authorized_keys format (sshd(8)). Pure. sshd silently skips invalid lines, so this module reports them.
+// Parses public SSH keys in the authorized_keys format (sshd(8)). Has no side effects. sshd silently skips invalid lines, so this module
+// reports them.
 import type { Problem } from '../exit.ts';
 
 const types = [
@@ -34,7 +35,7 @@ function identityOf(line: string): string | undefined {
 
 const isKeyLine = (line: string) => !/^\s*(#|$)/.test(line);
 
-/** Returns what is wrong with the text; undefined if it contains only valid keys, blank lines and comments. */
+/** Returns the first problem in the text, or undefined if it contains only valid keys, blank lines and comments. */
 export function sshKeysProblem(text: string): Problem | undefined {
   if (/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text))
     return {

@@ -1,7 +1,7 @@
 // Defines what the installation copies to the disk: everything except identities and files that belong to the stick. If two machines had
-// the same identity, the cluster would treat them as one node. Pure.
+// the same identity, the cluster would treat them as one node. Has no side effects.
 
-/** Identities, because the installed system must become a new node. */
+/** Identity files, which are excluded so that the installed system becomes a new node. */
 export const identities = [
   '/etc/machine-id',
   '/var/lib/dbus/machine-id',
@@ -9,7 +9,7 @@ export const identities = [
   '/etc/ssh/ssh_host_*',
   '/var/lib/clusteros/*',
   '/var/lib/tailscale/*',
-  // Old identities that first-boot has moved away. They contain keys.
+  // Old identities that first-boot has moved aside. They contain keys.
   '/etc/ssh/former-*',
   '/var/lib/dbus/former-*',
   '/var/lib/systemd/random-seed',
@@ -84,9 +84,9 @@ export function copyFilters(dataFolder: string): readonly string[] {
   ];
 }
 
-/** Folders with keys. Verification always compares all files in them. */
+/** Folders that contain keys. Every file in these folders is verified. */
 export const keptFolders = ['etc/clusteros', 'root/.ssh'] as const;
-/** Boot-critical files. Verification always compares them. */
+/** Boot-critical files, which are always verified. */
 export const vitalGlobs = [
   'boot/vmlinuz-*',
   'boot/initrd.img-*',
@@ -95,7 +95,7 @@ export const vitalGlobs = [
 ] as const;
 
 /**
- * Returns an fstab(5) for the disk. Keeps the network and memory file systems of the old fstab, but not its disks.
+ * Returns an fstab(5) for the disk. Keeps network and in-memory file systems from the old fstab, but drops its disk entries.
  * @param uuids UUIDs of the new root file system and the ESP
  */
 export function fstabText(uuids: { readonly root: string; readonly esp: string }, former: string): string {

@@ -1,4 +1,4 @@
-// Gathers the facts about this machine and its disks for cluster-os-install and write-usb. Never writes to a disk.
+// Gathers information about this machine and its disks for cluster-os-install and write-usb. Never writes to a disk.
 import { constants, existsSync, statSync } from 'node:fs';
 import { open, statfs } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -27,15 +27,15 @@ function testModeFrom(value: string | undefined): TestMode | undefined {
   return { loop, source };
 }
 
-/** Programs that may not be installed, each with its package. */
+/** Required programs that may be missing, mapped to their packages. */
 const programs = { sfdisk: 'fdisk', mke2fs: 'e2fsprogs', 'mkfs.vfat': 'dosfstools', rsync: 'rsync' };
-/** Folders in /usr/lib/grub that GRUB needs on each architecture, each with its package. */
+/** Folders in /usr/lib/grub that GRUB needs on each architecture, mapped to their packages. */
 const grubModules = {
   x64: { 'x86_64-efi': 'grub-efi-amd64-bin', 'i386-pc': 'grub-pc-bin' },
   arm64: { 'arm64-efi': 'grub-efi-arm64-bin' },
 };
 
-/** Returns the packages that the installation needs but that are not installed. */
+/** Returns the required packages that are not installed. */
 async function missingPackages(host: Host, isEfi: boolean, isTestMode: boolean): Promise<string[]> {
   const loaders = { 'grub-install': 'grub2-common', ...(isEfi ? { efibootmgr: 'efibootmgr' } : {}) };
   const missing: string[] = [];
@@ -127,7 +127,7 @@ export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine):
 /**
  * Reads the disk again, right before it is erased. While a prompt waits for an answer, the disk may be unplugged, and another disk may get
  * its device name. A serial number does not always identify a disk: many disks have none, and some docks report the same number for all.
- * @throws BootError if it is another disk, or if it has changed
+ * @throws BootError if the disk has been swapped or modified
  */
 export async function refuseIfChanged(host: Host, disk: Disk): Promise<void> {
   const { path } = disk.device;

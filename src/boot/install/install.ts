@@ -85,7 +85,7 @@ export class Installation {
       `size=${espMib}MiB, type=${partitionTypes.esp}, name=esp`,
       `type=${partitionTypes.root}, name=${unfinishedName}`,
     ];
-    // A new table alone would not overwrite all signatures of old file systems, volumes and pools.
+    // Writing a new partition table would not by itself erase all old file system, volume and pool signatures.
     const args = ['--wipe=always', '--wipe-partitions=always', this.#path];
     await this.#journal.must('sfdisk', args, table.join('\n'));
     await this.#appear();
@@ -165,7 +165,7 @@ export class Installation {
     await this.#journal.must('chroot', [target, ...grubMenu]);
   }
 
-  /** Reads the disk itself and not the page cache, because the file systems have been unmounted. */
+  /** Unmounts the file systems first, so that the checks read from the disk rather than the page cache. */
   async verify(): Promise<void> {
     const { architecture, testMode } = this.#machine;
     await this.#saveLog();

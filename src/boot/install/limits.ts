@@ -15,18 +15,18 @@ export const rootOverhead = 1.25;
 export const rootFreeMib = 1024;
 /** Number of bytes in a MiB. */
 export const mibBytes = 2 ** 20;
-/** Timeout for each installation command except rsync: long enough for a slow stick, a disk of many terabytes or an emulated processor. */
+/** Timeout for each installation command except rsync. Allows for a slow USB stick, a multi-terabyte disk or an emulated CPU. */
 export const installCommandTimeoutMs = 600_000;
 /** Polling interval while waiting for a busy disk. */
 export const busyPollMs = 100;
 /** How long to wait for a disk that is busy but has no visible mounts or volumes. A process that was just killed may need a moment to exit. */
 export const busyGraceMs = 3000;
 /**
- * How long to wait for a disk with an interrupted installation. Before the kernel removes the mounts of a killed installation, it writes
- * the copied data to the disk, which can take minutes on a slow disk.
+ * How long to wait for a disk with an interrupted installation. When the installer is killed, the kernel flushes the copied data before
+ * unmounting, which can take minutes on a slow disk.
  */
 export const writeBackGraceMs = 300_000;
-/** Interval between messages while waiting for a disk. */
+/** Interval between progress messages while waiting for a disk. */
 export const busyNoticeMs = 5000;
 /** Approximate number of files sampled to verify the installation, in addition to keys and boot-critical files. */
 export const comparedFilesMax = 300;

@@ -1,4 +1,4 @@
-// Selects the target disk, gives the reasons why a disk cannot be used, and lists the installation steps.
+// Selects the target disk, explains why a disk cannot be used, and lists the installation steps.
 import { existsSync, realpathSync } from 'node:fs';
 import { above, type Device, isRemovable, isRootKnown, sizeText, systemDisks } from '../disks/devices.ts';
 import { BootError, type Problem } from '../exit.ts';
@@ -21,7 +21,7 @@ export interface Machine {
   readonly testMode: TestMode | undefined;
 }
 
-/** Test mode installs the contents of a folder to a loop device, without boot loaders. No other disk can then be changed. */
+/** Test mode installs the contents of a folder to a loop device, without boot loaders. All other disks are rejected in this mode. */
 export interface TestMode {
   readonly loop: string;
   readonly source: string;
@@ -57,7 +57,7 @@ export function requiredBytes(usedBytes: number): number {
 }
 
 /**
- * Returns the reasons why the system cannot be installed to this disk, the most important first.
+ * Returns the reasons why the system cannot be installed to this disk, most important first.
  * @param required minimum size in bytes
  */
 export function diskRefusals(
@@ -106,8 +106,8 @@ export function diskRefusals(
 }
 
 /**
- * Returns all kernel devices that are the same physical disk. If a server is connected to a disk by two cables, the kernel shows two disks,
- * and only one of them is mounted.
+ * Returns all kernel devices that refer to the same physical disk. A multipath disk appears as several devices, only one of which is
+ * mounted.
  */
 function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] {
   const { serial, size, model } = device;

@@ -1,4 +1,4 @@
-// Replaces boot loader files so that each file is always complete. If grub-install overwrote the files that the machine boots from, a power
+// Replaces each boot loader file atomically. If grub-install overwrote the files that the machine boots from, a power
 // cut could leave the machine unable to boot. Instead, grub-install writes to a separate folder on the ESP, and this module then renames
 // the files.
 import { existsSync } from 'node:fs';
@@ -15,12 +15,12 @@ export interface Placing {
   sync(): Promise<void>;
 }
 
-/** Creates files below `staging` and moves each to the same path below `place`. */
+/** Creates files under `staging` and moves each one to the same path under `place`. */
 export async function replaceWhole({ staging, place, make, sync }: Placing): Promise<void> {
   // An interrupted run may have left this folder behind.
   await rm(staging, { recursive: true, force: true });
   await mkdir(staging);
-  // FAT has no journal. Keep the old files open, so that their blocks are not reused before the new names are on the disk.
+  // FAT has no journal. Keep the old files open, so that their blocks are not reused before the renames reach the disk.
   const formers: FileHandle[] = [];
   try {
     await make();

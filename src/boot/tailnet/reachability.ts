@@ -8,7 +8,7 @@ import { reachPeersMax, reachTimeoutMs } from '../limits.ts';
 import { ownAddresses } from './wait.ts';
 
 export interface Reach {
-  /** Why this machine is not on its tailnet; empty if it is. */
+  /** Why this machine is not connected to its tailnet. Empty when connected. */
   readonly problem: string;
   /** Names of the members that accepted a connection. */
   readonly peers: readonly string[];
@@ -56,7 +56,7 @@ function acceptsConnection(host: Host, { hostname, port, protocol }: URL): Promi
   return host.accepts(hostname.replace(/^\[|\]$/g, ''), port === '' ? usual : Number(port), reachTimeoutMs);
 }
 
-/** Describes what has stopped working since `before`; empty if nothing has. The tailnet itself must work now, even if it did not before. */
+/** Describes what has stopped working since `before`; empty if nothing has. A tailnet failure is always reported, even if it is not new. */
 export function lostSince(before: Reach, now: Reach): string {
   if (now.problem !== '') return now.problem;
   if (before.peers.length > 0 && now.peers.length === 0)

@@ -23,7 +23,7 @@ export interface SignInSettings {
   readonly source: string;
 }
 
-/** Returns what is wrong with a value; undefined if it is valid. */
+/** Returns a description of the problem, or undefined if the value is valid. */
 type Check = (value: string) => string | undefined;
 const matches =
   (pattern: RegExp, otherwise: string): Check =>
@@ -99,7 +99,7 @@ export function signInSettings(found: ReadonlyMap<string, string>, source: strin
 }
 
 /**
- * Reads the settings file, then each credential that has the name of a setting.
+ * Reads the settings file, then each credential named after a setting.
  * @param file path from the command line. If undefined, reads the systemd credential tailscale.env or, if there is none, the default file
  * @param credentials $CREDENTIALS_DIRECTORY, where systemd puts the files of LoadCredential=
  * @throws BootError with a hint, for example if other users can read the file

@@ -83,7 +83,7 @@ export class SignIn {
     this.#deadlineMs = performance.now() + options.timeoutMs;
   }
 
-  /** Resolves with one line about the result. @throws BootError with the reason and a hint */
+  /** Resolves with a one-line summary. @throws BootError with the reason and a hint */
   async run(): Promise<string> {
     const { settings, isDryRun, say, mayRenew } = this.#options;
     const status = await this.#settledStatus();
@@ -100,8 +100,8 @@ export class SignIn {
       return await this.#done('switched on');
     }
     const missing = settings.tags.filter(tag => !status.Self?.Tags.includes(tag)).join(', ');
-    // This does not include a node with an expired node key, which tailscaled detects itself. It would create a new node key for each attempt,
-    // but the first attempt already uses up a single-use auth key.
+    // An expired node key does not count as a renewal, because tailscaled handles that case itself. A renewal would create a new node key
+    // on each attempt, but a single-use auth key is consumed by the first.
     this.#isRenewal = state === 'Running';
     if (this.#isRenewal && missing === '') return await this.#done('nothing to do');
     const why = this.#isRenewal ? `this machine is signed in to the tailnet without ${missing}` : stage.text;
@@ -159,7 +159,7 @@ export class SignIn {
     }
   }
 
-  /** Waits for the next check. @throws `error` if the timeout would pass in the meantime */
+  /** Waits for the next check. @throws `error` if waiting would exceed the timeout */
   async #pause(error: BootError): Promise<void> {
     if (performance.now() + stagePollMs > this.#deadlineMs) throw error;
     await sleep(stagePollMs);
@@ -267,8 +267,8 @@ export class SignIn {
   }
 
   /**
-   * Runs `tailscale up`. If the command fails because it would reset settings that an operator has changed, runs it again with these
-   * settings.
+   * Runs `tailscale up`. If the command fails because it would reset settings that an operator has changed, retries with those settings
+   * included.
    * @throws BootError if the machine is not on the tailnet afterwards
    */
   async #up(key: string, tags: readonly string[] | undefined): Promise<void> {
@@ -332,7 +332,7 @@ export class SignIn {
     }
   }
 
-  /** Checks the tags, records which machine signed in, and resolves with a line about the result. */
+  /** Checks the tags, records which machine signed in, and resolves with a one-line summary. */
   async #done(how: string): Promise<string> {
     const { settings, host, isDryRun, enrolmentFile } = this.#options;
     const { BackendState, Self } = await this.#settledStatus();

@@ -30,7 +30,7 @@ export interface WifiMachine {
 export const trialFile = ({ settings }: WifiMachine): string => `${settings}.trial`;
 
 /**
- * Applies the settings of this machine, and rolls back a trial that was interrupted. Resolves with one line about the result.
+ * Applies this machine's settings, rolling back any interrupted trial. Resolves with a one-line summary.
  * @throws BootError
  */
 export async function applyWifi(machine: WifiMachine): Promise<string> {
@@ -146,7 +146,7 @@ async function checked({ host, netplan, netplanDir, runDir }: WifiMachine, text:
   await host.ensureFolder(runDir, { mode: 0o700 });
   try {
     await host.ensureFolder(folder, { mode: 0o700 });
-    // Include the other files, because the machine would have no network after the next boot if two files contradicted each other.
+    // Include the other files, because the machine would have no network after the next boot if two files conflicted.
     for (const name of await host.listFolder(netplanDir))
       if (name.endsWith('.yaml'))
         await host.writeFile(`${folder}/${name}`, await textOrEmpty(host, `${netplanDir}/${name}`), {
@@ -159,7 +159,7 @@ async function checked({ host, netplan, netplanDir, runDir }: WifiMachine, text:
   }
 }
 
-/** Returns only the first line of netplan's error, because the other lines repeat the rejected setting. */
+/** Returns only the first line of netplan's error, because the other lines quote the rejected setting. */
 function netplanMessage({ netplan }: WifiMachine, { exitCode, stderr }: Outcome): string {
   const [first = ''] = stderr.trim().split('\n');
   return `${netplan} rejected the WiFi settings (exit code ${exitCode}): ${first.replace(/^\S+\.yaml:\d+:\d+: /, '')}`;

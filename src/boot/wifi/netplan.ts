@@ -1,5 +1,5 @@
-// Converts WiFi settings to netplan YAML. Pure. Uses a YAML library, because names and passphrases may contain any character. With
-// networkd, netplan can select a WiFi card only by name (it rejects "match"), so the caller passes the names of the cards.
+// Converts WiFi settings to netplan YAML. Has no side effects. Uses a YAML library, because names and passphrases may contain any
+// character. With networkd, netplan can select a WiFi card only by name (it rejects "match"), so the caller passes the names of the cards.
 import { pbkdf2Sync } from 'node:crypto';
 import { stringify } from 'yaml';
 import { wifiRouteMetric, wiredRouteMetric } from '../limits.ts';

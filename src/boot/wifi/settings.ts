@@ -1,9 +1,10 @@
-// Parses /etc/clusteros/wifi.env, which lists the networks that this machine may join. Pure. Error messages never contain values.
+// Parses /etc/clusteros/wifi.env, which lists the networks that this machine may join. Has no side effects. Error messages never contain
+// values.
 import { envLinesFrom } from '../env-file.ts';
 import { BootError } from '../exit.ts';
 import { wifiNetworksMax } from '../limits.ts';
 
-/** Returns what is wrong with a value; undefined if it is valid. */
+/** Returns a description of the problem, or undefined if the value is valid. */
 type Check = (value: string) => string | undefined;
 
 const isPrintable = (value: string) => /^[\x20-\x7e]*$/.test(value);
@@ -42,14 +43,14 @@ const file: Check = value =>
   /^\/[\x21-\x7e]+$/.test(value) ? undefined : 'must be an absolute path without spaces';
 const regions = new Intl.DisplayNames(['en'], { type: 'region', fallback: 'none' });
 const country: Check = value => {
-  // Intl also knows old and common codes, such as UK, and regions that are not countries.
+  // Intl also accepts obsolete and unofficial codes, such as UK, and regions that are not countries.
   const isOfficial =
     /^[A-Z]{2}$/.test(value) && Intl.getCanonicalLocales(`und-${value}`)[0] === `und-${value}`;
   if (isOfficial && regions.of(value) && !/^(EU|EZ|UN|QO|XA|XB|ZZ)$/.test(value)) return undefined;
   return 'must be an official country code of two capital letters, such as DE or GB (ISO 3166)';
 };
 
-/** The settings of a network, each with its check. */
+/** Validators for the per-network settings. */
 const checks = {
   SSID: ssid,
   KEY: (value: string) =>
@@ -71,12 +72,12 @@ const checks = {
 type Field = keyof typeof checks;
 const fields = Object.keys(checks) as Field[];
 
-/** The kinds of networks, each with the settings that it needs, and others that it accepts. */
+/** Required and optional settings for each kind of network. */
 const kinds: Readonly<Record<string, readonly [needed: readonly Field[], accepted: readonly Field[]]>> = {
   open: [[], []],
   wpa2: [['KEY'], []],
   wpa3: [['KEY'], []],
-  // Without the CA certificate, a fake network with the same name could get the password.
+  // Without the CA certificate, a rogue network with the same name could capture the password.
   peap: [
     ['IDENTITY', 'PASSWORD', 'CA_CERT'],
     ['EAP', 'ANONYMOUS_IDENTITY', 'PHASE2'],
@@ -106,7 +107,7 @@ export interface WifiSettings {
 
 /** Setting name suffixes: none for the first network, _2 for the second, and so on. */
 const endings = Array.from({ length: wifiNetworksMax }, (_, at) => (at === 0 ? '' : `_${at + 1}`));
-/** All valid names, each with its check. */
+/** Maps each valid setting name to its validator. */
 const known = new Map<string, Check>([
   ['WIFI_COUNTRY', country],
   ...endings.flatMap(end => fields.map(field => [`WIFI_${field}${end}`, checks[field]] as const)),

@@ -41,7 +41,7 @@ export async function trialPlan(
 }
 
 /**
- * Resolves with a line about the result if the new settings are kept.
+ * Resolves with a one-line summary if the new settings are kept.
  * @throws BootError with the reason if the old settings were restored
  */
 export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<string> {
@@ -76,14 +76,14 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   await host.writeFile(machine.settings, text, { mode: 0o600 });
   await host.removeFile(trialFile(machine));
   await stopTimer();
-  // If the tailnet works over a cable, the new WiFi settings have not been tested.
+  // If the tailnet is using a wired connection, the new WiFi settings have not been tested.
   for (const card of await cardsOf(machine))
     if ((await textOrEmpty(host, `/sys/class/net/${card}/carrier`).catch(() => '')).trim() !== '1')
       say(`${card} has no link, so the new settings were not tested: the tailnet is using another interface`);
   return 'kept: the tailnet works with the new WiFi settings';
 }
 
-/** Resolves after the tailnet has worked for a few seconds. @throws BootError with the reason if it does not work in time */
+/** Resolves once the tailnet has been up for a few seconds. @throws BootError with the reason on timeout */
 async function untilStable(
   machine: WifiMachine,
   { timeoutMs, look, nowMs, stop }: WifiTrial,

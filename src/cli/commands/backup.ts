@@ -1,5 +1,5 @@
-// `clusterctl backup` writes the cluster state to a file. `clusterctl restore` restores settings, secrets and the choice of voters from that
-// file.
+// `clusterctl backup` writes the cluster state to a file. `clusterctl restore` restores settings, secrets and the voter configuration from
+// that file.
 import { exitCode } from '../exit.ts';
 import { readInput, writeNewFile } from '../files.ts';
 import { detailFormats, print } from '../output.ts';

@@ -70,7 +70,7 @@ export function addCluster(program: Verb): void {
     });
 }
 
-/** Contacts a member, and saves the addresses of all members, so that clusterctl still works when this member is off. */
+/** Saves the addresses of all members, so that clusterctl still works when the given member is offline. */
 async function add(
   { shell, timeoutMs }: Session,
   _flags: object,

@@ -1,5 +1,5 @@
-// `clusterctl completion`: prints a shell completion script. The script calls a hidden command, which finds the possible next words in the
-// defined commands and options.
+// `clusterctl completion`: prints a shell completion script. The script calls a hidden command, which derives completions from the command
+// and option definitions.
 import type { Command, Option } from 'commander';
 import { openAdminClient } from '../../api/admin-client.ts';
 import { completionTimeoutMs } from '../limits.ts';
@@ -44,7 +44,7 @@ const files = '//files';
 /** Placeholder for the member names, which come from the agent. */
 const members = '//members';
 
-/** The possible words for each placeholder in the help, such as `<STATE>`. */
+/** Completions for each placeholder in the help, such as `<STATE>`. */
 const byPlaceholder: Readonly<Record<string, readonly string[]>> = {
   FORMAT: formats,
   STATE: memberStates,

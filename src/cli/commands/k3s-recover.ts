@@ -1,4 +1,4 @@
-// `clusterctl k3s recover` and `clusterctl k3s restore`: one server recovers Kubernetes from its datastore or from a snapshot. `clusterctl
+// `clusterctl k3s recover` and `clusterctl k3s restore`: recover Kubernetes from one server's datastore or from a snapshot. `clusterctl
 // k3s forget`: starts an empty Kubernetes cluster after all servers are lost.
 import { stepText, whyText } from '../../api/operations.ts';
 import { ageText, spanText } from '../../api/text.ts';
@@ -25,7 +25,7 @@ interface Flags {
 }
 
 interface RecoverFlags extends Flags {
-  /** Name or ID of the server. If it is empty, use the server that has the snapshot or the newest datastore. */
+  /** Name or ID of the server. If empty, defaults to the server that has the snapshot or the newest datastore. */
   readonly server: string;
   /** Snapshot name or name prefix. Undefined to use the datastore. */
   readonly snapshot?: string;
@@ -73,7 +73,7 @@ export function addRecovery(k3s: Verb): void {
     .run(forget);
 }
 
-/** Starts the recovery and waits until it is finished. After a timeout, the recovery continues on the members. */
+/** Starts the recovery and waits for it to finish. The recovery continues in the background if the command times out. */
 async function recover(session: Session, { server, snapshot, ...flags }: RecoverFlags): Promise<void> {
   const { client, shell, timeoutMs } = session;
   const { members } = await client.members();
@@ -105,7 +105,7 @@ async function recover(session: Session, { server, snapshot, ...flags }: Recover
   hint(shell, 'run "clusterctl service show k3s" to see the progress');
 }
 
-/** Returns the current step of the recovery; undefined if it is finished. @throws CliError if it has failed */
+/** Returns the current recovery step, or undefined once the recovery has finished. @throws CliError if the recovery failed */
 async function stepOf({ client }: Session, id: number): Promise<string | undefined> {
   const { operations } = await client.operations();
   const found = operations.find(each => each.id === id);

@@ -100,7 +100,7 @@ export interface RotateFlags {
 }
 
 /**
- * Replaces the key and prints which members use the new key. The exit code is 6 if a reachable member is not using the new key yet.
+ * Rotates the key and prints each member's status. Exits with code 6 if a reachable member is not using the new key yet.
  * @param service undefined for the cluster key
  */
 export async function rotateKey(

@@ -1,4 +1,4 @@
-// `clusterctl leader`: shows the leader, and whether a majority of the voters confirms it. `leader transfer` makes another voter leader.
+// `clusterctl leader`: shows the leader, and whether a majority of the voters confirms it. `leader transfer` hands over to another voter.
 
 import type { LeaderReply__Output } from '../../api/gen/clusteros/v1/LeaderReply.ts';
 import { spanText } from '../../api/text.ts';

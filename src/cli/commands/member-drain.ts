@@ -1,5 +1,5 @@
-// `clusterctl member drain`: prevents new work on a member, and waits until running work has ended. `clusterctl member resume`: lets the
-// member accept work again.
+// `clusterctl member drain`: stops a member from accepting new work and waits for running work to finish. `clusterctl member resume`: lets
+// the member accept work again.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { spanText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
@@ -88,7 +88,7 @@ async function drain(
   await print(session, { id, name }, `${name} ${state}. ${undo}\n`);
 }
 
-/** Describes the work that is left on a member or has not yet been taken over by another. Undefined if there is none. */
+/** Describes the work that is still on a member or still moving to another member. Returns undefined once the drain is complete. */
 async function remaining(
   { client, shell }: Session,
   { id, name }: Member__Output,
@@ -119,8 +119,8 @@ async function remaining(
 }
 
 /**
- * The services that run work. `workers`: the roles that run the work. The other roles of a service move to another member, which must have
- * the role `successor`. Other services, such as users and home folders, keep running on a drained member.
+ * Services that run workloads. `workers` lists the roles that run them. A service's remaining roles move to a member that has the
+ * `successor` role. Other services, such as users and home folders, keep running on a drained member.
  */
 const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
   slurm: { workers: ['worker'], successor: 'standby' },

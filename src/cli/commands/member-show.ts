@@ -1,4 +1,4 @@
-// `clusterctl member show`: shows a member and its links to the peers that monitor it. Each link is measured by both sides.
+// `clusterctl member show`: shows a member and its links to the peers that monitor it. Each link is measured from both ends.
 import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { LinkPair__Output } from '../../api/gen/clusteros/v1/LinkPair.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';

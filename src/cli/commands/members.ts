@@ -30,7 +30,7 @@ const memberNoun: Noun<Member__Output> = {
   ],
 };
 
-/** Adds `clusterctl members`, or `clusterctl member list`, which does the same. */
+/** Adds `clusterctl members`, or its alias `clusterctl member list`. */
 export function addMembers(parent: Verb, name: string): void {
   parent
     .verb(name, 'List the members with their state, role and services.', formats)
@@ -80,7 +80,7 @@ function wordsFrom(flag: string, text: string | undefined, allowed: readonly str
   return text === undefined ? allowed : text.split(',').map(word => wordFrom(flag, word, allowed));
 }
 
-/** Returns a function that describes a member without its age, round-trip time and message loss, which change all the time. */
+/** Returns a function that describes a member without its age, round-trip time and message loss, which change constantly. */
 function lastingText(session: Session): (member: Member__Output) => string {
   if (!isTable(session)) return member => JSON.stringify({ ...member, rttMs: 0, loss: 0, seenMs: 0 });
   const columns = memberNoun.columns.filter(
@@ -126,7 +126,7 @@ function advise(shell: Shell, problem: string, names: readonly string[], advice:
     hint(shell, `${problem}: ${listed(names)}. Run ${advice.replaceAll('NAME', first)}`);
 }
 
-/** `slurm,k3s:failing`. A ready service with a problem has a reason code. */
+/** `slurm,k3s:failing`. Shows the reason code if a service is ready but has a problem. */
 function servicesText(member: Member__Output): string {
   return worstReports(member)
     .map(({ service, state, reason }) =>

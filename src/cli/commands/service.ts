@@ -32,7 +32,7 @@ const partNoun: Noun<ServicePart__Output> = {
   name: ({ member }) => member,
 };
 
-/** If a member is dead or has left the cluster, its last report is outdated. */
+/** If a member is dead or has left the cluster, its last report is stale. */
 const isGone = ({ memberState }: ServicePart__Output) => memberState === 'dead' || memberState === 'left';
 
 function stateText(part: ServicePart__Output): string {

@@ -1,4 +1,4 @@
-// `clusterctl status`: shows the health of the cluster, one line for each check.
+// `clusterctl status`: shows cluster health, one line per check.
 import { activeReports, askHealth, type Check, type Health } from '../../api/health.ts';
 import { overviewOf } from '../../api/overview.ts';
 import { spanText } from '../../api/text.ts';

@@ -1,5 +1,5 @@
-// `clusterctl tailnet-key`: creates Tailscale auth keys for new machines, using an OAuth client that is stored in the cluster. Secrets come
-// from files and never from arguments, which other users of the machine can see.
+// `clusterctl tailnet-key`: creates Tailscale auth keys for new machines, using an OAuth client that is stored in the cluster. Secrets are
+// read from files because command-line arguments are visible to other users.
 import { spanText } from '../../api/text.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';

@@ -1,4 +1,4 @@
-// `clusterctl wait`: waits until a condition is met, for use in scripts. If the agent is not running yet, the command waits for it too.
+// `clusterctl wait`: lets scripts wait until a condition is met. Also waits for the agent to start if it is not running yet.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { askHealth, leaderFault } from '../../api/health.ts';
 import { spanText } from '../../api/text.ts';
