@@ -205,7 +205,7 @@ function errorFrom({ details, metadata }: ServiceError, status = ''): AdminError
   const reason = statusReasons[status] ?? 'failed';
   const code = metadata?.get(reasonKey)[0];
   if (code !== undefined) return new AdminError(reason, details, String(code));
-  if (reason === 'timed-out') return new AdminError(reason, 'no answer in time');
+  if (reason === 'timed-out') return new AdminError(reason, 'request timed out');
   // Without a reason code from the agent, these errors come from the local gRPC client.
   if (reason !== 'unavailable' && status !== 'CANCELLED') return new AdminError(reason, details);
   const [, errno = ''] = /\bconnect (E[A-Z]+)\b/.exec(details) ?? [];

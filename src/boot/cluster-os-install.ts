@@ -67,9 +67,9 @@ Exit codes:
     '--auto',
     'select the disk automatically. Fails unless exactly one disk is blank, not removable, large enough and not in use',
   )
-  .option('--list', 'list the disks in this machine, and say why some cannot be used')
+  .option('--list', 'list the disks in this machine, and explain why any cannot be used')
   .option('--check-only', 'check whether the disk can be used, and print every problem')
-  .option('--dry-run', 'print what would be done, and change nothing')
+  .option('--dry-run', 'show what would be done, without changing anything')
   .option('--yes', 'do not ask for confirmation. If the disk is not blank, --yes works only with --disk');
 
 const host = realHost();
@@ -146,7 +146,7 @@ async function lockDisk({ path }: Device): Promise<void> {
   // An abstract socket leaves no file behind.
   const server = createServer().listen(`\0cluster-os-install ${path}`);
   await once(server, 'listening').catch(() => {
-    throw BootError.refused(`another cluster-os-install is using ${path}`, 'wait until it has finished');
+    throw BootError.refused(`another cluster-os-install is using ${path}`, 'wait for it to finish');
   });
   server.unref();
 }

@@ -20,8 +20,8 @@ Exit codes:
   2    invalid usage
   4    permission denied`,
 )
-  .option('--dry-run', 'print what would be done, and change nothing')
-  .option('--adopt', 'keep the identity of the disk, because this is the same node on new hardware');
+  .option('--dry-run', 'show what would be done, without changing anything')
+  .option('--adopt', 'keep the identity stored on this disk; use this when moving a node to new hardware');
 
 async function main(): Promise<number> {
   program.parse();

@@ -9,14 +9,14 @@ import { mountTimeoutMs } from './import/limits.ts';
 
 const program = newProgram(
   'import-settings',
-  `Import keys and settings from the FAT partition ${partitionLabel} on the disk that this system runs from: ${importedFiles.join(', ')}. Checks each file, installs it with mode 0600, then overwrites and deletes the original. A file with an error stays on the partition, and ${problemsFile} explains the error. Never reads other disks.`,
+  `Import keys and settings from the FAT partition ${partitionLabel} on the disk that this system runs from: ${importedFiles.join(', ')}. Checks each file, installs it with mode 0600, then overwrites and deletes the original. An invalid file stays on the partition, and ${problemsFile} explains the error. Never reads other disks.`,
   `
 Exit codes:
   0    success, or nothing to do
   1    failure; try again
   2    invalid usage
   4    permission denied, or a file was rejected`,
-).option('--dry-run', 'print what would be done, and change nothing');
+).option('--dry-run', 'show what would be done, without changing anything');
 
 const host = realHost();
 

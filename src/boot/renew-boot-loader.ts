@@ -19,7 +19,7 @@ Exit codes:
   1    failure; fix the error and run this command again before the next reboot
   2    invalid usage
   4    permission denied`,
-).option('--dry-run', 'print the commands, and change nothing');
+).option('--dry-run', 'print the commands without running them');
 
 const host = realHost();
 

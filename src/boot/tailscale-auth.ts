@@ -48,7 +48,7 @@ Exit codes:
     'stop trying after this time, such as 90s or 2m',
     `${signInTimeoutMsDefault / 60_000}m`,
   )
-  .option('--dry-run', 'print what would be done, and change nothing')
+  .option('--dry-run', 'show what would be done, without changing anything')
   .option('--renew', 'sign in again if this machine is on the tailnet but some of its tags are missing')
   .option('--socket <PATH>', 'path to the tailscaled socket', defaultSocket)
   .option('--tailscale <PROGRAM>', 'the tailscale command', 'tailscale')

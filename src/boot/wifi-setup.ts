@@ -28,7 +28,7 @@ const program = newProgram(
 Settings in ${wifiSettingsFile} (mode 0600), one NAME=VALUE per line:
   WIFI_SSID, WIFI_KEY   name and passphrase of a network; add _2, _3 and so on
                         for more networks
-  WIFI_COUNTRY          code of the country where the machine is, such as DE
+  WIFI_COUNTRY          country code for the machine's location, such as DE
   WIFI_SECURITY         wpa2 (default), wpa3, open or enterprise
   WIFI_HIDDEN           true if the network does not broadcast its name
 Passphrases need no escaping, because this is not a shell script.
@@ -63,7 +63,7 @@ const withPlaces = (command: Command) =>
       'configure only this WiFi card; repeat the option for more cards (default: all WiFi cards)',
       (name, others: readonly string[] = []) => [...others, name],
     )
-    .option('--dry-run', 'print what would be done, and change nothing')
+    .option('--dry-run', 'show what would be done, without changing anything')
     .exitOverride();
 
 withPlaces(program.command('apply'))

@@ -40,6 +40,5 @@ export async function confirm(shell: Shell, what: string, expected: string, yes:
   if (yes) return;
   if (!shell.ask) throw usageError(`confirmation required: ${what}`, 'add --yes to confirm');
   const answer = await shell.ask(`${what}\nType "${expected}" to continue: `);
-  if (answer.trim() !== expected)
-    throw new CliError(exitCode.failed, 'not confirmed, so nothing was changed');
+  if (answer.trim() !== expected) throw new CliError(exitCode.failed, 'not confirmed; nothing was changed');
 }

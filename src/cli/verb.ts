@@ -78,7 +78,7 @@ export class Verb extends Command {
     this.#timeoutMs = timeoutMs;
     const add = (flags: string, about: string) =>
       this.addOption(new Option(flags, about).helpGroup(commonOptionsTitle));
-    add('--endpoint <ENDPOINT>', `socket of the agent (default: $CLUSTERCTL_ENDPOINT or ${endpointDefault})`);
+    add('--endpoint <ENDPOINT>', `agent socket (default: $CLUSTERCTL_ENDPOINT or ${endpointDefault})`);
     add(
       '--cluster <NAME>',
       'connect to this cluster over the tailnet; "clusterctl cluster list" shows the names',

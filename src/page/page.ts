@@ -155,7 +155,7 @@ const activityView = ({ operations, events }: Overview) => html`
     <h2>History</h2>
     ${
       events.length === 0
-        ? html`<p class="quiet">Nothing has happened yet.</p>`
+        ? html`<p class="quiet">No events yet.</p>`
         : html`<ul class="log">${events.map(eventView)}</ul>`
     }
   </section>`;

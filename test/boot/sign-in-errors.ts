@@ -69,7 +69,7 @@ export const permanent: readonly Case[] = [
       bench.tailscaled.onCommand = () => ({ ...untagged(bench), exitCode: 0, stderr: '' });
     },
     4,
-    /but without the tags tag:cluster/,
+    /but is missing the tags tag:cluster/,
   ],
   [
     'a machine that is waiting for approval',

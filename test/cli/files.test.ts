@@ -58,7 +58,7 @@ test('backup creates a file with mode 0600 and never overwrites an existing file
   const file = join(await temporaryFolder(t), 'kept.json');
   const replies = { backup: { content: Buffer.from('{"kept":1}'), index: 17 } };
   const { code, stdout } = await clusterctlWith(replies, `backup ${file}`);
-  assert.deepEqual([code, stdout], [0, `Saved the cluster state up to log entry 17 to ${file}.\n`]);
+  assert.deepEqual([code, stdout], [0, `Saved the cluster state to ${file} (up to log entry 17).\n`]);
   assert.equal(await readFile(file, 'utf8'), '{"kept":1}');
   assert.equal((await stat(file)).mode & 0o777, 0o600);
   const again = await clusterctlWith(replies, `backup ${file}`);

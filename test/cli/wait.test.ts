@@ -31,7 +31,7 @@ for (const [condition, change, detail] of [
   ],
   ['operations', { status: { operationsRunning: 2 } }, '2 running, 0 about to start'],
   ['operations', { status: { decisionsDue: 1 } }, '0 running, 1 about to start'],
-  ['healthy', { status: undefined }, 'no answer in time'],
+  ['healthy', { status: undefined }, 'request timed out'],
 ] as const)
   test(`wait --for ${condition} exits with 7 and prints the last state (${detail})`, async () => {
     const args = `wait --for leader --for ${condition} --timeout 100ms`;
@@ -71,7 +71,7 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
   });
   assert.match(questions.join(), /^atlas will recover Kubernetes .*\nType "atlas" to continue: $/);
   assert.deepEqual([refused.code, refused.requests], [1, []]);
-  assert.match(refused.stderr, /\nerror: not confirmed, so nothing was changed\n$/);
+  assert.match(refused.stderr, /\nerror: not confirmed; nothing was changed\n$/);
   const late = await clusterctlWith(replies, 'k3s recover --yes --timeout 200ms');
   assert.equal(late.code, 7);
   assert.match(

@@ -115,7 +115,7 @@ async function configuredValues(host: Host, say: (line: string) => void) {
   const requested = name || other || '';
   if (requested === '' || isHostName(requested)) return { name: requested, dataDir };
   say(
-    `ignoring the host name "${requested}" from the settings: it must have at most 63 letters, digits and dashes`,
+    `ignoring the host name "${requested}" from the settings: it must consist of at most 63 letters, digits and dashes`,
   );
   return { name: '', dataDir };
 }

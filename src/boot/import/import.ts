@@ -169,7 +169,7 @@ async function reportTaken(folder: string, taken: readonly string[]): Promise<vo
 
 function problemsText(refused: Imported['refused'], unknown: readonly string[]): string {
   const lines = refused.flatMap(({ name, why, fix }) => [`${name}: ${why}`, `  what to do: ${fix}`, '']);
-  if (lines.length > 0) lines.unshift('These files were not imported, and are still here:', '');
+  if (lines.length > 0) lines.unshift('These files were not imported and remain on this stick:', '');
   if (unknown.length > 0)
     lines.push(`Only ${importedFiles.join(', ')} are imported. These files were ignored:`, ...unknown);
   return page(lines);

@@ -344,7 +344,7 @@ export class SignIn {
     const missing = settings.tags.filter(tag => !Self.Tags.includes(tag));
     if (missing.length > 0)
       throw BootError.refused(
-        `this machine is on the tailnet, but without the tags ${missing.join(', ')}`,
+        `this machine is on the tailnet, but is missing the tags ${missing.join(', ')}`,
         "use a key that was created for these tags, or make the key's owner an owner of these tags (tagOwners in the tailnet policy). If the node had other tags before, first remove it in the admin console",
       );
     const machine = await machineIdentity(host);

@@ -53,7 +53,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   if ((await textOf(host, trialFile(machine))) !== undefined)
     throw BootError.failed(
       'another WiFi change is in progress, or was interrupted',
-      'wait until the other change ends. If none is in progress, run "wifi-setup apply" to restore the old settings',
+      'wait for the other change to finish. If none is in progress, run "wifi-setup apply" to restore the old settings',
     );
   const before = await look();
   say(

@@ -8,7 +8,7 @@ import { type Verb, wordFrom } from '../verb.ts';
 
 const examples = `Examples:
   clusterctl access grant ada@example.com administrator
-  clusterctl access grant '*@example.com' viewer      # everybody in this domain
+  clusterctl access grant '*@example.com' viewer      # everyone in this domain
   clusterctl access grant tag:monitoring viewer       # a Prometheus server on the tailnet
 `;
 
@@ -42,12 +42,15 @@ export function addAccess(program: Verb): void {
     const { entries } = await settingsOf<Settings>(session, 'access');
     await printList(session, entryNoun, entries);
     if (entries.length === 0)
-      note(session.shell, 'Nobody has access over the tailnet. Root can use clusterctl on any member.');
+      note(
+        session.shell,
+        'No one has been granted access over the tailnet. The root user can run clusterctl on any member.',
+      );
   });
   access
     .verb(
       'grant',
-      'Give a role to a Tailscale user, a domain or a tag. Viewers can see everything except secrets, operators can also drain members and cancel jobs, and administrators can do everything.',
+      'Grant a role to a Tailscale user, domain or tag. Viewers can see everything except secrets, operators can also drain members and cancel jobs, and administrators can do everything.',
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -66,7 +69,7 @@ export function addAccess(program: Verb): void {
       return changeSettings(session, 'access', add, { dryRun, yes: true });
     });
   access
-    .verb('revoke', 'Remove the role of a user, a domain or a tag.', detailFormats, moveTimeoutMsDefault)
+    .verb('revoke', 'Revoke access from a user, domain or tag.', detailFormats, moveTimeoutMsDefault)
     .argument('<WHO>', 'as shown by "clusterctl access list"')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run((session, { dryRun }, who: string) => {

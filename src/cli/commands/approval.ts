@@ -45,7 +45,7 @@ async function approval(session: Session, mode: string): Promise<void> {
   note(
     shell,
     required
-      ? 'New machines need approval, except those with a ticket. To approve one, run "clusterctl member approve NAME".'
+      ? 'New machines require approval unless they have a ticket. To approve one, run "clusterctl member approve NAME".'
       : 'New machines with the cluster key join automatically. To require approval, run "clusterctl approval on".',
   );
 }

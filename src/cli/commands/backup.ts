@@ -20,7 +20,7 @@ export function addBackup(program: Verb): void {
       if (path === '-') shell.stdout.write(content);
       else {
         await writeNewFile(path, content, { code: exitCode.usage, hint: 'choose another file name' });
-        const text = `Saved the cluster state up to log entry ${index} to ${path}.\n`;
+        const text = `Saved the cluster state to ${path} (up to log entry ${index}).\n`;
         await print(session, { file: path, index, bytes: content.length }, text);
       }
       note(
@@ -31,7 +31,7 @@ export function addBackup(program: Verb): void {
   program
     .verb(
       'restore',
-      'Restore settings, secrets and the choice of voters from a backup. Membership and role assignments do not change.',
+      'Restore settings, secrets and the voter configuration from a backup. Membership and role assignments do not change.',
       detailFormats,
     )
     .argument('<FILE>', 'file written by "clusterctl backup", or - for standard input')

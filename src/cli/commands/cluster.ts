@@ -47,7 +47,7 @@ export function addCluster(program: Verb): void {
   cluster
     .verb('add', 'Add a cluster and switch to it.', ['table'])
     .withoutCluster()
-    .argument('<NAME>', 'your name for the cluster')
+    .argument('<NAME>', 'local name for the cluster')
     .argument('<MEMBER>', 'Tailscale name or address of any member')
     .run(add);
   cluster

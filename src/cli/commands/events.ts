@@ -27,11 +27,7 @@ const eventNoun: Noun<Event__Output> = {
 
 export function addEvents(program: Verb): void {
   program
-    .verb(
-      'events',
-      'Show the history of the cluster: what operators did, and what happened to the members.',
-      formats,
-    )
+    .verb('events', 'Show the cluster history, including operator actions and member events.', formats)
     .option('-w, --watch', `print the stored events, then new events as they occur, ${untilStopped}`, false)
     .option('--since <DURATION>', 'show only events from the last DURATION, such as 10m')
     .option('--member <NAME>', 'show only events about this member', '')

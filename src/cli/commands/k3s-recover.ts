@@ -50,7 +50,7 @@ export function addRecovery(k3s: Verb): void {
   k3s
     .verb(
       'recover',
-      'Recover Kubernetes after losing most servers. One server continues with its datastore, and the others rejoin.',
+      'Recover Kubernetes after losing most servers. One server restarts from its own datastore, and the others rejoin it.',
       ['table'],
       recoverTimeoutMsDefault,
     )

@@ -29,7 +29,7 @@ export const newKeyHint =
 export function addKey(program: Verb): void {
   const key = program
     .command('key')
-    .description('Create or replace the cluster key, which lets machines join.')
+    .description('Create or replace the key that machines use to join the cluster.')
     .addHelpText('before', keyExamples);
   key
     .command('create')

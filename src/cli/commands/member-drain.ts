@@ -26,7 +26,7 @@ export function addDrain(member: Verb): void {
   member
     .verb(
       'drain',
-      'Drain a member before maintenance. Prevents new work from starting on it, and waits until running work has ended.',
+      'Drain a member before maintenance. Prevents new work from starting on it, and waits for running work to finish.',
       detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')

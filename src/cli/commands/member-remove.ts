@@ -24,7 +24,7 @@ export function addRemove(member: Verb): void {
   member
     .verb(
       'remove',
-      'Remove a member permanently. Its ID cannot join again.',
+      'Remove a member permanently. It cannot rejoin with the same ID.',
       detailFormats,
       moveTimeoutMsDefault,
     )

@@ -21,7 +21,7 @@ const jobNoun = (nowMs: number): Noun<RecoveredJob__Output> => ({
 export function addSlurm(program: Verb): void {
   program
     .command('slurm')
-    .description('List the jobs that were recovered after a failover of the SLURM controller.')
+    .description('List the jobs that were recovered after a SLURM controller failover.')
     .verb('recovered', 'List the jobs that were lost when the controller failed, and their new IDs.', formats)
     .run(recovered);
 }

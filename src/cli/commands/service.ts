@@ -75,7 +75,7 @@ export function addService(program: Verb): void {
   service
     .verb(
       'rotate-key',
-      "Replace a service's key on all members. Waits until all reachable members use the new key.",
+      "Replace a service's key on all members. Waits until all reachable members are using the new key.",
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -103,7 +103,7 @@ function addSettings(service: Verb): void {
       else await print({ ...session, format: 'yaml' }, settings, '');
       note(
         shell,
-        version === 0 ? 'These are the default settings.' : `These settings are version ${version}.`,
+        version === 0 ? 'These are the default settings.' : `This is version ${version} of the settings.`,
       );
       return reportUse(shell, name, reply);
     });
@@ -116,8 +116,12 @@ function addSettings(service: Verb): void {
     )
     .argument('<SERVICE>', anyService)
     .requiredOption('--file <FILE>', 'YAML or JSON file with all settings, or - for standard input')
-    .option('--dry-run', 'show what would change and which jobs would end, without changing anything', false)
-    .option('--force', 'apply the settings even if this ends running jobs', false)
+    .option(
+      '--dry-run',
+      'show what would change and which jobs would be terminated, without changing anything',
+      false,
+    )
+    .option('--force', 'apply the settings even if this terminates running jobs', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(async (session, { file, dryRun, force, yes }, name: string) => {
       const settings = await valueIn(name, file);

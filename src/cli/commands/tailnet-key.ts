@@ -45,7 +45,7 @@ export function addTailnetKey(program: Verb): void {
       await client.keepTailnetClient({ id, secret, tags: listOf(tags), apiUrl });
       note(
         shell,
-        `Stored the OAuth client ${id} in encrypted form. Machines that join with its auth keys will get ${tags}.`,
+        `Stored the OAuth client ${id} in encrypted form. Machines that join with its auth keys will be tagged ${tags}.`,
       );
       hint(
         shell,
@@ -89,7 +89,7 @@ function addCreate(keys: Verb): void {
       await print(session, reply, `${reply.key}\n`);
       note(
         shell,
-        `This key adds one machine to the tailnet, with ${reply.tags.join(', ')}. It expires in ${spanText(lifeMs)}.`,
+        `This key adds one machine to the tailnet, tagged ${reply.tags.join(', ')}. It expires in ${spanText(lifeMs)}.`,
       );
       hint(
         shell,

@@ -55,7 +55,7 @@ export function addTop(program: Verb): void {
   program
     .verb(
       'top',
-      'Show the load on each member and the job queue, refreshed until you press Ctrl-C.',
+      'Show the load on each member and the job queue. Refreshes until you press Ctrl-C.',
       detailFormats,
     )
     .run(top);

@@ -41,7 +41,7 @@ async function showVersion(session: Session, flags: { readonly client: boolean }
   if (protocol !== reply.protocol)
     note(
       session.shell,
-      `warning: the agent uses protocol ${reply.protocol} and clusterctl uses protocol ${protocol}, so some output may be missing. Install the same version of both programs`,
+      `warning: the agent uses protocol ${reply.protocol} and clusterctl uses protocol ${protocol}, so some output may be missing. Install matching versions of both programs`,
     );
   else if (clientVersion !== reply.version)
     note(
