@@ -1,14 +1,14 @@
 // Types for the view of the cluster that integrations read, and for the decisions that they may request. The agent builds a new view after
 // every change.
 
-/** State of a member according to this agent. */
+/** A member's state as seen by this agent. */
 export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
 
 /** A node's own report on one of its roles. Gossiped in the node's member record. */
 export interface ServiceReport {
   readonly service: string;
   readonly role: string;
-  /** Fencing token (log index) of the role assignment that this report is about. */
+  /** Fencing token (log index) of the role assignment being reported on. */
   readonly token: number;
   /**
    * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: the role has
@@ -23,9 +23,9 @@ export interface ServiceReport {
    * does not stop the role.
    */
   readonly reason: string;
-  /** One line for the operator with the problem and the fix; may be empty. */
+  /** One-line description of the problem and how to fix it; may be empty. */
   readonly detail: string;
-  /** Public ID of the service key in use, which reveals nothing about the key. */
+  /** Public ID of the service key in use. The ID reveals nothing about the key. */
   readonly keyId?: string;
   /** Version of the settings in use (`ClusterView.settings`); 0 for the defaults. */
   readonly settingsVersion?: number;
@@ -44,9 +44,9 @@ export interface ViewNode {
   /** Only voters and learners receive the log from the leader, so only they can hold an exclusive role. */
   readonly standing: 'voter' | 'learner' | 'observer';
   readonly state: MemberState;
-  /** What the agent has detected on the node's machine, such as `slurm-controller`, `slurm-worker`, `cores=8`, `memory-mib=7950`. */
+  /** Capabilities detected by the node's agent, such as `slurm-controller`, `slurm-worker`, `cores=8`, `memory-mib=7950`. */
   readonly capabilities: readonly string[];
-  /** Labels that an operator has set. */
+  /** Labels set by an operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];
   /**
@@ -115,7 +115,7 @@ export interface ClusterView {
   /** For each service, the log index at which an operator last discarded its data. */
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
-  /** The cluster version, which the agents of all members support (election, `levelOf`). */
+  /** The cluster version, which every member's agent supports (election, `levelOf`). */
   readonly level: number;
   readonly self: { readonly id: string; readonly name: string; readonly ip: string };
   /** Admitted nodes, sorted by ID. */
@@ -125,10 +125,10 @@ export interface ClusterView {
    * For each service, the operator's settings and the index of the log entry that set them. A service is absent while its defaults apply.
    */
   readonly settings: Readonly<Record<string, { readonly version: number; readonly settings: unknown }>>;
-  /** Wall clock of this node, in milliseconds since 1970. */
+  /** This node's wall-clock time, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
   /**
-   * Whether the leader has confirmed within the last few seconds that this view contained all log entries that were committed at that time.
+   * Whether the leader has confirmed within the last few seconds that this view includes every committed log entry.
    * False until the first confirmation after the agent has started. Always false on observers, which the leader does not contact.
    */
   readonly isCurrent: boolean;
@@ -142,13 +142,13 @@ export interface ClusterView {
   readonly secretId: (name: string) => string;
 }
 
-/** A decision that the integration on the leader requests. The agent writes each decision as one log entry. */
+/** A decision requested by the integration on the leader. The agent writes each decision as one log entry. */
 export type Decision =
   /** Generates `bytes` random bytes, seals them and stores them in the log as `name`. Has no effect if a secret with this name exists. */
   | { readonly kind: 'secret'; readonly name: string; readonly bytes: number }
   /** Seals and stores a given text, such as the hash of a certificate. */
   | { readonly kind: 'keep'; readonly name: string; readonly text: string }
-  /** Changes the settings of a service, if it still has the default settings. */
+  /** Changes a service's settings, but only if it is still using the defaults. */
   | {
       readonly kind: 'configure';
       readonly service: string;

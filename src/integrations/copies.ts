@@ -16,7 +16,7 @@ export interface Copies {
    * writing to the folder.
    */
   release(): Promise<unknown>;
-  /** Starts to copy every new state from `holder`; undefined stops copying. */
+  /** Starts copying each new state from `holder`; undefined stops copying. */
   follow(holder: Counterpart | undefined): void;
   /** The newest state that this node holds or has copied; undefined if there is none. */
   newest(): CopyName | undefined;
@@ -30,7 +30,7 @@ export interface Copies {
     readonly missed: readonly (CopyName & { readonly id: string })[];
   }>;
   /**
-   * Replaces `folder` with the local copy, which then belongs to the user `owner`. Keeps the old folder under another name.
+   * Replaces `folder` with the local copy, and makes `owner` its owner. Keeps the old folder under another name.
    * @throws Error if there is no copy
    */
   materialise(folder: string, owner: string): Promise<unknown>;

@@ -1,4 +1,4 @@
-// Lets an integration send a question to the same integration on another node. Used for data that only one node needs, or that is too large
+// Lets an integration query its counterpart on another node. Used for data that only one node needs, or that is too large
 // for gossip and the log. The agent implements this interface.
 
 export interface Counterpart {

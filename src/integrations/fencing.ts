@@ -1,4 +1,4 @@
-// Saves fencing tokens on this machine. The agent saves the token of a role assignment before it acts on the assignment, and rejects
+// Persists fencing tokens on this machine. The agent saves the token of a role assignment before it acts on the assignment, and rejects
 // assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could bring back
 // an old assignment.
 import { z } from 'zod';
@@ -20,7 +20,7 @@ export interface Fence {
 export function fenceIn(file: string): Fence {
   const mutex = new SerialQueue();
   return {
-    // Roles are reconciled in parallel and share this file, so change it for one role at a time.
+    // Roles are reconciled in parallel and share this file, so serialise updates to it.
     admit: (host, assignment) => mutex.run(() => admitNext(host, file, assignment)),
   };
 }

@@ -3,7 +3,7 @@ import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
 import { ServiceError } from './service-error.ts';
 
-/** The entries with these names or IDs (getent(1)), each split into its fields. @throws ServiceError when getent fails */
+/** Returns the entries with these names or IDs (getent(1)), split into fields. @throws ServiceError when getent fails */
 export async function entriesOf(
   host: Host,
   database: 'passwd' | 'group',

@@ -42,10 +42,10 @@ export interface Host {
   rename(from: string, to: string): Promise<void>;
   /** Deletes a file, if it exists. The deletion survives a power cut. */
   removeFile(path: string): Promise<void>;
-  /** Creates a folder and its parents. Sets the folder's permissions even if it already exists. */
+  /** Creates a folder and its parents. Sets the permissions even if the folder already exists. */
   ensureFolder(path: string, ownership: Ownership): Promise<void>;
   /**
-   * Disk space that users other than root can still use in a folder, in bytes. 0 if the file system is out of inodes; undefined if unknown,
+   * Disk space available to non-root users in a folder, in bytes. 0 if the file system is out of inodes; undefined if unknown,
    * for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
@@ -192,7 +192,7 @@ async function run(
       if (done) return;
       done = true;
       clearTimeout(timer);
-      // Close the pipes. Otherwise, a process that the program has left running could hold them open, and the agent could not exit.
+      // Close the pipes. Otherwise, a leftover child process could hold them open and prevent the agent from exiting.
       child.stdout.destroy();
       child.stderr.destroy();
       resolve({ exitCode, stdout: output.stdout, stderr: output.stderr + note });

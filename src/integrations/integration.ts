@@ -19,7 +19,7 @@ export interface RoleGroup {
   ): Promise<readonly ServiceReport[]>;
 }
 
-/** A secret in the log that consists of random bytes. */
+/** A randomly generated secret stored in the log. */
 export interface SecretKey {
   /** Name in the log, such as `slurm/munge.key`. */
   readonly name: string;
@@ -36,20 +36,20 @@ export interface SettingsChecker {
   /** Set if every member applies the settings itself. Otherwise, only the node with the exclusive role does. */
   readonly onEveryMember?: true;
   /**
-   * Returns the settings from the log, completed with default values; undefined if this version of ClusterOS cannot read them. An operator
-   * who then changed a single setting would reset all others.
+   * Returns the settings from the log, with defaults filled in; undefined if this version of ClusterOS cannot read them. In that case,
+   * changing a single setting would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /** Checks requested settings, as far as this machine can. Returns their effect, or why they were rejected. */
+  /** Validates the requested settings as far as is possible on this machine. Returns their effect, or why they were rejected. */
   judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
 }
 
 export interface Judgement {
   /** The settings to save in the log. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** What would change, as text for the operator. */
+  /** Human-readable list of changes. */
   readonly changes: readonly string[];
-  /** What would be lost, such as running jobs, as text for the operator. */
+  /** Human-readable list of what would be lost, such as running jobs. */
   readonly harms: readonly string[];
 }
 
@@ -63,11 +63,11 @@ export interface Integration {
   readonly settings: SettingsChecker;
   /** Names of the service's secrets that must match data on the machines, and are therefore never restored from a backup. */
   readonly boundSecrets?: readonly string[];
-  /** Returns the decisions that are due; empty if there are none. Runs only on the leader. Pure. */
+  /** Returns the pending decisions; empty if there are none. Runs only on the leader. Pure. */
   decide(view: ClusterView): Decision[];
   /**
-   * Stops the service's exclusive role on this node at once, without waiting for a running pass. Called when the node may no longer act in
-   * the role. Resolves with true if anything was running. A service without an exclusive role has neither this method nor `renew`.
+   * Stops the service's exclusive role on this node immediately, without waiting for a running pass. Called when the node may no longer act
+   * in the role. Resolves with true if anything was running. A service without an exclusive role has neither this method nor `renew`.
    */
   lapse?(host: Host): Promise<boolean>;
   /** Lets this node act in its exclusive role for `leftMs()` from now. Called repeatedly while the role lease is valid. */
@@ -78,18 +78,18 @@ export interface Integration {
    */
   stop?(host: Host, view: ClusterView): Promise<void>;
   /**
-   * Stops everything that runs for the service on this node, and deletes its keys and settings. Called after the node has been removed from
-   * the cluster, when no pass is running. Resolves with a message about anything that is left; empty if nothing is left.
+   * Stops all of the service's processes on this node, and deletes its keys and settings. Called after the node has been removed from
+   * the cluster, when no pass is running. Resolves with a description of anything left behind; empty if the clean-up was complete.
    */
   withdraw(host: Host): Promise<string>;
   /**
-   * Answers a question from the same integration on the node `asker` (counterparts.ts). If there is no answer, rejects with an Error whose
-   * message is for the operator.
+   * Handles a request from this integration's counterpart on the node `asker` (counterparts.ts). On failure, rejects with an Error that can
+   * be shown to the operator.
    */
   answer?(host: Host, question: string, asker: string): Promise<string>;
-  /** Absent if the service has no commands of its own for operators. */
+  /** Absent if the service has no operator commands. */
   readonly commands?: ServiceCommands;
-  /** Why a member should not be removed now, and the fix, as text for the operator; empty if the member can be removed. Pure. */
+  /** Explains why a member should not be removed now and what to do about it; empty if removal is safe. Pure. */
   removalHarm?(view: ClusterView, node: string): string;
   /** Groups that are reconciled in parallel, so a waiting role does not delay the other groups. */
   readonly roleGroups: readonly RoleGroup[];

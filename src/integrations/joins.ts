@@ -1,4 +1,4 @@
-// Tracks the join of each role assignment as an operation. The leader opens, advances and ends the operation according to the node's
+// Tracks each role assignment as a join operation. The leader opens, advances and ends the operation according to the node's
 // reports. Pure and level-triggered.
 import type { Assignment, ClusterView, Decision, OperationView, ServiceReport } from './cluster-view.ts';
 import { joinHistoryMin } from './limits.ts';
@@ -7,11 +7,11 @@ import { joinHistoryMin } from './limits.ts';
 export interface JoinTerms {
   /** Steps of a join for a role, in order. */
   partsOf(role: string): readonly string[];
-  /** Whether a failure with this reason code is permanent, so a retry cannot help. */
+  /** Whether a failure with this reason code is permanent and should not be retried. */
   isPermanent(reason: string): boolean;
 }
 
-/** Returns the decisions that are due for the joins of `service`. */
+/** Returns the pending decisions for the joins of `service`. */
 export function joinsOf(view: ClusterView, service: string, terms: JoinTerms): Decision[] {
   return [
     ...view.assignments
@@ -62,7 +62,7 @@ function joinOf(
     : [{ kind: 'advance-operation', id: latest.id, ...advanced }];
 }
 
-/** The latest report about a role assignment, from the node that holds the role. */
+/** The role holder's latest report for an assignment. */
 export function reportOf(
   nodes: ClusterView['nodes'],
   { service, role, node, token }: Assignment,

@@ -1,5 +1,5 @@
-// Detects this machine's hardware, kernel and software versions for its member record. Leaves out values that it cannot read, so that the
-// agent also starts on unusual hardware.
+// Detects this machine's hardware, kernel and software versions for its member record. Omits values that cannot be read, so that the agent
+// still starts on unusual hardware.
 import type { Host } from './host.ts';
 import {
   gpuQueryTimeoutMs,
@@ -15,7 +15,7 @@ interface Gpu {
   readonly model: string;
 }
 
-/** Returns sorted texts such as `arch=x86_64`, `cores=8`, `gpu=nvidia:NVIDIA A100-SXM4-40GB`, `gpus=2` and `kernel=6.1.0-18-amd64`. */
+/** Returns sorted strings such as `arch=x86_64`, `cores=8`, `gpu=nvidia:NVIDIA A100-SXM4-40GB`, `gpus=2` and `kernel=6.1.0-18-amd64`. */
 export async function machineCapabilities(host: Host): Promise<string[]> {
   const [cpuinfo, meminfo, kernel, arch, machine, link, slurm, k3s, nvidia, pci] = await Promise.all([
     fileText(host, '/proc/cpuinfo'),
@@ -96,7 +96,7 @@ async function gpusOnPci(host: Host): Promise<Gpu[]> {
     const vendor = gpuVendors.get(vendorId);
     // AMD's largest GPUs (MI300) have the PCI class "processing accelerator". Devices of this class from other vendors are not GPUs.
     const isGpu = ['03sc00', '03sc02', '03sc80'].includes(kind) || (kind === '12sc00' && vendor === 'amd');
-    // Intel's integrated graphics adapter has this PCI address in every machine.
+    // Intel's integrated graphics adapter is always at this PCI address.
     const isIntegrated = vendor === 'intel' && /:00:02\.\d$/.test(device);
     if (vendor !== undefined && isGpu && !isIntegrated)
       found.push({ vendor, model: `${vendorId}:${deviceId}`.toLowerCase() });

@@ -33,7 +33,7 @@ export class Waiting extends Error {
 }
 
 /**
- * Repeats a failed `attempt` a limited number of times, as long as `again` returns true for the error. The simulator's version has no
+ * Retries a failed `attempt` a limited number of times, as long as `again` returns true for the error. The simulator's version has no
  * timers.
  */
 export type Retry = (attempt: () => Promise<unknown>, again: (error: unknown) => boolean) => Promise<unknown>;
@@ -49,7 +49,7 @@ export const retryWithBackoff: Retry = (attempt, again) =>
 
 /**
  * Runs one pass for a role that is assigned to this node. If the service has a problem, the promise still resolves, and the report
- * describes the problem. `before` is the report from the previous pass. It is needed to recognise a persistent problem.
+ * describes the problem. `before` is the report from the previous pass, used to detect persistent problems.
  */
 export async function reconcile<Desired, Observed>(
   reconciler: Reconciler<Desired, Observed>,

@@ -16,8 +16,8 @@ export interface ServiceCommands {
     view: ClusterView,
     node: string,
   ): { readonly assignment: Assignment; readonly steps: readonly string[] } | undefined;
-  /** Why the service's data must not be discarded now, as text for the operator; empty if it can be discarded. */
+  /** Explains why the service's data must not be discarded now; empty if it is safe to discard. */
   forgetHarm(view: ClusterView): string;
-  /** Why no member has a role in the service, and the fix, as text for the operator; empty if some member has a role. */
+  /** Explains why no member has a role in the service and how to fix that; empty if any member has a role. */
   idleReason(view: ClusterView): string;
 }

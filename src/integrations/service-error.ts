@@ -1,7 +1,7 @@
-// The error type of the integrations: a reason code for programs, and one line with the fix for the operator.
+// The error type used by integrations: a machine-readable reason code, and a one-line message that includes the fix.
 import { detailLengthMax } from './limits.ts';
 
-/** A failure with a reason code. If `permanent` is true, a retry cannot help. */
+/** A failure with a reason code. If `permanent` is true, retrying will not help. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
   readonly reason: string;

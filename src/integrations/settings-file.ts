@@ -1,4 +1,4 @@
-// Writes error messages about invalid settings files.
+// Formats error messages for invalid settings files.
 import { z } from 'zod';
 
 /** A text setting that can also be written as a number or a boolean: `maxTime: 60` means the same as `maxTime: "60"`. */
@@ -8,11 +8,10 @@ export const textual = z
 
 /**
  * Describes the first problem in one line, such as `partitions.0.maxTime: expected text`.
- * @param known valid names, to suggest one for a misspelt name
+ * @param known valid setting names, used to suggest a correction for a misspelt name
  */
 export function settingsError({ issues }: z.ZodError, known: readonly string[]): string {
-  // If a name is misspelt, the setting with the correct name is also missing. Report the misspelt name, because people can find it in their
-  // file.
+  // A misspelt name also causes a "missing setting" error. Report the misspelling, because that is what appears in the user's file.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
   if (!issue) return 'invalid settings';
   const where = issue.path.length === 0 ? '' : `${issue.path.join('.')}: `;
@@ -26,7 +25,7 @@ export function settingsError({ issues }: z.ZodError, known: readonly string[]):
   return `${where}unknown setting "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`;
 }
 
-/** The known name that differs from `name` in at most two letters; undefined if there is none. */
+/** The known name that is within two edits of `name`; undefined if there is none. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const byDistance = known
     .map(each => ({ each, letters: editDistance(each.toLowerCase(), name.toLowerCase()) }))

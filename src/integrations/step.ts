@@ -5,11 +5,11 @@ import type { ServiceError } from './service-error.ts';
 export interface Step {
   /** The part of the join that the step belongs to. "clusterctl operations" shows it. */
   readonly part: string;
-  /** One line for the operator. */
+  /** One-line summary shown to the operator. */
   readonly summary: string;
   /** The step only waits for other nodes, which is not an error. The pass ends at this step. */
   readonly waits?: true;
-  /** Rejects with a ServiceError or Waiting; any other error counts as temporary. */
+  /** Rejects with a ServiceError or Waiting; any other error is treated as temporary. */
   readonly run: (host: Host) => Promise<unknown>;
 }
 
@@ -21,7 +21,7 @@ export function waiting(part: string, summary: string): Step {
   return { part, summary, waits: true, run: async () => {} };
 }
 
-/** A step that only reports a problem, because no other step can solve it. */
+/** A step that reports a problem that the agent cannot fix. */
 export function failure(part: string, summary: string, error: ServiceError): Step {
   return { part, summary, run: () => Promise.reject(error) };
 }

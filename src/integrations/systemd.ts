@@ -1,4 +1,4 @@
-// Detects the init system of this machine.
+// Detects this machine's init system.
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
 

@@ -1,12 +1,12 @@
-// What a service runs, and how much of each machine it uses. The member with the exclusive role of the service answers the question
-// `workload` with this data, for the web page, `clusterctl top` and the metrics.
+// What a service runs, and how much of each machine it uses. The holder of the service's exclusive role returns this data in response to a
+// `workload` request. It is used by the web page, `clusterctl top` and the metrics.
 import { z } from 'zod';
 
 export const workloadQuestion = 'workload';
 
 const count = z.int().min(0);
 const job = z.object({
-  /** Such as `17`, or `17_4` for a task of an array. */
+  /** Job ID, such as `17`, or `17_4` for an array task. */
   id: z.string(),
   name: z.string(),
   user: z.string(),
@@ -18,7 +18,7 @@ const job = z.object({
   /** Compute nodes of a running job, such as `node-[a-c]`. */
   nodes: z.string(),
   cores: count,
-  /** Wall clock, in milliseconds since 1970. */
+  /** Wall-clock time, in milliseconds since the Unix epoch. */
   submittedAtMs: count,
   /** 0 if the job has not started. */
   startedAtMs: count,
@@ -32,9 +32,9 @@ const workload = z.object({
   jobs: z.array(job).default([]),
   /** All jobs, including those that `jobs` omits. */
   jobCounts: z.array(jobCount).default([]),
-  /** When the job that has waited longest for free resources was submitted; 0 if there is no such job. */
+  /** Submission time of the oldest job that is waiting for resources; 0 if there is no such job. */
   waitingSinceMs: count.default(0),
-  /** Why some of the data is missing, as text for the operator. */
+  /** Human-readable reason why some data is missing. */
   problem: z.string().default(''),
   allocations: z.array(allocation).default([]),
   kubernetesNodes: z.array(kubernetesNode).default([]),

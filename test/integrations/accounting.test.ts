@@ -108,7 +108,7 @@ test('unchanged accounting data is not dumped again, and survives a reboot', asy
 });
 
 for (const [title, packed, detail] of [
-  ['unreadable', 'nonsense', /accounting\.sql\.gz \(.*not in gzip format\).*: move the file away/],
+  ['unreadable', 'nonsense', /accounting\.sql\.gz \(.*not in gzip format\).*: move the file aside/],
   ['incomplete', 'gzip half of it\n', /the end of the dump is missing/],
   ['invalid', 'gzip one\nERROR\n-- Dump completed\n', /loading the accounting dump failed: ERROR 1064/],
 ] as const)
@@ -163,7 +163,7 @@ test('the controller can move even if the last dump fails, and the report says w
   await bench.pass(a);
   const released = reportOf(a, 'controller');
   assert.equal(released.state, 'released');
-  assert.match(released.detail, /accounting data since the last dump is lost: .*errno 28/);
+  assert.match(released.detail, /accounting data recorded since the last dump has been lost: .*errno 28/);
   await bench.settle(b);
   assert.equal(reportOf(b, 'controller').state, 'ready');
 });

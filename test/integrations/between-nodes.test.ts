@@ -38,7 +38,7 @@ test('a worker reports how far its clock is off, and keeps this text while the d
   assert.deepEqual([report.state, report.reason], ['failing', 'clock-skew']);
   assert.match(
     report.detail,
-    /^the clock of this machine is 10 min ahead of the clock of atlas.*"timedatectl set-ntp true"/,
+    /^the clock on this machine is 10 min ahead of the clock on atlas.*"timedatectl set-ntp true"/,
   );
   assert.equal(reportOf(atlas, 'worker').state, 'ready', 'other workers are not affected');
   borea.host.clockAheadS = 602;
@@ -49,7 +49,7 @@ test('a worker reports how far its clock is off, and keeps this text while the d
   assert.deepEqual(worker(), report);
   borea.host.clockAheadS = -400;
   await pass(20_000);
-  assert.match(worker().detail, /^the clock of this machine is 7 min behind the clock of atlas/);
+  assert.match(worker().detail, /^the clock on this machine is 7 min behind the clock on atlas/);
   borea.host.clockAheadS = 0;
   await pass();
   assert.equal(worker().state, 'ready');

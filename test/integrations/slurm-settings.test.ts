@@ -59,8 +59,8 @@ test('invalid settings are rejected with the name of the setting and the reason'
     [withMain({ name: 'DEFAULT' }), /^partitions\.0\.name: SLURM reserves the name/],
     [withMain({ maxTime: 'soon' }), /^partitions\.0\.maxTime: /],
     [withMain({ maxtime: 5 }), /^partitions\.0: unknown setting "maxtime"; did you mean "maxTime"\?$/],
-    [withMain({ options: { Nodes: 'x' } }), /ClusterOS sets Nodes itself/],
-    [withMain({ options: { PriorityTier: '1\nFoo=2' } }), /must have 1 to 500 characters/],
+    [withMain({ options: { Nodes: 'x' } }), /Nodes is managed by ClusterOS and cannot be set/],
+    [withMain({ options: { PriorityTier: '1\nFoo=2' } }), /must be 1 to 500 characters long/],
     [{ partitons: [main] }, /^unknown setting "partitons"; did you mean "partitions"\?$/],
     [{ partitions: [main], extra: ['KillWait=1\nSlurmUser=root'] }, /^extra\.0: /],
     [{ partitions: [main], memoryPerCpuMib: -1 }, /^memoryPerCpuMib: /],
@@ -192,7 +192,7 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
     [
       { extra: ['WrongKey=1'] },
       'ready',
-      /slurmctld rejects the latest settings \(.*unrecognized key: WrongKey\).*clusterctl service configure/,
+      /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl service configure/,
     ],
     [
       { colour: 'red' },

@@ -136,7 +136,7 @@ test('if a unit cannot be masked, no daemon of SLURM starts, and the report cont
   const { node, host } = await machine(refuse);
   const { state, reason, detail } = reportOf(node, 'controller');
   assert.deepEqual([state, reason], ['failing', 'unit-not-masked']);
-  assert.match(detail, /move \/etc\/systemd\/system\/slurmctld.service.* away/);
+  assert.match(detail, /move \/etc\/systemd\/system\/slurmctld.service.* aside/);
   assert.ok(!host.runs('slurmctld') && !host.runs('slurmd'));
   const { bench, node: controller } = await machine();
   const standby = await bench.add('borea');

@@ -204,7 +204,7 @@ test('a clock that is ten minutes ahead is reported with the difference', async 
   const name = await aWorker();
   await run(hostOf(name), `echo 600 > ${clockFile}`);
   const { detail } = await untilSaid(name, 'worker', 'clock-skew');
-  assert.match(detail, /^the clock of this machine is 10 min ahead of the clock of node-/);
+  assert.match(detail, /^the clock on this machine is 10 min ahead of the clock on node-/);
   await jobRunsOn(others(name));
   await run(hostOf(name), `rm ${clockFile}`);
   await untilSaid(name, 'worker', 'ready');

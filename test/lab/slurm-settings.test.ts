@@ -114,13 +114,16 @@ test('settings that SLURM cannot use are rejected with the reason', async () => 
   for (const [settings, reason] of [
     [
       { partitions: [main, fast], extra: ['FooBar=1'] },
-      /SLURM rejects these settings: .*unrecognized key: FooBar/,
+      /SLURM rejected these settings: .*unrecognized key: FooBar/,
     ],
     [
       { partitions: [main, { ...fast, options: { PriorityTier: 'high' } }] },
-      /SLURM rejects these settings: .*PriorityTier/i,
+      /SLURM rejected these settings: .*PriorityTier/i,
     ],
-    [{ partitions: [main], extra: ['SlurmUser=root'] }, /ClusterOS sets SlurmUser itself/],
+    [
+      { partitions: [main], extra: ['SlurmUser=root'] },
+      /SlurmUser is managed by ClusterOS and cannot be set/,
+    ],
     // Without these files, the daemons would exit at their next start.
     [{ partitions: [main], extra: ['TopologyPlugin=topology/tree'] }, /needs \/etc\/slurm\/topology\.conf/],
     [
@@ -138,7 +141,7 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   const settings = { partitions: [main, fast], extra: ['PriorityType=priority/none'] };
   const { exitCode, stderr } = await configure(settings, '--yes');
   assert.equal(exitCode, 6, stderr);
-  assert.match(stderr, /The settings are saved but not in use yet: .*slurmctld rejects/);
+  assert.match(stderr, /The settings are saved but not in use yet: .*slurmctld rejected/);
   assert.equal((await done(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);
@@ -150,12 +153,12 @@ test('a partition with a running job is only removed with --force', async () => 
   const refused = await configure({ partitions: [main] }, '--yes');
   assert.match(
     refused.stderr,
-    /this would end running work: 1 job in partition fast, which is removed.*--force/,
+    /this would end running work: 1 job in partition fast, which is being removed.*--force/,
   );
   const dry = await configure({ partitions: [main] }, '--dry-run');
   assert.equal(
     dry.stdout,
-    'partition fast is removed\nthis ends 1 job in partition fast, which is removed\n',
+    'partition fast is removed\nthis ends 1 job in partition fast, which is being removed\n',
   );
   await done(holder, ['scancel', job]);
   await waitFor(async () => !/JobState=(RUNNING|COMPLETING)/.test(await jobText(holder, job)), {

@@ -1,11 +1,11 @@
-// The settings of the service `access`: who may view or change the cluster over the tailnet. Pure.
+// Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
 import { z } from 'zod';
 import { accessEntriesMax } from '../limits.ts';
 import { readable, settingsError } from '../settings-file.ts';
 
 export const service = 'access';
 
-/** Each role may do everything that the roles before it may do. */
+/** Each role includes the permissions of the roles before it. */
 export const accessRoles = ['viewer', 'operator', 'administrator'] as const;
 export type AccessRole = (typeof accessRoles)[number];
 
@@ -21,7 +21,7 @@ const entry = z.strictObject({
     // Login names are not case-sensitive, but tags are.
     .transform(value => (value.startsWith('tag:') ? value : value.toLowerCase())),
   role: z.enum(accessRoles),
-  /** The person's account on the cluster machines, whose jobs the person may cancel. */
+  /** The user's account on the cluster machines. The user may cancel jobs that belong to this account. */
   account: z
     .string()
     .regex(/^[a-z_][a-z0-9_-]{0,31}$/, 'must be the name of a user on the cluster machines')
@@ -52,7 +52,7 @@ export function settingsOf(decided: { readonly settings: unknown } | undefined):
 
 /** The owner of a device, as tailscaled reports it. */
 export interface TailnetIdentity {
-  /** Empty for a device with tags, which has no owner. */
+  /** Empty for a tagged device, which has no owner. */
   readonly login: string;
   readonly tags: readonly string[];
 }
@@ -62,11 +62,11 @@ export interface Grant {
   readonly account: string | undefined;
 }
 
-/** The highest role that the settings give to a person or device; undefined if there is none. */
+/** The highest role granted to a user or device; undefined if there is none. */
 export function grantFor({ entries }: AccessSettings, identity: TailnetIdentity): Grant | undefined {
   const found = entries.filter(({ who }) => isMatch(who, identity));
   const [best] = found.toSorted((a, b) => accessRoles.indexOf(b.role) - accessRoles.indexOf(a.role));
-  // For the account, a person's own entry takes precedence over the entry for the domain.
+  // When choosing the account, a user's own entry takes precedence over the domain entry.
   const own = found.toSorted((a, b) => Number(a.who.startsWith('*')) - Number(b.who.startsWith('*')));
   return best && { role: best.role, account: own.find(({ account }) => account !== undefined)?.account };
 }

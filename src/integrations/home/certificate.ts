@@ -14,10 +14,10 @@ import { systemctl } from './systemctl.ts';
 /** The start of an Ed25519 private key in PKCS #8 (RFC 8410, section 7). The 32 bytes of the key follow. */
 const keyStart = Buffer.from('302e020100300506032b657004220420', 'hex');
 const algorithm = { name: 'Ed25519' };
-/** The roles `storage` and `mount` run in parallel, and both create the certificate if it is missing. */
+/** The `storage` and `mount` roles run in parallel, and both create the certificate if it is missing. */
 const queue = new SerialQueue();
 
-/** @throws Waiting while the leader has not created the key yet */
+/** @throws Waiting until the leader has created the key */
 export function ensureCertificate(host: Host, view: ClusterView): Promise<void> {
   return queue.run(async () => {
     if (await hasCertificate(host, view)) return;
@@ -33,7 +33,7 @@ export function ensureCertificate(host: Host, view: ClusterView): Promise<void> 
   });
 }
 
-/** @throws Waiting while the leader has not created the key yet */
+/** @throws Waiting until the leader has created the key */
 export async function hasCertificate(host: Host, view: ClusterView): Promise<boolean> {
   return (await textOf(host, files.authority)) === (await credentialsIn(view)).certificate;
 }
@@ -46,7 +46,7 @@ async function credentialsIn({ secret }: ClusterView) {
     serialNumber: '01',
     name: 'CN=ClusterOS home folders',
     notBefore: new Date('1970-01-01T00:00:00Z'),
-    // The storage would stop if the certificate expired. Removed members are locked out by their address instead.
+    // Storage would stop working if the certificate expired. Removed members are locked out by their address instead.
     notAfter: new Date('9999-12-31T23:59:59Z'),
     signingAlgorithm: algorithm,
     keys: {

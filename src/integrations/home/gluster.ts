@@ -1,4 +1,4 @@
-// Runs the gluster command, and parses its output.
+// Runs the gluster command and parses its output.
 import type { Host } from '../host.ts';
 import { glusterTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
@@ -52,7 +52,7 @@ export async function peersOn(host: Host): Promise<readonly Peer[]> {
     .filter(({ ip }) => ip !== '' && ip !== 'localhost');
 }
 
-/** Number of files that are not yet the same in all copies. */
+/** Number of files that are not yet in sync across all copies. */
 export async function filesToHeal(host: Host): Promise<number> {
   const text = await gluster(host, `volume heal ${volumeName} info summary`);
   return [...text.matchAll(/^Total Number of entries: (\d+)$/gm)].reduce(

@@ -100,7 +100,10 @@ async function withCopying(host: Host, report: ServiceReport): Promise<ServiceRe
   return { ...report, detail, evidence: [...(report.evidence ?? []), incompleteMark] };
 }
 
-/** The problem if most copies are unavailable; otherwise empty. GlusterFS then rejects changes to the files and to the volume. */
+/**
+ * Describes the problem if most copies are unavailable; otherwise empty. Without a quorum, GlusterFS rejects changes to the files and to
+ * the volume.
+ */
 function missingCopies(view: ClusterView): string {
   const members = storageMembers(view);
   const away = members.filter(({ state }) => state === 'dead' || state === 'left');
@@ -141,7 +144,7 @@ const settings: SettingsChecker = {
   },
 };
 
-/** Evidence that some files are missing from one of the copies, or that this is unknown. */
+/** Indicates that a copy is missing some files, or that the copy status is unknown. */
 const incompleteMark = 'incomplete';
 
 /**
@@ -154,7 +157,7 @@ function removalHarm(view: ClusterView, node: string): string {
   if (!own) return '';
   if (members.length === 1) return `${own.name} has the only copy of the home folders, in ${files.copy}`;
   const isOn = own.state === 'alive';
-  // If this member is off, the others may report problems until it is removed and replaced.
+  // If this member is down, the others may report problems until it is removed and replaced.
   const others = members.filter(
     each => each.id !== node && each.state === 'alive' && (!isOn || storageReport(each)?.state === 'ready'),
   );

@@ -45,14 +45,14 @@ export async function unmountHome(host: Host): Promise<void> {
   await host.removeFile(files.mountUnit);
 }
 
-/** Whether the shared home folders are mounted, and not a local disk. */
+/** Whether the shared home folders are mounted, as opposed to a local disk. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
   return type === 'fuse.glusterfs' || /^nfs4?$/.test(type);
 }
 
 /**
- * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because any access to the folder itself may hang.
+ * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because accessing the folder may hang.
  */
 async function presentMount(host: Host): Promise<Present | undefined> {
   const lines = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));

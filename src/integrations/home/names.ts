@@ -1,9 +1,9 @@
-// Names and paths of the home integration.
+// Names and paths used by the home integration.
 import type { SecretKey } from '../integration.ts';
 
-/** Seed of the key that signs all members' GlusterFS certificates. An Ed25519 key has 32 bytes (RFC 8032). */
+/** Seed of the key that signs all members' GlusterFS certificates. An Ed25519 key is 32 bytes long (RFC 8032). */
 export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };
-/** Steps of a join for the role `storage`, in order. */
+/** Join steps for the `storage` role, in order. */
 export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume'];
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */

@@ -1,4 +1,4 @@
-// The setting of the service `home`: where the members' home folders are stored. Pure.
+// Settings for the `home` service: where the members' home folders are stored. Pure.
 import { z } from 'zod';
 import type { ClusterView } from '../cluster-view.ts';
 import { readable, settingsError } from '../settings-file.ts';

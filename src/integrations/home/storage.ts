@@ -1,4 +1,4 @@
-// Reconciles the role `storage`: runs GlusterFS on this member, which stores a copy of the home folders. One of the storage members also
+// Reconciles the `storage` role: runs GlusterFS on this member, which stores a copy of the home folders. One of the storage members also
 // manages the volume, because GlusterFS allows only one change at a time.
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
@@ -23,7 +23,7 @@ interface Desired {
   readonly manages: boolean;
   /** Whether the leader still has to choose other storage members. */
   readonly isIncomplete: boolean;
-  /** Names of the members that have a copy, but are off. */
+  /** Names of the members that have a copy but are down. */
   readonly copiesAway: readonly string[];
   readonly options: Readonly<Record<string, string>>;
 }
@@ -131,7 +131,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 
 /**
  * Plans the changes to the volume. If possible, creates it with all copies at once, because adding copies later interrupts programs that
- * use the files. Does not wait for members that are off or report an error, but adds their copies later.
+ * use the files. Does not wait for members that are down or failing, but adds their copies later.
  */
 function planVolume(
   { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,
@@ -150,7 +150,7 @@ function planVolume(
   const joining = reachable.find(each => !peers.includes(each));
   if (joining) return [change(`connect to ${joining}`, `peer probe ${joining}`)];
   if (!volume) {
-    // Never create an empty volume while the files exist on a machine that is off.
+    // Never create an empty volume while the files exist on a machine that is down.
     if (copiesAway.length > 0)
       return [
         waiting(

@@ -1,11 +1,12 @@
-// Detects which SLURM roles this machine can have.
+// Detects which SLURM roles this machine supports.
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { hasSystemd } from '../systemd.ts';
 
 /**
  * `slurm-controller` and `slurm-worker`: the daemon and munge are installed. `slurm-accounting`: slurmdbd and MariaDB are installed.
- * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. On other machines, a job can use more.
+ * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. Without this capability, a job can exceed its
+ * request.
  */
 export async function slurmCapabilities(host: Host): Promise<string[]> {
   const has = async (program: string) => (await host.which(program)) !== undefined;

@@ -5,7 +5,7 @@ import { errorFrom } from './errors.ts';
 
 /**
  * Resolves with the output of a program. `what` describes the action in error messages.
- * @param ignored matches the messages of errors that do not matter
+ * @param ignored matches error messages that can be ignored
  * @throws ServiceError when the program fails with another error
  */
 export async function outputOf(
@@ -48,7 +48,7 @@ export interface SlurmNode {
 
 const memberMark = 'clusteros:';
 
-/** The comment that marks the node of the member `id`. */
+/** The SLURM comment that identifies a node as belonging to member `id`. */
 export function commentOf(id: string): string {
   return `${memberMark}${id}`;
 }

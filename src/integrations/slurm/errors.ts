@@ -1,5 +1,5 @@
-// Finds the reason code and the fix for an error message from SLURM or munge. Most patterns are for SLURM 22.05 and munge 0.5.15. An
-// unknown error counts as temporary.
+// Finds the reason code and the fix for an error message from SLURM or munge. Most patterns are for SLURM 22.05 and munge 0.5.15. Unknown
+// errors are treated as temporary.
 import { oneLine, ServiceError } from '../service-error.ts';
 import { leaseEndText } from './names.ts';
 
@@ -40,12 +40,12 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   {
     code: 'wrong-cluster-name',
     pattern: /read ".*" from the state files|CLUSTER NAME MISMATCH/i,
-    fix: 'the state folder belongs to a SLURM cluster with another name; move /var/lib/slurm/slurmctld away',
+    fix: 'the state folder belongs to a SLURM cluster with a different name; move /var/lib/slurm/slurmctld aside',
   },
   {
     code: 'wrong-host',
     pattern: /not a valid controller/i,
-    fix: 'the host name of this machine has changed; restart the agent',
+    fix: "this machine's host name has changed; restart the agent",
   },
   {
     code: 'port-in-use',
@@ -56,7 +56,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   {
     code: 'version-mismatch',
     pattern: /Incompatible versions of client and server|invalid protocol version/i,
-    fix: 'the SLURM versions of this node and the controller are incompatible; compare them with "clusterctl members -o json"',
+    fix: 'this node and the controller are running incompatible SLURM versions; compare them with "clusterctl members -o json"',
   },
   {
     code: 'controller-unreachable',
@@ -86,7 +86,7 @@ export function missingProgram(program: string, packageName: string): ServiceErr
   return new ServiceError(`${program}-missing`, true, detail);
 }
 
-/** Whether this reason code stands for a problem that a retry cannot fix. */
+/** Whether this reason code indicates a problem that a retry cannot fix. */
 export function isPermanent(code: string): boolean {
   return permanent.has(code);
 }

@@ -1,4 +1,4 @@
-// Names, ports and paths of the SLURM integration. SLURM's own paths are those of Debian's packages.
+// Names, ports and paths used by the SLURM integration. SLURM's own paths match the Debian packages.
 import type { SecretKey } from '../integration.ts';
 
 export const service = 'slurm';
@@ -11,7 +11,7 @@ const parts: Readonly<Record<string, readonly string[]>> = {
   accounting: ['database', 'slurmdbd'],
 };
 export const partsOf = (role: string): readonly string[] => parts[role] ?? [];
-/** Standby nodes copy the controller's state folder without the heartbeat file and the files that slurmctld is still writing. */
+/** Standby nodes copy the controller's state folder, except for the heartbeat file and any files that slurmctld is still writing. */
 export const copiedState = {
   service,
   role: 'controller',
@@ -31,7 +31,7 @@ export const files = {
   operatorConf: '/etc/slurm/local.conf',
   /** A configuration that ClusterOS is checking. The file exists only during the check. */
   checkedConf: '/etc/slurm/clusteros-checked.conf',
-  /** GPUs of this machine. */
+  /** Lists this machine's GPUs. */
   gresConf: '/etc/slurm/gres.conf',
   /** Specifies how slurmd limits jobs to the resources that they requested. */
   cgroupConf: '/etc/slurm/cgroup.conf',
@@ -40,9 +40,9 @@ export const files = {
   /** Specifies how slurmd runs containers. SLURM requires this file name. */
   containerConf: '/etc/slurm/oci.conf',
   containerScript: '/etc/slurm/clusteros-container',
-  /** slurmctld looks for this file in the folder of its own configuration. */
+  /** slurmctld looks for this file next to its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
-  /** Configuration of slurmdbd(8), which records job accounting. */
+  /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
   /** Dump of the accounting database. It is in the state folder, so standby nodes copy it too. */
   accountingDump: '/var/lib/slurm/slurmctld/accounting.sql.gz',
@@ -59,12 +59,12 @@ export const files = {
 export const folders = {
   state: '/var/lib/slurm/slurmctld',
   stateParent: '/var/lib/slurm',
-  /** Files of the accounting database, which runs only on the controller's machine. */
+  /** Data folder for the accounting database, which runs only on the controller's machine. */
   accounting: '/var/lib/slurm/accounting',
   spool: '/var/spool/slurmd',
   log: '/var/log/slurm',
   conf: '/etc/slurm',
-  /** Options of the latest job submissions. They are in the state folder, so standby nodes copy them too. */
+  /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
   requests: '/var/lib/slurm/slurmctld/requests',
   /** Jobs that slurmctld had acknowledged but not saved. They are in the state folder, so standby nodes copy them too. */
   unrecorded: '/var/lib/slurm/slurmctld/unrecorded',
@@ -72,5 +72,5 @@ export const folders = {
   offer: '/run/clusteros-offer',
 } as const;
 
-/** The supervisor of slurmctld writes this to slurmctld's log, so that the log and `clusterctl` show why slurmctld has stopped. */
+/** The supervisor writes this message to slurmctld's log, so that both the log and `clusterctl` show why slurmctld stopped. */
 export const leaseEndText = 'ClusterOS stops slurmctld because its lease is not renewed';

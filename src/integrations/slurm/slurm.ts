@@ -48,7 +48,7 @@ export interface SlurmOptions {
   readonly retry: Retry;
   /** Copies the controller's state folder (StateSaveLocation) between the nodes that can be the controller. */
   readonly copies: Copies;
-  /** Sends questions to the SLURM integration on other nodes. */
+  /** Sends requests to the SLURM integration on other nodes. */
   readonly counterparts: Counterparts;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
@@ -57,7 +57,7 @@ export interface SlurmOptions {
   readonly startsAccounting?: boolean;
 }
 
-/** What the role groups share. */
+/** State shared by the role groups. */
 interface Parts extends SlurmOptions {
   /** Keeps two roles from changing munged at once. */
   readonly mutex: SerialQueue;
@@ -91,8 +91,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       const assignment = controllerAssignment(view);
       if (assignment?.node !== view.self.id) return;
       if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld may keep running while the agent restarts. slurmctld stops when the process that
-        // the lease names has ended, so name process 1, which always exists.
+        // No other node can have the role, so slurmctld may keep running while the agent restarts. slurmctld is stopped when the process
+        // named in the lease exits, so use PID 1, which always exists.
         await lease.renew(host, () => view.roleLease.leftMs(), 1);
         return;
       }
@@ -120,7 +120,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
 /** Returns the next step that a role still needs on this machine; undefined if it needs none. */
 type MissingStep = (host: Host, view: ClusterView, assignment: Assignment) => Promise<Step | undefined>;
 
-/** Returns a function that creates the passes of a role. The passes remember the last report, to recognise a persistent problem. */
+/** Returns a factory for a role's pass function. Each pass function remembers its last report, to detect persistent problems. */
 function passesWith({ fencingFile, retry }: SlurmOptions) {
   const fence = fenceIn(fencingFile);
   return (role: string, missingStep: MissingStep) => {
@@ -262,7 +262,7 @@ async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string | 
   return lost;
 }
 
-/** Writes slurm.conf on this node. Resolves with the report if this fails. */
+/** Writes slurm.conf on this node. Resolves with a failure report if the write fails. */
 async function confProblem(
   host: Host,
   view: ClusterView,
@@ -297,14 +297,14 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
 /** Adds the version of the settings that slurmctld uses, or why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
-  const detail = `slurmctld rejects the latest settings (${why}): correct them with "clusterctl service configure slurm"`;
+  const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl service configure slurm"`;
   return { ...report, detail };
 }
 
-/** A task after a successful pass. Resolves with a change to the report. `problem` describes a failure of the task for the operator. */
+/** A task to run after a successful pass. Resolves with updates to the report. `problem` is the message shown if the task fails. */
 type Task = readonly [problem: string, run: (report: ServiceReport) => Promise<Partial<ServiceReport>>];
 
-/** Completes the report of a role that works. If a task fails, the role keeps its state. */
+/** Runs follow-up tasks for a healthy role and updates its report. A failed task does not change the role's state. */
 async function withTasks(
   { secretId }: ClusterView,
   report: ServiceReport,

@@ -29,7 +29,7 @@ export async function withdrawSlurm(host: Host): Promise<string> {
   const others = Object.values(files).filter(
     path => path.startsWith(folders.conf) && path !== files.slurmConf,
   );
-  // Delete slurm.conf last, because an interrupted clean-up is repeated only while the file exists.
+  // Delete slurm.conf last, because an interrupted clean-up is only retried while the file exists.
   for (const path of [...others, files.slurmConf]) if (await isGenerated(path)) await host.removeFile(path);
   await unmaskUnits(host);
   if (hadAccounting) await unmaskUnits(host, accountingUnits);
@@ -37,19 +37,19 @@ export async function withdrawSlurm(host: Host): Promise<string> {
 }
 
 /**
- * Marks the node as down while slurmd is still running, so that slurmctld ends the node's job steps and requeues the jobs. Resolves with
- * the steps that are still running after the timeout.
+ * Marks the node as down while slurmd is still running, so that slurmctld terminates the node's job steps and requeues the jobs. Resolves
+ * with the steps that are still running after the timeout.
  */
 async function endSteps(host: Host): Promise<readonly string[]> {
   const pid = await pidOf(host, slurmd);
   const command = pid === undefined ? '' : await textOrEmpty(host, `/proc/${pid}/cmdline`);
   const name = /\0-N\0([^\0]+)/.exec(command)?.[1];
   if (name === undefined) return [];
-  // Each step has a socket with the name NODE_JOB.STEP. After a crash, the folder may contain sockets from before the node was renamed.
+  // Each step has a socket named NODE_JOB.STEP. After a crash, the folder may contain sockets from before the node was renamed.
   const isStep = (file: string) => file.startsWith(`${name}_`) && /_\d+\.\S+$/.test(file);
   const steps = async () => (await host.listFolder(folders.spool)).filter(isStep);
   if ((await steps()).length === 0) return [];
-  // Ignore an error: the controller may have deleted the node already.
+  // Ignore errors: the controller may have already deleted the node.
   const down = ['update', `nodename=${name}`, 'state=down', `reason=${drainMark}removed`];
   await host.run('scontrol', down, { timeoutMs: slurmQueryTimeoutMs });
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: stepsEndPollMs };

@@ -36,7 +36,7 @@ export async function checkManifest({ token, generation, files }: Manifest): Pro
   if (!isCount(token) || !isCount(generation))
     throw new Error(`invalid token or generation: ${token}, ${generation}`);
   if (files.size > copyFilesMax)
-    throw new Error(`too many files: ${files.size}, the limit is ${copyFilesMax}`);
+    throw new Error(`too many files: ${files.size} (the limit is ${copyFilesMax})`);
   let total = 0;
   await inPieces(files.values(), ({ path, bytes, mode, sha256 }) => {
     const isValid = isCount(bytes, copyFileBytesMax) && isCount(mode, 0o777) && /^[0-9a-f]{64}$/.test(sha256);
@@ -44,7 +44,7 @@ export async function checkManifest({ token, generation, files }: Manifest): Pro
       throw new Error(`invalid file ${JSON.stringify({ path: path.slice(0, 100), bytes, mode, sha256 })}`);
     total += bytes;
   });
-  if (total > copyBytesMax) throw new Error(`too large: ${total} bytes, the limit is ${copyBytesMax}`);
+  if (total > copyBytesMax) throw new Error(`too large: ${total} bytes (the limit is ${copyBytesMax})`);
 }
 
 function isCount(value: number, max = Number.MAX_SAFE_INTEGER): boolean {

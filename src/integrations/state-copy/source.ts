@@ -1,5 +1,5 @@
-// Runs on the node whose state is copied. Publishes each new state of the folder as a generation: stores it, so that the standby nodes can
-// copy it. Never writes to the folder.
+// Runs on the node whose state is copied. Stores each new state of the folder as a generation that the standby nodes can copy. Never writes
+// to the folder.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -20,7 +20,7 @@ import { atOnce, sha256Of } from './time-slices.ts';
 
 /** How the program that owns a state folder writes to it. */
 export interface FolderRules {
-  /** Whether to leave out files and folders with this name, at any depth. */
+  /** Whether to exclude files and folders with this name, at any depth. */
   readonly excluded: (name: string) => boolean;
   /** Suffix for the previous version of a file, such as `.old`. */
   readonly formerSuffix: string;
@@ -52,7 +52,7 @@ export class StateSource {
     this.#options = options;
   }
 
-  /** Starts to watch the folder. Resolves after the folder has been read for the first time. */
+  /** Starts watching the folder. Resolves after the folder has been read for the first time. */
   async start(): Promise<void> {
     await this.#publish();
     this.#watching = this.#watch();
@@ -153,7 +153,7 @@ export class StateSource {
         return;
       }
       if (bytes > copyFileBytesMax)
-        throw new Error(`${path} is too large: ${bytes} bytes, the limit is ${copyFileBytesMax}`);
+        throw new Error(`${path} is too large: ${bytes} bytes (the limit is ${copyFileBytesMax})`);
       const startedMs = Date.now();
       const read = await disk.read(join(folder, path));
       if (!read) return;
@@ -161,7 +161,7 @@ export class StateSource {
       await store.put(sha256, read.content);
       const file = { path, mode, bytes: read.content.length, sha256 };
       files.set(path, file);
-      // Another change in the same clock tick does not change the timestamp, so read the file again next time.
+      // A second write in the same clock tick would not update the timestamp, so reread the file next time.
       if (startedMs - read.changedMs > changeTimeGrainMs) known.set(read.version, file);
     });
     this.#known = known;

@@ -11,7 +11,7 @@ import { sha256Of } from './time-slices.ts';
 /** The only key that is not the hash of its value. */
 const manifestKey = 'manifest';
 const hashLength = 64;
-/** Errors that do not mean the copy is damaged: the disk is full, another process uses the copy, or the system has too few resources. */
+/** Errors that do not mean the copy is damaged: the disk is full, another process is using the copy, or the system is out of resources. */
 const notDamage =
   /No space left|quota exceeded|\/LOCK: |Too many open files|Cannot allocate memory|Read-only file system/;
 
@@ -53,7 +53,7 @@ export class CopyStore {
     return this.#manifest;
   }
 
-  /** Why the previous copy could not be used, as text for the operator. */
+  /** Human-readable reason why the previous copy could not be used. */
   get damage(): string | undefined {
     return this.#damage;
   }
@@ -108,7 +108,7 @@ export class CopyStore {
     if (!this.has(sha256)) return undefined;
     const content = await this.#db.get(sha256).catch(() => undefined);
     if (content && (await sha256Of(content)) === sha256) return content;
-    // Check the whole copy. If it is damaged, it counts as missing, so that it is fetched again.
+    // Check the whole copy. A damaged copy is treated as missing and fetched again.
     this.#change(async () => {
       await this.#write([]);
       await this.#reopen();
@@ -136,7 +136,7 @@ export class CopyStore {
     });
   }
 
-  /** Waits for running changes. Later changes fail. */
+  /** Waits for in-flight changes. Subsequent changes fail. */
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#mutex.run(() => this.#db.close());
@@ -160,7 +160,7 @@ export class CopyStore {
     this.#isBroken = false;
   }
 
-  /** LevelDB needs space to open. On a full disk, leave it open, so that other nodes can still read the copy. */
+  /** LevelDB needs space to open. If the disk is full, leave the database open, so that other nodes can still read the copy. */
   async #reopen(): Promise<void> {
     if (this.#db.status === 'open' && (await this.#disk.roomIn(this.#folder)) < storeRoomBytesMin)
       throw new Error(`the disk containing ${this.#folder} is full`);

@@ -1,4 +1,4 @@
-// Splits long tasks into pieces, so that the agent's single thread can do other work in between.
+// Splits long tasks into batches, so that the agent's single thread can do other work in between.
 import { hash, subtle } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pieceBytes, pieceEntries } from '../limits.ts';

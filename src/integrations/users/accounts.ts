@@ -1,5 +1,5 @@
-// Creates, changes and deletes accounts on this machine. Never changes other accounts, which an administrator or a directory service such
-// as LDAP may manage.
+// Creates, updates and deletes ClusterOS accounts on this machine. Never touches other accounts, which may be managed by an administrator
+// or a directory service such as LDAP.
 import { textOf, textOrEmpty } from '../file-text.ts';
 import { entriesOf } from '../getent.ts';
 import type { Host } from '../host.ts';
@@ -82,7 +82,7 @@ export async function matchAccounts(
         await run(host, 'groupadd', ['--gid', String(gid), name]);
         created.groups[name] = gid;
       });
-    // Groups of Debian packages, such as docker, have different IDs on each machine.
+    // Groups created by Debian packages, such as docker, have different IDs on each machine.
     else if (its !== gid && its >= 1000)
       problems.push(
         `group ${name} already exists with GID ${its} instead of ${gid}: delete it on this member`,
@@ -110,7 +110,7 @@ export async function matchAccounts(
         `user ${name} already exists with UID ${its} instead of ${uid}: delete it here, or use UID ${its} on all members`,
       );
     if (Object.hasOwn(created.users, name))
-      await attempt(`change user ${name}`, () => updateUser(host, user));
+      await attempt(`update user ${name}`, () => updateUser(host, user));
   }
   return problems;
 }

@@ -1,5 +1,5 @@
-// Creates missing home folders, with the files from /etc/skel. Only child processes access the folders, because a file server that does not
-// respond would block a thread of the agent forever.
+// Creates missing home folders, with the files from /etc/skel. Only child processes access the folders, because an unresponsive file server
+// would block an agent thread forever.
 import type { Host } from '../host.ts';
 import { accountTimeoutMs } from '../limits.ts';
 import type { User } from './settings.ts';
@@ -12,7 +12,7 @@ const umask = '0067';
 
 /**
  * Resolves with one message for each home folder that cannot be created.
- * @param storage the setting of the service `home`
+ * @param storage the `storage` setting of the `home` service
  */
 export async function createHomes(
   host: Host,
@@ -32,7 +32,7 @@ export async function createHomes(
     const owner = owners.get(home);
     if (owner !== undefined && owner !== uid)
       problems.push(
-        `${home} belongs to UID ${owner}: change its owner, or remove ${name} and add it with "--uid ${owner}"`,
+        `${home} belongs to UID ${owner}: change its owner, or remove user ${name} and re-add it with "--uid ${owner}"`,
       );
     if (owner !== undefined) continue;
     const create = [name, umask];

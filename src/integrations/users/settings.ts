@@ -1,4 +1,4 @@
-// The settings of the service `users`: the accounts that exist on all members. Pure.
+// Settings for the `users` service: the accounts that exist on all members. Pure.
 import { z } from 'zod';
 import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, usersMax } from '../limits.ts';
 import { readable, settingsError } from '../settings-file.ts';
@@ -44,7 +44,7 @@ const group = z.strictObject({ name, gid: id });
 const shape = z.strictObject({
   users: z.array(user).max(usersMax).default([]),
   groups: z.array(group).max(groupsMax).default([]),
-  /** The highest ID that has ever been used. IDs are never reused, because the files of a removed user keep that user's ID. */
+  /** The highest ID that has ever been used. IDs are never reused, because a removed user's files still carry that ID. */
   lastId: z.int().min(0).max(userNumberMax).default(0),
 });
 
@@ -92,7 +92,7 @@ export function settingsFrom(
   const twice =
     duplicateIn([...users, ...groups].map(each => each.name)) ??
     duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
-  if (twice !== undefined) return { refused: `${twice} is used twice` };
+  if (twice !== undefined) return { refused: `${twice} is used more than once` };
   // The added groups and IDs must be valid too. Otherwise, no member could read the settings.
   const complete = shape.safeParse({ users, groups, lastId });
   return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);
@@ -113,7 +113,7 @@ export function settingsOf(decided: { readonly settings: unknown } | undefined):
   return decided && readable(settingsFrom(decided.settings, noUsers, () => true));
 }
 
-/** Lists the changes as text for the operator; empty when nothing changes. */
+/** Describes the changes for the operator; empty when nothing changes. */
 export function changesBetween(before: UserSettings, after: UserSettings): readonly string[] {
   const [was, is] = [textsOf(before), textsOf(after)];
   return [...new Set([...was.keys(), ...is.keys()])].flatMap(each => {

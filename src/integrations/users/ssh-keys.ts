@@ -52,7 +52,7 @@ export async function removeSshKeys(host: Host): Promise<void> {
   await reloadSshd(host);
 }
 
-/** A running sshd reads its settings again on SIGHUP. */
+/** sshd reloads its configuration on SIGHUP. */
 async function reloadSshd(host: Host): Promise<void> {
   const pid = await host.runningPid('/run/sshd.pid', 'sshd');
   if (pid !== undefined) await host.signal(pid, 'SIGHUP');

@@ -18,7 +18,7 @@ export function usersIntegration(listFile: string): Integration {
     name: service,
     keys: [],
     settings,
-    // Every machine can have accounts, so there is nothing to report.
+    // Every machine supports accounts, so there are no capabilities to report.
     capabilities: async () => [],
     // The settings apply to all members, so the leader assigns nothing.
     decide: () => [],
@@ -36,7 +36,7 @@ const settings: SettingsChecker = {
   async judge(host, view, wanted) {
     const decided = view.settings[service];
     const before = decided ? settingsOf(decided) : noUsers;
-    // Without the current settings, all users would be deleted, and their IDs used again.
+    // Without the current settings, all users would be deleted, and their IDs reused.
     if (!before) return { refused: newerSettings };
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
@@ -69,7 +69,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
     // Remove the keys of removed users first, so that they cannot log in again. The second call reports the problems.
     await matchSshKeys(host, await withTheirId(host, wanted.users));
     const accountProblems = await matchAccounts(host, listFile, wanted);
-    // An account with the same name but a different ID belongs to somebody else.
+    // An account with the same name but a different ID belongs to a different user.
     const users = await withTheirId(host, wanted.users);
     const problems = [...accountProblems, ...(await matchSshKeys(host, users))];
     const storage = homeSettingsIn(view)?.storage ?? 'none';

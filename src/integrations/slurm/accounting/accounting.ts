@@ -99,7 +99,7 @@ async function accountingListens(host: Host): Promise<boolean> {
   return host.accepts('127.0.0.1', accountingPort, slurmdAnswerTimeoutMs);
 }
 
-/** Returns a function that dumps the accounting database regularly, if it has changed. The function rejects if a dump fails. */
+/** Returns a function that periodically dumps the accounting database if it has changed. The function rejects if a dump fails. */
 export function regularDumps(
   mutex: SerialQueue,
 ): (host: Host, view: Pick<ClusterView, 'wallMs' | 'roleLease'>, token: number) => Promise<void> {
@@ -107,7 +107,7 @@ export function regularDumps(
   let dumpedAtMs = Number.NEGATIVE_INFINITY;
   let pauseMs = accountsWriteMs;
   return async (host, { wallMs, roleLease }, token) => {
-    // A dump is also due after the clock has been set back.
+    // Also dump if the clock has been set back.
     if (Math.abs(wallMs - dumpedAtMs) < pauseMs) return;
     await mutex.run(async () => {
       if (!roleLease.stands(token)) return;
@@ -122,14 +122,14 @@ export function regularDumps(
   };
 }
 
-/** Stops slurmdbd. From then on, slurmctld keeps new records in its own state, together with those that slurmdbd has not confirmed. */
+/** Stops slurmdbd. From then on, slurmctld keeps new records in its own state, together with any that slurmdbd has not acknowledged. */
 export async function endRecording(host: Host): Promise<void> {
   if (await isOurs(host)) await stopDaemon(host, slurmdbd, accountsEndMs);
 }
 
 /**
- * Dumps the accounting data for the next controller, after slurmdbd has stopped and within a short time limit. Resolves with the reason why
- * data may be lost; empty when the dump succeeded or there is nothing to dump.
+ * Dumps the accounting data for the next controller, with a short timeout. Call this after slurmdbd has stopped. Resolves with the reason
+ * why data may be lost; empty when the dump succeeded or there is nothing to dump.
  */
 export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
   if (!(await isOurs(host))) return '';
@@ -144,7 +144,7 @@ export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: st
         await dumpContent(host, accountsLastWriteMs);
       return '';
     } catch (error) {
-      return `accounting data since the last dump is lost: ${messageOf(error)}`;
+      return `accounting data recorded since the last dump has been lost: ${messageOf(error)}`;
     }
   });
 }
@@ -159,7 +159,7 @@ export async function endAccounting(host: Host): Promise<void> {
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**
- * Whether slurmctld can start with accounting enabled. For this, slurmctld 22.05 needs either a response from slurmdbd, or data from an
+ * Whether slurmctld can start with accounting enabled. slurmctld 22.05 requires either a response from slurmdbd, or data from an
  * earlier start with accounting.
  */
 export async function canKeepAccounts(host: Host): Promise<boolean> {

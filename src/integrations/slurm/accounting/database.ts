@@ -1,5 +1,5 @@
-// Runs the database for slurmdbd: a separate MariaDB on the controller's machine. Clients can connect only through a Unix socket. The
-// kernel identifies their users, so no password is needed.
+// Runs the database for slurmdbd: a separate MariaDB on the controller's machine. Clients can connect only through a Unix socket. Clients
+// are authenticated by their UID, so no password is needed.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import {
@@ -21,7 +21,7 @@ const conf = `${folders.accounting}/database.cnf`;
 const markFile = `${folders.accounting}/taken`;
 /** Only root can read this folder, because it briefly contains all accounting data. */
 const work = `${folders.accounting}/work`;
-/** This folder is in memory, so it is recreated after a reboot. The user mysql owns the folder. */
+/** This folder is in memory, so it is recreated after a reboot. It is owned by the mysql user. */
 const runFolder = '/run/clusteros-database';
 export const databaseSocket = `${runFolder}/socket`;
 
@@ -54,7 +54,7 @@ export async function startDatabase(host: Host): Promise<void> {
   // mariadbd cannot create its log in a folder that belongs to another user.
   if ((await host.readFile(mariadbd.log)) === undefined)
     await host.writeFile(mariadbd.log, '', { mode: 0o640, owner: 'mysql' });
-  // Write the options at every start, so that an update of ClusterOS can change them.
+  // Rewrite the options on every start, so that a ClusterOS upgrade can change them.
   await host.writeFile(conf, confText, { mode: 0o644 });
   // mariadbd writes its own PID file only after it has replayed its log.
   const start = `echo $$ >${mariadbd.pidFile}; exec mariadbd --defaults-file=${conf}`;
@@ -64,7 +64,7 @@ export async function startDatabase(host: Host): Promise<void> {
   await ask(host, 'giving slurmdbd access to the database', ['--execute', access]);
 }
 
-/** Creates an empty database. First removes the incomplete files of an interrupted attempt. */
+/** Creates an empty database. First removes any files left by an interrupted attempt. */
 async function makeDatabase(host: Host): Promise<void> {
   await host.ensureFolder(folders.accounting, { mode: 0o755 });
   await remove(host, data);
@@ -98,9 +98,9 @@ export async function forgetContent(host: Host): Promise<void> {
 }
 
 /**
- * Loads the dump from the state folder into the database. If there is no dump, the current content stays, unless it belongs to another
+ * Loads the dump from the state folder into the database. If there is no dump, the existing data is kept, unless it belongs to another
  * cluster. After a crash, the next pass repeats the whole load.
- * @throws ServiceError `accounts-damaged` when the dump cannot be read; this does not change the database
+ * @throws ServiceError `accounts-damaged` when the dump cannot be read; the database is left unchanged
  */
 export async function takeContent(host: Host, clusterId: string, token: number): Promise<void> {
   const [former = ''] = (await contentMark(host)).split(' ');
@@ -119,7 +119,7 @@ const dumpEnd = '-- Dump completed';
 async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
   const text = `${work}/load.sql`;
   const damaged = (why: string) => {
-    const fix = 'move the file away to start without accounting data';
+    const fix = 'move the file aside to start without accounting data';
     const detail = `cannot load ${files.accountingDump} (${why}): ${fix}`;
     return new ServiceError('accounts-damaged', true, detail, true);
   };
@@ -144,7 +144,7 @@ async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
 }
 
 /**
- * Dumps the database into the state folder, from which the standby nodes copy it. Replaces the previous dump completely or not at all.
+ * Dumps the database into the state folder, from which the standby nodes copy it. Replaces the previous dump atomically.
  * Resolves with the size of the dump in bytes.
  * @throws ServiceError `accounts-too-large` when the dump would delay the copies of the queue; the previous dump is kept
  */
@@ -185,7 +185,7 @@ export function changesSoFar(host: Host): Promise<string> {
   return ask(host, 'checking the database for changes', ['--skip-column-names', '--execute', counters]);
 }
 
-/** Runs the database's client with these arguments. */
+/** Runs the MariaDB client with the given arguments. */
 function ask(
   host: Host,
   what: string,

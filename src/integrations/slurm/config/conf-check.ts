@@ -1,5 +1,5 @@
-// Checks a configuration before a daemon uses it. A SLURM command parses the configuration, and slurmd looks for settings that
-// contradict each other. Other errors, such as a missing plugin, appear only when a daemon starts.
+// Checks a configuration before a daemon uses it. A SLURM command parses the configuration, and slurmd checks for conflicting settings.
+// Other errors, such as a missing plugin, appear only when a daemon starts.
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs, confCheckTimeoutMs } from '../../limits.ts';
 import { oneLine } from '../../service-error.ts';
@@ -22,7 +22,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
     const setting = pattern.exec(text)?.[0];
     const path = `${folders.conf}/${name}`;
     if (setting !== undefined && (await host.readFile(path)) === undefined)
-      return `${setting} needs ${path} on every machine, but this machine does not have the file`;
+      return `${setting} needs ${path} on every machine, but the file is missing on this machine`;
   }
   await host.writeFile(files.checkedConf, text, { mode: 0o600 });
   try {
@@ -39,7 +39,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
 /**
  * The fatal error that slurmd reports for the checked configuration, such as "PrologFlags=Contain is required for use with
  * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the GPUs of the node and exits (slurmd(8)). slurmd 24.11 does not
- * exit, so the timeout ends it.
+ * exit, so it is killed after the timeout.
  */
 async function contradictionIn(host: Host): Promise<string> {
   const args = ['-G', '-N', 'x', '-f', files.checkedConf];

@@ -9,14 +9,14 @@ export interface GeneratedFile {
 }
 
 /**
- * Whether ClusterOS wrote this text. Its mark is in the first line, or after the `#!` line of a script. Never change the mark: agents use it
- * to recognise files written by older versions.
+ * Whether ClusterOS wrote this text. The marker is on the first line, or after the `#!` line in a script. Never change the marker: agents
+ * use it to recognise files written by older versions.
  */
 export function isOurs(text: string): boolean {
   return /^(#!.*\n)?(#|--) Written by ClusterOS/.test(text);
 }
 
-/** Writes a file, unless it is up to date or belongs to an operator. Resolves with true if it has changed. */
+/** Writes a file, unless it is up to date or belongs to an operator. Resolves with true if the file was written. */
 export async function generate(host: Host, { path, text, mode }: GeneratedFile): Promise<boolean> {
   const present = await textOf(host, path);
   if (present === text || (present !== undefined && !isOurs(present))) return false;

@@ -1,11 +1,11 @@
-// Generates the files that SLURM needs on each machine to limit the resources of jobs, and to run MPI programs and containers in jobs.
+// Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../file-text.ts';
 import { files } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
 
 /**
  * @param ips IPv4 addresses of all members
- * @param device network interface of this machine that has one of these addresses, such as `tailscale0`
+ * @param device local network interface that has one of these addresses, such as `tailscale0`
  * @param confines whether slurmd can limit jobs to the resources that they requested
  */
 export function jobFiles(
@@ -34,7 +34,7 @@ ConstrainDevices=yes
  * Open MPI would also try interfaces such as docker0, which have the same address on every machine, and the job would hang.
  */
 function taskProlog(ips: readonly string[], device: string | undefined): string {
-  // If the machine has InfiniBand, do not set a list of devices, because UCX would then not use InfiniBand.
+  // If the machine has InfiniBand, do not set a device list, because that would stop UCX from using InfiniBand.
   const ucx = `[ -n "$UCX_NET_DEVICES" ] || [ -e /sys/class/infiniband ] || echo "export UCX_NET_DEVICES=${device}"\n`;
   return `#!/bin/sh
 ${confMark}
@@ -68,7 +68,7 @@ ${[
   .map(([key, action]) => `${key}="${files.containerScript} ${action} %m/crun %n.%u.%j.%s.%t %b"\n`)
   .join('')}`;
 
-/** SLURM also asks about containers that have ended. crun may already have deleted them, so the script itself answers "stopped". */
+/** SLURM also asks about containers that have ended. crun may already have deleted them, so the script reports "stopped" itself. */
 const containerScript = `#!/bin/sh
 ${confMark}
 # Runs a container of a job as the job's user. usage: ${files.containerScript} run|state|kill|delete FOLDER ID BUNDLE

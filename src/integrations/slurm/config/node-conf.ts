@@ -12,10 +12,10 @@ import { jobFiles } from './job-files.ts';
 import { settingsIn } from './node-resources.ts';
 import { slurmConfText } from './slurm-conf.ts';
 
-/** The last line of slurm.conf while slurmd has not read the file yet. */
+/** Marker appended to slurm.conf until slurmd has read the file. */
 const unread = '# Not read by slurmd yet.\n';
 
-/** The desired slurm.conf of this node. */
+/** The desired slurm.conf for this node. */
 export function nodeConfText(view: ClusterView): string {
   const controllers = controllerCandidates(view).map(({ name, ip }) => ({ hostName: name, ip }));
   const settings = settingsIn(view);
@@ -49,7 +49,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   const pid = await pidOf(host, slurmd);
   if (pid !== undefined) {
     // Write the file before sending the signal, because SLURM's commands read the file every time they run. If the agent crashes in
-    // between, the last line makes the next pass send the signal.
+    // between, the trailing marker tells the next pass to send the signal.
     await host.writeFile(files.slurmConf, `${text}${unread}`, { mode: 0o644 });
     if (!serves) return;
     await host.signal(pid, 'SIGHUP');

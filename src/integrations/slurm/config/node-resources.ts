@@ -61,7 +61,7 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
 }
 
 /**
- * The sorted features of a machine: `arch_x86_64`, `link_wired`, `gpu_nvidia`, an operator's tags as `key_value`, and one feature for each
+ * A machine's features, sorted: `arch_x86_64`, `link_wired`, `gpu_nvidia`, an operator's tags as `key_value`, and one feature for each
  * partition that selects the machine by its tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become
  * `_`.
  */

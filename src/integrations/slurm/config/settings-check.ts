@@ -32,17 +32,17 @@ export const settingsChecker: SettingsChecker = {
 /** Why SLURM cannot use these settings; empty if it can. */
 async function rejectionReason(host: Host, view: ClusterView, settings: SlurmSettings): Promise<string> {
   const own = ownKeyIn(settings);
-  if (own !== undefined) return `extra: ClusterOS sets ${own} itself`;
+  if (own !== undefined) return `extra: ${own} is managed by ClusterOS and cannot be set`;
   const unable = settings.accounting.enabled ? withoutAccounting(view) : [];
   if (unable.length > 0)
     return `accounting: slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "apt-get install slurmdbd mariadb-server" there, then restart node-agent`;
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
   const conf = slurmConfText({ clusterName: view.clusterName, controllers, settings, local: '' });
   const fault = await faultIn(host, conf);
-  return fault === '' ? '' : `SLURM rejects these settings: ${fault}`;
+  return fault === '' ? '' : `SLURM rejected these settings: ${fault}`;
 }
 
-/** Names of the members that can be the controller but lack a program for accounting. */
+/** Names of controller candidates that do not have the accounting software installed. */
 function withoutAccounting(view: ClusterView): readonly string[] {
   return controllerCandidates(view)
     .filter(({ capabilities: can }) => can.includes('slurm-controller') && !can.includes('slurm-accounting'))
@@ -61,8 +61,8 @@ export function accountingFromStart(view: ClusterView): Decision[] {
 }
 
 /**
- * The settings to save in the cluster state. Leaves out default values, because an older version of ClusterOS rejects all settings if it
- * does not know one of them.
+ * The settings to save in the cluster state. Omits default values, because older versions of ClusterOS reject the whole set if it contains
+ * an unknown setting.
  */
 function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>> {
   const isUsual = ([key, value]: [string, unknown]) =>
@@ -72,8 +72,8 @@ function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>>
 }
 
 /**
- * Lists the jobs that the change may end. SLURM 22.05 ends the jobs of a removed partition, and may end jobs when the machines of a
- * partition change.
+ * Lists the jobs that the change may terminate. SLURM 22.05 terminates all jobs in a removed partition, and may terminate jobs when a
+ * partition's machines change.
  */
 async function harmsOf(
   host: Host,
@@ -85,11 +85,13 @@ async function harmsOf(
   if (touched.length === 0 || !controllerAssignment(view)) return [];
   const queue = await squeue(host, '--all', '--format', '%P').catch(() => undefined);
   if (queue === undefined)
-    return ['possibly some jobs, which cannot be listed (run the command on a node where "squeue" works)'];
+    return [
+      'an unknown number of jobs, because the queue cannot be read (run the command on a node where "squeue" works)',
+    ];
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;
-    const what = kept.has(name) ? 'whose machines will change' : 'which is removed';
+    const what = kept.has(name) ? 'whose machines will change' : 'which is being removed';
     return count === 0 ? [] : [`${counted(count, 'job')} in partition ${name}, ${what}`];
   });
 }

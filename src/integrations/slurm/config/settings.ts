@@ -1,5 +1,5 @@
-// The settings that operators can change for SLURM, and their defaults. Parses JSON that people write by hand. If a setting is unknown or
-// invalid, the error names it, and no setting changes. Pure.
+// Operator-configurable SLURM settings and their defaults. Parses hand-written JSON. If a setting is unknown or invalid, the error names it
+// and nothing is changed. Pure.
 import { z } from 'zod';
 import { counted } from '../../counted.ts';
 import {
@@ -14,7 +14,7 @@ import { readable, settingsError, textual } from '../../settings-file.ts';
 
 /** In slurm.conf, quotation marks end a value, and # begins a comment. */
 const optionValue = textual.pipe(
-  z.string().regex(/^[^"#\p{Cc}]{1,500}$/u, 'must have 1 to 500 characters, without " or #'),
+  z.string().regex(/^[^"#\p{Cc}]{1,500}$/u, 'must be 1 to 500 characters long and must not contain " or #'),
 );
 const tagName = z
   .string()
@@ -46,7 +46,7 @@ const partition = z.strictObject({
     .record(z.string().regex(/^[A-Za-z]{1,40}$/, 'a slurm.conf key must consist of letters'), optionValue)
     .refine(options => !Object.keys(options).some(key => ownOptions.test(key)), {
       error: ({ input }) =>
-        `ClusterOS sets ${Object.keys(Object(input)).find(key => ownOptions.test(key))} itself`,
+        `${Object.keys(Object(input)).find(key => ownOptions.test(key))} is managed by ClusterOS and cannot be set`,
     })
     .default({}),
 });
@@ -120,7 +120,7 @@ export function changesBetween(before: SlurmSettings, after: SlurmSettings): rea
   return [...removed, ...others];
 }
 
-/** Maps the name of each setting to the description of its value. */
+/** Maps each setting name to a description of its value. */
 function textsOf({
   partitions,
   memoryPerCpuMib,

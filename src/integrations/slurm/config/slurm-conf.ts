@@ -1,5 +1,5 @@
 // Renders slurm.conf for a cluster of dynamic nodes. Each agent writes this file for its own node, and lists all controllers in it.
-// slurmctld has its own file, which lists only the local machine. ClusterOS does not use `scontrol reconfigure`, because it breaks dynamic
+// slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
 // nodes (in SLURM 22.05, they lose their port).
 import { confMark } from '../../file-text.ts';
 import { slurmNodesMax } from '../../limits.ts';
@@ -27,12 +27,12 @@ export interface SlurmConf {
 }
 
 export interface ControllerHost {
-  /** The host name of the machine. slurmctld refuses to start under another name. */
+  /** The machine's host name. slurmctld refuses to start if the name does not match. */
   readonly hostName: string;
   readonly ip: string;
 }
 
-/** The text of slurm.conf(5). The same input always gives the same text. */
+/** Renders slurm.conf(5). The output is deterministic. */
 export function slurmConfText({
   clusterName,
   controllers,
@@ -83,15 +83,15 @@ ${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for 
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
-/** Keys that operators can set, although ClusterOS sets them too. The last value of a key counts. */
+/** Keys that ClusterOS sets but operators may override. The last value wins. */
 const changeable =
   /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
-/** Keys that only ClusterOS may set, although they are not always in slurm.conf. */
+/** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
 const accountingKey = /^(AccountingStorage(Type|Host|Port|BackupHost)|JobAcctGather(Type|Frequency))$/i;
 
-/** The first key in the operator's lines that only ClusterOS may set. */
+/** The first reserved key in the operator's extra lines. */
 export function ownKeyIn(settings: SlurmSettings): string | undefined {
   const controllers = [{ hostName: '', ip: '' }];
   const text = slurmConfText({ clusterName: '', controllers, settings: plainSettings(settings) });

@@ -121,7 +121,7 @@ export async function missingControllerStep(
   return full && failure('answering', 'the disk containing the state folder is full', full);
 }
 
-/** The desired configuration of slurmctld, and the same configuration without the lines that an operator has added. */
+/** The desired slurmctld configuration, with and without the operator's extra lines. */
 async function confsFor(
   host: Host,
   view: ClusterView,
@@ -140,7 +140,7 @@ async function confsFor(
   };
 }
 
-/** Waits until munged on all reachable workers is running with `key`, but at most `workerKeyTimeoutMs`. */
+/** Waits up to `workerKeyTimeoutMs` for munged on all reachable workers to switch to `key`. */
 async function awaitKeyOnWorkers(
   host: Host,
   { nodes, self }: ClusterView,
@@ -162,7 +162,7 @@ async function awaitKeyOnWorkers(
 }
 
 /**
- * Resumes a suspended slurmctld, which still has its whole state.
+ * Resumes a suspended slurmctld, whose state is still intact.
  * @throws ServiceError always, so that the report names the problem; the next pass checks again
  */
 async function resume(host: Host, pid: number): Promise<never> {
@@ -184,7 +184,7 @@ async function missingStateStep(
   if ((await host.which('slurmctld')) === undefined)
     return failure('slurmctld', 'slurmctld is not installed', missingProgram('slurmctld', 'slurmctld'));
   const timeoutMs = beginsInMs(view, assignment);
-  // The cluster view may be outdated, for example after a restart. Wait until the node has learned what has changed.
+  // The cluster view may be outdated, for example after a restart. Wait for the node to catch up.
   if (timeoutMs === Number.POSITIVE_INFINITY)
     return waiting('slurmctld', 'waiting for contact with a majority of the voters');
   if (timeoutMs > 0)
@@ -197,7 +197,7 @@ async function missingStateStep(
     previous?.state !== 'left' &&
     !roleLease.hasReleased(assignment) &&
     roleLease.knownForMs(token) < agentRestartTimeoutMs;
-  // slurmd keeps running without the agent, so its open port shows that the machine is on.
+  // slurmd keeps running without the agent, so its open port shows that the machine is up.
   if (previous && mayReturn && (await host.accepts(previous.ip, workerPort, slurmdAnswerTimeoutMs)))
     return waiting(
       'slurmctld',
@@ -211,7 +211,7 @@ async function missingStateStep(
 }
 
 /**
- * Replaces the state folder with the newest copy that a member has.
+ * Replaces the state folder with the newest copy held by any member.
  * @param previous the previous controller, which has the latest state even if it is no longer a candidate; undefined if it was removed
  * @throws ServiceError when no node has a copy of the queue, or a newer copy cannot be fetched
  */
@@ -232,7 +232,7 @@ const newerCopyText =
 const noCopyText =
   'no standby node has a copy of the previous controller\'s queue: start the previous controller again (see "clusterctl members")';
 
-/** Token of the role assignment that the state folder of this machine belongs to; 0 if there is none. */
+/** Token of the role assignment that this machine's state folder belongs to; 0 if there is none. */
 export async function takenBy(host: Host, takenFile: string): Promise<number> {
   return Number(await textOrEmpty(host, takenFile));
 }

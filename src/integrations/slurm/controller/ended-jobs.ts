@@ -1,6 +1,6 @@
 // Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it lists these jobs as running, and other jobs
-// cannot use their processors. slurmctld checks the jobs of a node when the node registers. It asks the nodes to register three seconds
-// after it starts, which is too early to find these jobs, and then only every 20 pings, which takes almost seven minutes (ping_nodes.c).
+// cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It asks the nodes to register three seconds after it
+// starts, which is too early to find these jobs, and then only every 20 pings, which takes almost seven minutes (ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
@@ -8,7 +8,7 @@ import { registrationDelayMs } from '../../limits.ts';
 import { squeue } from '../commands.ts';
 import { pidOf, slurmctld, slurmd } from '../daemons/daemons.ts';
 
-/** The question that `registerAgain` answers. */
+/** The request handled by `registerAgain`. */
 export const registerQuestion = 'register';
 
 /** Makes slurmd on this machine register with slurmctld again. Running jobs are not affected. */
@@ -18,7 +18,7 @@ export async function registerAgain(host: Host): Promise<string> {
   return '';
 }
 
-/** Returns a function that makes the nodes with running jobs register again, once after each start of slurmctld. */
+/** Returns a function that makes the nodes with running jobs re-register, once each time slurmctld starts. */
 export function endedJobs(counterparts: Counterparts): (host: Host, view: ClusterView) => Promise<void> {
   /** Process ID of the running slurmctld. */
   let known: number | undefined;

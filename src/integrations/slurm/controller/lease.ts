@@ -1,6 +1,6 @@
 // Runs slurmctld under a small supervisor. The supervisor kills slurmctld if the agent does not renew the controller's lease in time.
-// Otherwise, if an agent crashed or hung, slurmctld would keep running while another node took over. Two controllers would give the same
-// job ID to two jobs.
+// Otherwise, if an agent crashed or hung, slurmctld would keep running while another node took over. The two controllers would then assign
+// duplicate job IDs.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { controllerSaveMs } from '../../limits.ts';
@@ -12,7 +12,7 @@ import { files, leaseEndText } from '../names.ts';
  * ID. The clock of /proc/uptime keeps running while a machine is suspended, so the lease can also end during that time (proc_uptime(5)).
  *
  * If the agent has exited, nothing replicates slurmctld's state. The supervisor then sends SIGTERM, so that slurmctld saves its state and
- * exits. The supervisor also sends SIGTERM shortly before the lease ends, because an agent that hangs does not renew it. slurmctld holds
+ * exits. The supervisor also sends SIGTERM shortly before the lease ends, because a hung agent cannot renew the lease. slurmctld holds
  * the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and more than 128
  * after a timeout (bash(1)).
  */
@@ -52,7 +52,7 @@ export const supervisedSlurmctld: readonly [string, ...string[]] = [
   files.controllerConf,
 ];
 
-/** The lease file of this machine. */
+/** This machine's lease file. */
 export class ControllerLease {
   readonly #mutex = new SerialQueue();
 

@@ -58,14 +58,14 @@ function drainReason({ drain, state }: ViewNode): string | undefined {
 }
 
 async function deleteNode(host: Host, name: string): Promise<void> {
-  // Mark the node as down first. slurmctld then requeues the node's jobs, and ends them on the machine if it can reach the machine.
+  // Mark the node as down first. slurmctld then requeues the node's jobs, and terminates them if the machine is reachable.
   await scontrol(host, ['update', `nodename=${name}`, 'state=down', `reason=${drainMark}removed`]);
   await scontrol(host, ['delete', `nodename=${name}`]);
 }
 
 /**
- * Updates partitions that select their machines by tags. SLURM 22.05 evaluates the features of nodes only when slurmctld starts, so the
- * controller has to update these partitions when features change later.
+ * Updates partitions that select their machines by tags. SLURM 22.05 evaluates node features only when slurmctld starts, so the controller
+ * must update these partitions when features change later.
  */
 async function keepPartitions(
   host: Host,
@@ -77,7 +77,7 @@ async function keepPartitions(
     const present = nodes.filter(({ partitions }) => partitions.includes(partition.name));
     if (wanted.length === present.length && wanted.every(each => present.includes(each))) continue;
     const names = wanted.map(({ name }) => name).join(',');
-    // slurmctld does not know a new partition if it has rejected the latest settings.
+    // A new partition does not exist in slurmctld if slurmctld rejected the latest settings.
     const unknown = /invalid partition name/i;
     await scontrol(host, ['update', `partitionname=${partition.name}`, `nodes=${names}`], unknown);
   }

@@ -22,7 +22,7 @@ import { supervisedSlurmctld } from './lease.ts';
 export interface ConfRefusal {
   /** The rejected configuration; empty if there is none. */
   text: string;
-  /** Why SLURM rejected the configuration, as text for the operator. */
+  /** Human-readable reason why SLURM rejected the configuration. */
   why: string;
 }
 
@@ -39,7 +39,7 @@ export interface Start {
   readonly saved?: boolean;
 }
 
-/** @throws ServiceError when slurmctld works with neither configuration */
+/** @throws ServiceError when slurmctld fails with both configurations */
 export async function startWithFallback(host: Host, start: Start): Promise<void> {
   const { conf, fallback, refusal } = start;
   try {
@@ -65,7 +65,7 @@ async function startAnswering(host: Host, start: Start): Promise<void> {
   }
 }
 
-/** @throws ServiceError `lease-expired` when this node is not allowed to run slurmctld, or no longer is */
+/** @throws ServiceError `lease-expired` when this node is not (or is no longer) allowed to run slurmctld */
 async function startController(
   host: Host,
   { copies, beginsInMs: begins, renewLease, conf, saved = false }: Start,
@@ -81,7 +81,7 @@ async function startController(
     await renewLease();
     await startDaemon(host, slurmctld, supervisedSlurmctld);
   });
-  // The role lease may have expired before slurmctld was running, when the agent had no process to stop yet.
+  // The role lease may have expired during startup, before the agent had a process to stop.
   if (begins() > 0) {
     await endController(host);
     throw expired();
@@ -96,13 +96,13 @@ async function startController(
 const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
 
 /**
- * Waits until slurmctld responds, but not until it has read a large queue.
+ * Waits for slurmctld to respond. May return before slurmctld has finished loading a large queue.
  * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file
  */
 export async function awaitController(host: Host): Promise<void> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
   await waitUntil(host, times, async () => {
-    // Check the port first. A SLURM command that gets no response from this machine asks the other controllers, and waits several seconds
+    // Check the port first. A SLURM command that gets no response from this machine tries the other controllers, and waits several seconds
     // for a dead one.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if (listens && (await answers(host))) return true;
@@ -123,7 +123,7 @@ export async function isSuspended(host: Host, pid: number): Promise<boolean> {
   return /^\d+ \(.*\) T /s.test(await textOrEmpty(host, `/proc/${pid}/stat`));
 }
 
-/** Kills slurmctld at once, if ClusterOS has configured it. Resolves with true if slurmctld was running. */
+/** Kills slurmctld immediately if it is managed by ClusterOS. Resolves with true if slurmctld was running. */
 export async function endController(host: Host): Promise<boolean> {
   const pid = await ownController(host);
   return pid !== undefined && host.signal(pid, 'SIGKILL');

@@ -1,4 +1,4 @@
-// The standby role: keeps a copy of the controller's state, and does not run slurmctld. If this node was the controller until now, it first
+// The standby role: keeps a copy of the controller's state, and does not run slurmctld. If this node was the previous controller, it first
 // stops slurmctld and reports that slurmctld has exited.
 import type { Assignment, ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
@@ -23,7 +23,7 @@ export interface StandbySettings {
   isEnding: boolean;
 }
 
-/** Runs one pass on a node that does not have the controller role. `assignment` is the controller's. */
+/** Runs one pass on a node that does not have the controller role. `assignment` is the current controller's assignment. */
 export async function standBy(
   host: Host,
   settings: StandbySettings,
@@ -79,7 +79,7 @@ export async function endServing(host: Host, settings: StandbySettings, mark: st
   }
 }
 
-/** Offers this former controller's last state to the next controller. slurmctld may have saved it while the agent was off. */
+/** Offers this former controller's last state to the next controller. slurmctld may have saved it while the agent was down. */
 async function keepOwn(host: Host, { copies, takenFile }: StandbySettings, token: number): Promise<void> {
   if ((await takenBy(host, takenFile)) !== token) return;
   await copies.hold(token, folders.state);

@@ -5,17 +5,17 @@ import { jobNameLengthMax, jobsListedMax, outputBytesMax } from '../../limits.ts
 import type { Allocation, Job, Workload } from '../../workload.ts';
 import { outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 
-/** Separates the fields of a job. The name comes last, because it can contain any character. */
+/** Field separator for job records. The name comes last, because it can contain any character. */
 const separator = '\x1f';
 /** See squeue(1). */
 const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
 
 /** @throws ServiceError when slurmctld does not respond */
 export async function workloadOn(host: Host): Promise<Workload> {
-  // A name can also contain line breaks, so each job begins with a word that no user can guess.
+  // A name can also contain line breaks, so each record begins with a marker that users cannot guess.
   const mark = randomUUID();
   const format = [mark, ...fields].join(separator);
-  // squeue then prints the seconds since 1970, and complete lists of array tasks.
+  // Make squeue print Unix timestamps and complete lists of array tasks.
   const environment = ['SLURM_TIME_FORMAT=%s', 'SLURM_BITSTR_LEN=0'];
   const list = ['squeue', '--noheader', '--all', '--format', format];
   const [queue, nodes] = await Promise.all([
@@ -30,7 +30,7 @@ export async function workloadOn(host: Host): Promise<Workload> {
     waitingSinceMs: waiting?.submittedAtMs ?? 0,
     allocations: allocationsFrom(nodes),
     kubernetesNodes: [],
-    problem: queue.length < outputBytesMax ? '' : 'the queue is too long, so some jobs are missing',
+    problem: queue.length < outputBytesMax ? '' : 'the queue is too long, so some jobs are not shown',
   };
 }
 
@@ -53,8 +53,8 @@ function countsOf(jobs: readonly Job[]): Workload['jobCounts'] {
 }
 
 /**
- * Parses the output of squeue. Waiting jobs come after all others, and older jobs before newer ones.
- * @param mark the word at the beginning of each job
+ * Parses the output of squeue. Sorts the jobs by submission time, with pending jobs last.
+ * @param mark the marker at the start of each job record
  */
 export function jobsFrom(text: string, mark: string): Job[] {
   const texts = text.split(`${mark}${separator}`).slice(1);
@@ -82,7 +82,7 @@ function jobFrom(text: string): Job {
     nodes,
     cores: Number(cores) || 0,
     submittedAtMs: (Number(submittedS) || 0) * 1000,
-    // For a waiting job, this is the time at which SLURM expects it to start.
+    // For a pending job, SLURM reports the expected start time.
     startedAtMs: waits ? 0 : (Number(startedS) || 0) * 1000,
   };
 }
@@ -91,7 +91,7 @@ function jobFrom(text: string): Job {
 export function allocationsFrom(text: string): Allocation[] {
   const lines = text.split('\n').filter(line => line.startsWith('NodeName='));
   return lines.map(line => {
-    // Such as `gpu:nvidia:2(IDX:0-1)`.
+    // Example: `gpu:nvidia:2(IDX:0-1)`.
     const gpus = [...wordIn(line, 'GresUsed').matchAll(/(?:^|,)gpu:(?:[^:,(]+:)?(\d+)/g)];
     return {
       name: wordIn(line, 'NodeName'),
@@ -102,14 +102,14 @@ export function allocationsFrom(text: string): Allocation[] {
   });
 }
 
-/** Such as `17`, `17_4`, or `17_[1-4,7%2]` for the waiting tasks of an array, of which two may run at the same time. */
+/** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which may run at once). */
 const jobId = /^\d+(_(\d+|\[[\d,-]+(%\d+)?\]))?$/;
 
 export const cancelQuestion = (id: string, account: string) => `cancel-job ${id} ${account}`;
 
 /**
- * Cancels a job, if the question is from `cancelQuestion`. With an account, cancels the job only if it belongs to this account.
- * @returns the answer; undefined for another question
+ * Handles a request built by `cancelQuestion`. If the request names an account, the job must belong to that account.
+ * @returns the response; undefined for any other request
  * @throws Error with a message for the operator
  */
 export async function cancelAnswer(host: Host, question: string): Promise<string | undefined> {

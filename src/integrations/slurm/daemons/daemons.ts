@@ -48,7 +48,7 @@ export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number 
 type Command = readonly [string, ...string[]];
 
 /**
- * Starts a daemon, and waits until it has written its PID file. Otherwise, the agent could start a second one.
+ * Starts a daemon, and waits until it has written its PID file. Otherwise, the agent could start a second instance.
  * @param command runs the daemon in the foreground
  * @throws ServiceError with the reason from new lines of the log or from the daemon's output
  */
@@ -58,7 +58,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
   const logLength = (await textOrEmpty(host, log)).length;
-  // systemd keeps the unit of the previous process while job steps are running in it, so each start needs a new name.
+  // systemd keeps the unit of the previous process while job steps are running in it, so each start needs a new unit name.
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
@@ -77,7 +77,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
  */
 function inUnit(unit: string, command: Command): Command {
   const properties = [
-    // Job steps must survive when the unit stops, and slurmd must be able to create its own cgroups.
+    // Job steps must keep running when the unit stops, and slurmd must be able to create its own cgroups.
     'KillMode=process',
     'Delegate=yes',
     // The same limits as in the packaged units.
@@ -130,8 +130,8 @@ export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError>
 }
 
 /**
- * Stops a daemon with SIGTERM, and with SIGKILL after a time limit. Resolves with true if the daemon was running and ended after SIGTERM,
- * which means that it has saved its whole state.
+ * Stops a daemon with SIGTERM, followed by SIGKILL after a timeout. Resolves with true if the daemon was running and exited on SIGTERM,
+ * which means that it saved all its state.
  */
 export async function stopDaemon(
   host: Host,
@@ -156,10 +156,10 @@ function attempt({ program, log }: Daemon): string {
   return `running ${program} (log file ${log})`;
 }
 
-/** The last line that mentions an error. If there is no such line, the last line. */
+/** The last line that mentions an error, falling back to the last line of the text. */
 function fatalLineOf(text: string): string {
   const lines = text.trim().split('\n');
   const line = lines.findLast(each => /fatal|error/i.test(each)) ?? lines.at(-1) ?? '';
-  // Remove the timestamp, so that the same problem gives the same report.
+  // Remove the timestamp, so that the same problem always produces the same report.
   return line.replace(/^\[[^\]]*\]\s*/, '');
 }

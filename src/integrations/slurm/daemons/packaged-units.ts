@@ -20,7 +20,7 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
   if (due.length === 0) return;
   const { exitCode, stderr } = await host.run('systemctl', ['mask', ...due], { timeoutMs: commandTimeoutMs });
   if (exitCode === 0) return;
-  const fix = `move ${due.map(fileOf).join(', ')} away, then run "systemctl mask ${due.join(' ')}"`;
+  const fix = `move ${due.map(fileOf).join(', ')} aside, then run "systemctl mask ${due.join(' ')}"`;
   const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
   throw new ServiceError('unit-not-masked', false, detail, true);
 }
@@ -28,6 +28,6 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
 /** Allows systemd to start the packaged units again. */
 export async function unmaskUnits(host: Host, which: readonly string[] = units): Promise<void> {
   if (!(await hasSystemd(host))) return;
-  // Ignore an error: it does not affect the rest of the clean-up.
+  // Ignore errors: they do not affect the rest of the clean-up.
   await host.run('systemctl', ['unmask', ...which], { timeoutMs: commandTimeoutMs });
 }

@@ -4,7 +4,7 @@
 export function every(intervalMs: number): (wallMs: number) => boolean {
   let lastMs = Number.NEGATIVE_INFINITY;
   return wallMs => {
-    // The check is also due after the clock has been set back.
+    // Also run the check if the clock has been set back.
     if (Math.abs(wallMs - lastMs) < intervalMs) return false;
     lastMs = wallMs;
     return true;

@@ -1,4 +1,4 @@
-// Finds out why slurmctld and a worker reject each other: either their munge keys or their clocks differ. SLURM reports "Zero Bytes were
+// Determines why slurmctld and a worker reject each other: either their munge keys or their clocks differ. SLURM reports "Zero Bytes were
 // transmitted" in both cases. After this error, the controller creates a credential and the worker decodes it, because munge reports the
 // exact problem.
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
@@ -11,10 +11,10 @@ import { files } from '../names.ts';
 import { controllerNode } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 
-/** The question that `credentialFor` answers. */
+/** The request handled by `credentialFor`. */
 export const credentialQuestion = 'credential';
 
-/** Returns a function that changes a worker's report if the munge keys or the clocks differ. */
+/** Returns a function that amends a worker's report if the munge keys or the clocks differ. */
 export function mungeCheck(
   counterparts: Counterparts,
   mutex: SerialQueue,
@@ -56,9 +56,9 @@ async function causeIn(host: Host, credential: string, controller: string): Prom
   if (!/(Rewound|Expired) credential/i.test(output)) return {};
   const secondsOf = (name: string) =>
     Number(new RegExp(`^${name}_TIME:.*\\((\\d+)\\)`, 'm').exec(output)?.[1]);
-  // munge accepts up to five minutes. Round to minutes, so that the report rarely changes.
+  // munge tolerates up to five minutes of clock skew. Round to minutes, so that the report rarely changes.
   const minutes = Math.round((secondsOf('DECODE') - secondsOf('ENCODE')) / 60);
   const differs = minutes > 0 ? `${minutes} min ahead of` : `${-minutes} min behind`;
-  const detail = `the clock of this machine is ${differs} the clock of ${controller}: synchronise both clocks with NTP ("timedatectl set-ntp true")`;
+  const detail = `the clock on this machine is ${differs} the clock on ${controller}: synchronise both clocks with NTP ("timedatectl set-ntp true")`;
   return { reason: 'clock-skew', detail };
 }

@@ -19,7 +19,7 @@ const mungeFolders: readonly (readonly [string, number])[] = [
 ];
 const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-groups'] as const;
 
-export const noKeyText = 'cannot decrypt the munge key with the cluster key of this node';
+export const noKeyText = "cannot decrypt the munge key with this node's cluster key";
 
 /** The next step needed for munged to run with `key`. `mutex` keeps two roles from changing munged at once. */
 export async function missingMungeStep(
@@ -35,7 +35,7 @@ export async function missingMungeStep(
   );
 }
 
-/** Restarts munged with `key`, unless it already works with this key. */
+/** Restarts munged with `key`, unless it is already running with that key. */
 export async function restartMunged(host: Host, key: Uint8Array): Promise<void> {
   const isInstalled = await hasKey(host, key);
   if (isInstalled && (await mungeAnswers(host))) return;
@@ -54,13 +54,13 @@ export async function hasKey(host: Host, key: Uint8Array): Promise<boolean> {
   return present !== undefined && Buffer.compare(present, key) === 0;
 }
 
-/** Whether munged works. */
+/** Whether munged is responding. */
 export async function mungeAnswers(host: Host): Promise<boolean> {
   return (await host.run('munge', ['--no-input'], { timeoutMs: commandTimeoutMs })).exitCode === 0;
 }
 
 /**
- * Creates a credential for another node to decode. The credential belongs to munged's own user, who has no rights in SLURM.
+ * Creates a credential for another node to decode. The credential belongs to munged's own user, who has no privileges in SLURM.
  * @throws ServiceError when munged does not respond
  */
 export function credentialFor(host: Host): Promise<string> {
@@ -71,10 +71,10 @@ function credentialFrom(host: Host, command: readonly [string, ...string[]]): Pr
   return outputOf(host, 'asking munged for a credential', command, commandTimeoutMs);
 }
 
-/** The question that `runningKeyHash` answers. */
+/** The request handled by `runningKeyHash`. */
 export const keyHashQuestion = 'munge-key-hash';
 
-/** SHA-256 hash of the key with which munged is running; empty if it is not running. */
+/** SHA-256 hash of the key that munged is using; empty if munged is not running. */
 export async function runningKeyHash(host: Host): Promise<string> {
   if ((await pidOf(host, munged)) === undefined) return '';
   const key = await host.readFile(files.mungeKey);

@@ -9,10 +9,10 @@ import { squeue } from '../commands.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 
-/** The question that `QueueUsers.text` answers. */
+/** The request that returns `QueueUsers.text`. */
 export const usersQuestion = 'users';
 
-/** Resolves with a change to a report that describes a problem. Rejects with a ServiceError if the users cannot be checked. */
+/** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
 type Check = (host: Host, view: ClusterView) => Promise<Partial<ServiceReport>>;
 
 const fix = 'give each user the same UID on all nodes';
@@ -26,7 +26,7 @@ export class QueueUsers {
   /** Finds users that do not exist on this machine. */
   readonly check: Check = async (host, { wallMs }) => {
     if (this.#isDue(wallMs)) {
-      // For a very long queue, the output is cut off, so the last line may be incomplete.
+      // For a very long queue, the output is truncated, so the last line may be incomplete.
       const listed = (await squeue(host, '--format', '%U')).match(/\d+(?=\s*\n)/g) ?? [];
       const uids = [...new Set(listed)].sort((a, b) => Number(a) - Number(b)).slice(0, queueUsersMax);
       const names = new Map((await entriesOf(host, 'passwd', uids)).map(([name, , uid]) => [uid, name]));

@@ -25,9 +25,9 @@ export function isServing(view: ClusterView): boolean {
 }
 
 /**
- * The nodes that can be the controller, at most three: the current controller, then voters, then learners. All of them have the current
+ * Up to three controller candidates: the current controller, then voters, then learners. All candidates run the current
  * controller's SLURM release, because an older slurmctld cannot read the state of a newer one. If the controller has been removed from the
- * cluster, its release is unknown, so nodes with any release are candidates. If there is no controller yet, all of them have the newest
+ * cluster, its release is unknown, so nodes with any release are candidates. If there is no controller yet, all candidates run the newest
  * installed release, because slurmctld rejects a newer slurmd.
  */
 export function controllerCandidates(view: ClusterView): readonly ViewNode[] {

@@ -5,7 +5,7 @@ import { cannotServe, isPermanent } from '../errors.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { controllerAssignment, controllerCandidates } from './candidates.ts';
 
-/** The decisions that are missing from the cluster state; empty if it is complete. */
+/** Returns the decisions that are still needed; empty if there are none. */
 export function decideSlurm(view: ClusterView): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
@@ -39,7 +39,7 @@ function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations 
     holder.state === 'dead' ||
     holder.state === 'left' ||
     holder.drain !== undefined ||
-    // The leader does not contact observers, so an observer cannot know whether it still has the role.
+    // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));
   if (!mustMove || node === holder) return false;

@@ -12,7 +12,7 @@ export function releaseOf(version: string | undefined): string | undefined {
   return /^\d\d\.\d\d(?=\.|$)/.exec(version ?? '')?.[0];
 }
 
-/** Whether a slurmctld of the release `controller` accepts a slurmd of the release `worker`. */
+/** Whether slurmctld release `controller` accepts slurmd release `worker`. */
 export function accepts(controller: string, worker: string): boolean {
   const olderMonths = monthOf(controller) - monthOf(worker);
   return olderMonths >= 0 && olderMonths <= olderSlurmdMonthsMax;

@@ -10,8 +10,8 @@ import { jobSubmitText } from './job-submit.ts';
 import { setAside } from './set-aside.ts';
 
 /**
- * The lines after this mark apply to a single start and are not part of the desired configuration. Never change this text: agents look for
- * it in files written by older versions.
+ * The lines after this marker apply to a single start and are not part of the desired configuration. Never change this text: agents look
+ * for it in files written by older versions.
  */
 const startMark = '# Of this start only.\n';
 const problemMark = '# Problem: ';

@@ -1,18 +1,18 @@
-// Parses a submission that job_submit.lua has recorded, and builds the sbatch arguments that repeat the submission. Leaves out unknown
-// options, and never guesses the user. Pure.
+// Parses a submission that job_submit.lua has recorded, and builds the sbatch arguments to resubmit it. Omits unknown options, and never
+// guesses the user. Pure.
 
 export interface JobRequest {
   /** Name of the record. It is also in the job's environment. */
   readonly request: string;
   readonly userId: string;
   readonly groupId: string;
-  /** User name for messages. If the name is unknown, the UID. */
+  /** User name for messages; falls back to the UID. */
   readonly user: string;
   readonly name: string;
   readonly comment: string;
-  /** The job's options, keyed by SLURM's field name. Some values are numbers that mean "not given". */
+  /** The job's options, keyed by SLURM's field name. Some values are sentinels that mean "not set". */
   readonly fields: ReadonlyMap<string, string>;
-  /** Arguments of the script. */
+  /** Arguments passed to the script. */
   readonly scriptArguments: readonly string[];
 }
 
@@ -106,14 +106,14 @@ export function remapDependency(
   };
 }
 
-/** SLURM's numbers for "not given" in 16, 32 and 64 bits. Lua rounds the 64-bit number, so both forms are listed. */
+/** SLURM's 16-, 32- and 64-bit sentinels for "not set". Lua rounds the 64-bit value, so both forms are listed. */
 const notGiven = new Set(['', '65534', '4294967294', '18446744073709551614', '18446744073709551616']);
 
 function given(value: string | undefined): string | undefined {
   return value === undefined || notGiven.has(value) ? undefined : value;
 }
 
-/** Converts the value of a field to options of sbatch. */
+/** Converts a field value to sbatch options. */
 type Converter = (value: string) => string | readonly string[];
 
 function option(name: string, convert = (value: string) => value): Converter {
@@ -126,7 +126,7 @@ const flag =
     value === '1' ? `--${name}` : [];
 const mebibytes = (value: string) => `${value}M`;
 const minutes = (value: string) => (value === '4294967295' ? 'UNLIMITED' : value);
-/** Such as `2` for `gres:gpu:2`. */
+/** For example, turns `gres:gpu:2` into `2`. */
 const gpus = (value: string) => value.replaceAll('gres:gpu:', '');
 const hasBit = (value: string, bit: number) => Math.floor(Number(value) / 2 ** bit) % 2 === 1;
 /** The value of the field `nice` for `--nice=0`. */
@@ -206,7 +206,7 @@ const converters: Readonly<Record<string, Converter>> = {
   work_dir: option('chdir'),
 };
 
-/** All fields that are needed to repeat a submission. */
+/** All fields needed to resubmit a job. */
 export const requestFields: readonly string[] = [
   'user_id',
   'user_name',

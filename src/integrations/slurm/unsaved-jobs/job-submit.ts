@@ -5,7 +5,7 @@ import { folders } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
 /**
- * The environment variable with the name of the job's record. The name is random, so that no user can point to another user's record.
+ * The environment variable that names the job's record. The name is random, so that no user can point to another user's record.
  */
 export const requestVariable = 'CLUSTEROS_REQUEST';
 /** In a resubmitted job, the variable contains this text, followed by the original values of the variables that sbatch has overwritten. */

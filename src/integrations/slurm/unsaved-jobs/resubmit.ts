@@ -19,7 +19,7 @@ import { environmentFrom } from './state-files.ts';
 type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 
 /**
- * Resubmits the lost jobs. Runs on the serving controller, in each pass until no job is left. Resolves with a message for the operator;
+ * Resubmits the lost jobs. Runs on the serving controller in every pass until no jobs are left. Resolves with a message for the operator;
  * empty if there is none.
  * @throws ServiceError when slurmctld rejects a job for a temporary reason; the next pass continues
  */
@@ -55,7 +55,7 @@ async function resultOf(host: Host, formerId: number): Promise<string | undefine
   return offered ?? textOf(host, unrecordedFile(formerId, 'refused'));
 }
 
-/** Resubmits a job, or finds out why that is impossible. Saves and returns the result. */
+/** Resubmits a job, or determines why it cannot be resubmitted. Saves and returns the result. */
 async function resubmit(host: Host, formerId: number, queue: string, newIds: NewIds): Promise<string> {
   const request = await requestAside(host, formerId);
   // Ignore jobs of other users, because users can write any comment on their own jobs.
@@ -75,7 +75,7 @@ async function recovered(host: Host, formerId: number, result: string): Promise<
   return { formerId, id: Number(id), note, user: reported(request?.user), name: reported(request?.name) };
 }
 
-/** Submits a job again. Resolves with the new ID and a note about the changes, or with 0 and the reason why the job was not resubmitted. */
+/** Resubmits a job. Resolves with the new ID and a note about the changes, or with 0 and the reason why the job was not resubmitted. */
 async function offer(
   host: Host,
   formerId: number,
@@ -89,7 +89,7 @@ async function offer(
     `0\n${oneLine(`${why} (the script is ${unrecordedFile(formerId, 'script')})`)}`;
   // Do not trust a user name in the environment, because the user can change it. Only slurmctld knows who submitted the job.
   if (!request) return refused('the owner and options of the job are unknown');
-  if (!script || !environment) return '0\nthe script or environment of the job was not copied in time';
+  if (!script || !environment) return "0\nthe job's script or environment was not copied in time";
   const blocker = resubmitBlocker(request);
   if (blocker !== undefined) return refused(blocker);
   const user = await host.run('getent', ['passwd', request.userId], { timeoutMs: commandTimeoutMs });
@@ -128,7 +128,7 @@ export function exportFileText(environment: ReadonlyMap<string, string>): Uint8A
 
 /**
  * Runs sbatch as the job's user. As root, sbatch would read any file that the script's #SBATCH lines name, and the submission would have
- * root's rights in SLURM. Resolves with the new ID, or with the reason `why` SLURM will never accept the job.
+ * root privileges in SLURM. Resolves with the new ID, or with the reason `why` SLURM will never accept the job.
  * @throws ServiceError for a temporary reason
  */
 async function submit(

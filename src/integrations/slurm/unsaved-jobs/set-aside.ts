@@ -42,7 +42,7 @@ export async function nextSavedId(host: Host): Promise<number | undefined> {
 }
 
 /**
- * Moves the files that slurmctld would delete. Runs before every start of slurmctld, even after a crash.
+ * Moves the files that slurmctld would delete. Runs every time slurmctld is about to start, even after a crash.
  * @returns the lowest ID that slurmctld may give to a new job, undefined when there is no limit; and whether the format of job_state is known
  */
 export async function setAside(
@@ -58,7 +58,7 @@ export async function setAside(
   }
   const highest = [...jobs.keys()].reduce((max, id) => Math.max(max, id + 1), next ?? 0);
   const isUnused = next === 0 && jobs.size === 0;
-  // If there is no higher ID, SLURM starts again at the lowest ID.
+  // When job IDs run out, SLURM wraps around to the lowest ID.
   const firstJobId = !isUnused && highest + jobIdGap < jobIdMax ? highest + jobIdGap : undefined;
   return { firstJobId, isKnown: next !== undefined };
 }

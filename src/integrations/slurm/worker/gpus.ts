@@ -1,4 +1,4 @@
-// Finds the GPUs that SLURM can assign to jobs on this machine. Each of them must have a device file.
+// Finds the GPUs that SLURM can assign to jobs on this machine. Only GPUs with a device file qualify.
 import { confMark, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { gpusPerMachineMax } from '../../limits.ts';
@@ -38,7 +38,7 @@ async function renderNodes(host: Host): Promise<readonly GpuDevice[]> {
   return found;
 }
 
-/** The text of gres.conf(5), with one line for each GPU. The same input always gives the same text. */
+/** Renders gres.conf(5), with one line per GPU. The output is deterministic. */
 export function gresConfText(devices: readonly GpuDevice[]): string {
   const lines = devices.map(({ type, file }) => `Name=gpu Type=${type} File=${file}\n`);
   return `${confMark}\n${lines.join('')}`;

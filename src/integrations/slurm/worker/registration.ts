@@ -23,10 +23,10 @@ export interface Resources {
 /** States in which a node runs jobs or accepts new ones (sinfo(1), NODE STATE CODES). */
 const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$/;
 
-/** States that an operator has set, or that a node does not leave automatically. */
+/** States that an operator has set, or that a node does not recover from automatically. */
 const needsOperator = /^(drain|fail|down|maintenance)/;
 
-/** The next step needed for slurmctld to use this node as intended; undefined if none is needed. slurmd is running. */
+/** The next step needed for slurmctld to use this node as intended; undefined if none is needed. Assumes that slurmd is running. */
 export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
@@ -54,7 +54,7 @@ export async function missingRegistrationStep(
     return step(`update the features of ${name} in slurmctld`, () =>
       update(`availablefeatures=${features}`, `activefeatures=${features}`),
     );
-  // SLURM 22.05 saves a dynamic node only after a change. Without this comment, the next controller would not know the node.
+  // SLURM 22.05 saves a dynamic node only after a change. Without this comment, the next controller would not know about the node.
   if (node.member !== id) return step(`save ${name} in slurmctld`, () => update(`comment=${commentOf(id)}`));
   if (isDrained(node) && node.reason === duplicateJobReason && !drains)
     return step(`restart the jobs on ${name} that the controller did not know about`, () =>

@@ -35,8 +35,8 @@ export async function missingWorkerStep(
   const own = ownNode(view);
   const controller = controllerNode(view);
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
-  // Keep the old key until the controller changes its key. With the new key, this node could not decode messages from slurmctld, and SLURM
-  // would delay its jobs for three minutes.
+  // Keep the old key until the controller has switched to the new one. With the new key, this node could not decode messages from
+  // slurmctld, and SLURM would delay its jobs for three minutes.
   const isEarly = async () =>
     controller.id === view.self.id
       ? (await pidOf(host, slurmctld)) !== undefined
