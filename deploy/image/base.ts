@@ -1,4 +1,4 @@
-// Bootstraps the base system of the distribution with mmdebstrap, which does not need root. Keeps the archive for a few days, because
+// Bootstraps the distribution's base system with mmdebstrap, which does not require root. Caches the archive for a few days, because
 // bootstrapping takes minutes and downloads 300 MB. The archive does not contain ClusterOS.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
@@ -25,9 +25,9 @@ const leftOut = [
 
 const lendPrograms = fileURLToPath(new URL('lend-programs', import.meta.url));
 const lend = '"$LEND_PROGRAMS" lend "$1"';
-/** Options of unshare(1). When the program ends, even after a SIGKILL, the kernel removes its mounts and kills the processes that it started. */
+/** unshare(1) options. When the program exits, even on SIGKILL, the kernel removes its mounts and kills its child processes. */
 export const namespaceFlags = ['--mount', '--pid', '--fork', '--kill-child=KILL', '--mount-proc'] as const;
-/** Unset INITRD, because linux-update-symlinks would otherwise skip the link by which GRUB finds the initramfs. */
+/** Unset INITRD, because linux-update-symlinks would otherwise skip the link that GRUB uses to find the initramfs. */
 const makeInitramfs = `chroot "$1" sh -ec '
   unset INITRD
   for version in $(linux-version list); do
@@ -69,7 +69,7 @@ export function distributionBase(settings: ImageSettings, kept: string, work: st
     if (/^(debian|ubuntu)-.*\.tar$/.test(name) && ageDays(join(kept, name)) > baseDaysMax)
       rmSync(join(kept, name));
   const unfinished = join(work, basename(archive));
-  // SOURCE_DATE_EPOCH is the latest timestamp that files can have, and makes the initramfs reproducible. INITRD=No prevents the kernel
+  // SOURCE_DATE_EPOCH clamps file timestamps and makes the initramfs reproducible. INITRD=No prevents the kernel
   // package from building an initramfs, because makeInitramfs builds it at the end.
   const env = {
     SOURCE_DATE_EPOCH: String(settings.epoch),

@@ -75,7 +75,7 @@ await endWithBuildError(async () => {
   }
   for (const file of made) chmodSync(file, clusterKey === undefined ? 0o644 : 0o600);
   mkdirSync(out, { recursive: true });
-  // Remove the files of earlier builds, including the stick image, because they do not match the new image.
+  // Remove output from earlier builds, including the stick image, because it no longer matches the new image.
   for (const old of globSync([`${basename(image)}.*`, usbNameOf(architecture)], { cwd: out }))
     rmSync(join(out, old));
   // Use mv instead of a rename, because the output folder may be on another file system.
@@ -91,12 +91,12 @@ await endWithBuildError(async () => {
   warnOfKey();
 });
 
-/** The build runs programs of the target system. @throws BuildError if this machine cannot run them */
+/** The build runs binaries for the target architecture. @throws BuildError if this machine cannot run them */
 function requireEmulator(architecture: ArchitectureName): void {
   const { emulator } = architectures[architecture];
   if (architecture === ownArchitecture || existsSync(`/proc/sys/fs/binfmt_misc/${emulator}`)) return;
   throw new BuildError(
-    `this machine cannot run programs for ${architecture}\nhint: run "apt-get install --no-install-recommends qemu-user-static binfmt-support" and "update-binfmts --enable". An emulated build is many times slower than a build on an ${architecture} machine`,
+    `this machine cannot run ${architecture} binaries\nhint: run "apt-get install --no-install-recommends qemu-user-static binfmt-support" and "update-binfmts --enable". An emulated build is many times slower than a build on an ${architecture} machine`,
   );
 }
 

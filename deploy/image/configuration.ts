@@ -1,4 +1,4 @@
-// The configuration of the image: files to write, and units to enable or mask. The configuration contains no machine-specific data, and no
+// The image configuration: files to write, and units to enable or mask. The configuration contains no machine-specific data, and no
 // secrets except for the cluster key, if requested.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export function configuration(build: ImageBuild): readonly Entry[] {
     { path: '/etc/fstab', text: fstab(build) },
     { path: '/etc/hostname', text: `${hostName}\n` },
     { path: '/etc/hosts', text: `127.0.0.1 localhost\n127.0.1.1 ${hostName}\n::1 localhost ip6-localhost\n` },
-    // The file must be empty, not missing, so that systemd creates an ID on first boot without asking questions.
+    // The file must be empty, not missing, so that systemd generates an ID on first boot without prompting.
     { path: '/etc/machine-id', text: '' },
     { path: '/etc/resolv.conf', link: '../run/systemd/resolve/stub-resolv.conf' },
     { path: '/etc/default/grub', text: grubDefaults(text('default-grub'), architecture) },
@@ -50,7 +50,7 @@ export function configuration(build: ImageBuild): readonly Entry[] {
   ];
 }
 
-/** The agent starts SLURM's daemons. systemd-firstboot would ask questions at the console, so first-boot replaces it. */
+/** The agent starts SLURM's daemons. systemd-firstboot would prompt on the console, so first-boot replaces it. */
 export const maskedUnits = [
   'slurmctld.service',
   'slurmd.service',
@@ -74,7 +74,7 @@ export const identities = [
   'root/.ssh/*',
   'root/.bash_history',
   'etc/hostid',
-  // MariaDB's own database contains random values. ClusterOS creates another one.
+  // MariaDB's default database contains random values. ClusterOS creates its own.
   'var/lib/mysql/*',
 ];
 
@@ -104,7 +104,7 @@ function fstab({ numbers: { rootUuid, espId } }: ImageBuild): string {
 }
 
 /**
- * Returns the text of /etc/default/grub with the serial console of the architecture. If GRUB cannot use the serial port directly, it uses
+ * Returns the contents of /etc/default/grub with the architecture's serial console. If GRUB cannot use the serial port directly, it uses
  * the firmware's console, which is also on the serial port.
  */
 function grubDefaults(file: string, architecture: ArchitectureName): string {
@@ -118,8 +118,8 @@ function grubDefaults(file: string, architecture: ArchitectureName): string {
 }
 
 /**
- * Returns the GRUB menu that the machine uses until its first kernel upgrade. update-grub cannot write this menu during the build, because
- * update-grub needs the real disk.
+ * Returns the GRUB menu that the machine uses until its first kernel upgrade. update-grub needs the real disk, so it cannot generate this
+ * menu during the build.
  */
 function grubMenu({ numbers: { rootUuid }, distribution, architecture }: ImageBuild): string {
   const { kernelFolder } = distributions[distribution];

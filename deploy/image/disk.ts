@@ -31,11 +31,11 @@ import { fatAt, makeFat, makeSettingsPartition } from './settings-partition.ts';
 import { clampTimes, setInodeTimes } from './times.ts';
 import { inTree } from './tree.ts';
 
-/** Returns the GRUB commands that find the root partition by its UUID, and use the GRUB files on this partition. */
+/** Returns the GRUB commands that find the root partition by its UUID, and load GRUB's files from it. */
 const findRoot = (uuid: string) => `search.fs_uuid ${uuid} root\nset prefix=($root)/boot/grub\n`;
 
 /**
- * Installs GRUB's modules for BIOS into the root file system. Call this before `makeDisk`, which measures the size of the file system.
+ * Installs GRUB's BIOS modules into the root file system. Call this before `makeDisk`, which measures the size of the file system.
  * @returns core.img, or undefined for architectures without BIOS
  */
 export function prepareBoot(tree: string, { numbers, architecture }: ImageBuild): Buffer | undefined {
@@ -72,7 +72,7 @@ export function makeDisk(raw: string, tree: string, build: ImageBuild, core: Buf
   const mibMax = rawMibMax + (k3s === undefined ? 0 : k3sMib(k3s));
   if (sizeMib > mibMax)
     warn(
-      `The image has ${sizeMib} MiB, more than the planned ${mibMax} MiB. It works, but needs a larger`,
+      `The image is ${sizeMib} MiB, which exceeds the ${mibMax} MiB target. It will work, but needs a larger`,
       'stick and takes longer to write. FIRMWARE=0 omits firmware for WiFi and some network cards.',
     );
   rmSync(raw, { force: true });
@@ -111,7 +111,7 @@ function partition(raw: string, { architecture, numbers }: ImageBuild, rootMib: 
     ...part(4, rootAtMib, rootMib, rootType, 'root'),
     raw,
   ]);
-  // Check the table, because sgdisk can exit with 0 even if it did nothing.
+  // Check the table, because sgdisk can exit with status 0 even if it did nothing.
   const table = run('sgdisk', ['--print', raw]);
   if (!/^ {3}4 .* root$/m.test(table)) throw new BuildError(`sgdisk did not partition ${raw}\n${table}`);
 }
@@ -145,7 +145,7 @@ function makeEsp(
 }
 
 /**
- * Does the same as grub-bios-setup: the first sector of the disk points to core.img, and the first sector of core.img points to its
+ * Equivalent to grub-bios-setup: the first sector of the disk points to core.img, and the first sector of core.img points to its
  * remaining sectors.
  */
 function writeBiosBoot(raw: string, tree: string, core: Buffer): void {

@@ -21,7 +21,7 @@ export interface Distribution {
   readonly kernelFolder: string;
   /** Folder on the ESP where the signed GRUB reads its configuration. */
   readonly grubFolder: string;
-  /** File name suffixes of the signed shim and of its key manager in /usr/lib/shim. */
+  /** File name suffixes for the signed shim and its key manager in /usr/lib/shim. */
   readonly shimEnding: string;
   readonly keyManagerEnding: string;
 }
@@ -56,7 +56,7 @@ export const distributions = {
     suite: 'noble',
     mirror: 'http://archive.ubuntu.com/ubuntu',
     security: 'http://security.ubuntu.com/ubuntu',
-    // SLURM is in the archive area universe.
+    // SLURM is in the universe component.
     parts: ['main', 'universe'],
     firmwarePart: undefined,
     keyring: '/usr/share/keyrings/ubuntu-archive-keyring.gpg',

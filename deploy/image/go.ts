@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { compilerProgressMs } from './limits.ts';
 
-/** The path of the Go program; undefined if Go is not installed. */
+/** Path to the Go binary; undefined if Go is not installed. */
 export function goProgram(): string | undefined {
   return ['/usr/local/go/bin/go', '/usr/lib/go/bin/go', '/usr/bin/go'].find(existsSync);
 }
 
 export interface GoOptions {
-  /** Name of the program that is compiled, for progress messages. */
+  /** Name of the program being compiled, for progress messages. */
   readonly what: string;
   readonly cwd: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -18,7 +18,7 @@ export interface GoOptions {
   readonly report: (line: string) => void;
 }
 
-/** Runs Go. Resolves with the output. @throws Error with the end of the error output if it fails */
+/** Runs Go. Resolves with the output. @throws Error with the tail of stderr on failure */
 export async function runGo(args: readonly string[], { what, cwd, env, report }: GoOptions): Promise<string> {
   const options = { cwd, env: { ...process.env, ...env } };
   const child = spawn(goProgram() ?? 'go', args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -29,7 +29,7 @@ export async function runGo(args: readonly string[], { what, cwd, env, report }:
   child.stderr.on('data', piece => {
     log += piece;
   });
-  // With the option -v, Go prints each package that it compiles.
+  // With -v, Go prints each package as it is compiled.
   const timer = setInterval(
     () => report(`building ${what}: ${log.split('\n').length - 1} packages compiled`),
     compilerProgressMs,

@@ -1,5 +1,5 @@
 // The part of `make image` that needs root. Runs in new namespaces, in which even an ordinary user is root. The only argument is a JSON
-// object with an `ImageBuild`. Writes the raw image and the list of its packages to the work folder.
+// object with an `ImageBuild`. Writes the raw image and its package list to the work folder.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endWithBuildError, sizeOf, step } from '../package/tools.ts';

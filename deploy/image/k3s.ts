@@ -1,4 +1,4 @@
-// Adds Kubernetes to the image: the k3s program from its official release, at the path that k3s's own installer uses. The agent creates its
+// Adds Kubernetes to the image: the official k3s release binary, at the path used by the k3s installer. The agent creates its
 // units and settings.
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -23,7 +23,7 @@ export function k3sFiles(files: K3sFiles, architecture: ArchitectureName): K3sFi
   const { program, images } = files;
   if (machineOf(program) !== architectures[architecture].elfMachine)
     throw new BuildError(
-      `K3S: ${program} is not a program for ${architecture}\nhint: download k3s${architecture === 'amd64' ? '' : `-${architecture}`} from ${releases}`,
+      `K3S: ${program} is not an ${architecture} binary\nhint: download k3s${architecture === 'amd64' ? '' : `-${architecture}`} from ${releases}`,
     );
   if (images !== undefined && !isImageArchive(images))
     throw new BuildError(
@@ -52,7 +52,7 @@ export function k3sEntries({ program, images }: K3sFiles): readonly Entry[] {
   ];
 }
 
-/** Returns the total size of the k3s program and the archive, in MiB. The size limit of the image is raised by this amount. */
+/** Returns the combined size of the k3s binary and the archive, in MiB. The image size limit is raised by this amount. */
 export function k3sMib({ program, images }: K3sFiles): number {
   const files = [program, ...(images === undefined ? [] : [images])];
   return Math.ceil(files.reduce((bytes, file) => bytes + statSync(file).size, 0) / mibBytes);

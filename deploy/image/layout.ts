@@ -1,5 +1,4 @@
-// Names of the output files, and the offset of each partition. The root partition is the last one, because it grows to the size of the
-// disk.
+// Names of the output files, and the offset of each partition. The root partition comes last so that it can grow to fill the disk.
 import { biosBootMib, espMib, settingsMib } from './limits.ts';
 
 export const mibBytes = 2 ** 20;

@@ -1,33 +1,33 @@
-// Sizes and limits of the image, each with its unit and reason.
+// Image sizes and limits, each with its unit and reason.
 
 /** Size of the BIOS boot partition in MiB. GRUB needs only 163 KiB, but partitions are aligned to whole MiB. */
 export const biosBootMib = 1;
-/** Size of the ESP in MiB. FAT32 needs at least 33 MiB, and a kernel should fit on the ESP in addition to shim and GRUB. */
+/** Size of the ESP in MiB. FAT32 needs at least 33 MiB, and the ESP should have room for a kernel as well as shim and GRUB. */
 export const espMib = 64;
 /**
- * Size of the settings partition in MiB: a hundred times the size of the files, and large enough for FAT16, which every system can read.
+ * Size of the settings partition in MiB. This is 100 times what the files need, and large enough for FAT16, which every OS can read.
  */
 export const settingsMib = 32;
-/** Size of the root file system relative to its files, because inodes, the journal and partly filled blocks also need space. */
+/** Ratio of root file system size to total file size. The overhead covers inodes, the journal and partially filled blocks. */
 export const rootOverhead = 1.06;
 /** Free space on the root partition in MiB, for logs, keys and cloud-init's files until the partition grows on first boot. */
 export const rootFreeMib = 96;
 /**
- * Planned maximum size of the raw image in MiB, without k3s, so that it fits on a 2 GB stick. If Debian's updates make the image larger,
+ * Target maximum size of the raw image in MiB, excluding k3s, chosen to fit a 2 GB stick. If Debian updates push the image over this size,
  * the build prints a warning.
  */
 export const rawMibMax = 1536;
-/** Number of bytes in a sector, for the partition table and all offsets. */
+/** Sector size in bytes, used for the partition table and all offsets. */
 export const sectorBytes = 512;
-/** Number of days for which builds reuse a base system, which then lacks the latest Debian updates. FRESH=1 builds a new base system. */
+/** Maximum age of a cached base system, in days. A cached system may lack the latest Debian updates; set FRESH=1 to rebuild it. */
 export const baseDaysMax = 7;
-/** Timeout for one program, in milliseconds. On two busy cores, bootstrapping takes 3 minutes, and compiling tailscaled takes 9 minutes. */
+/** Timeout for a single build command, in milliseconds. On two busy cores, bootstrapping takes 3 minutes, and compiling tailscaled takes 9 minutes. */
 export const programTimeoutMs = 45 * 60_000;
-/** Maximum size of a disk that write-usb accepts without --yes-really, in bytes. A larger disk is probably not a stick. */
+/** Maximum disk size that write-usb accepts without --yes-really, in bytes. A larger disk is unlikely to be a USB stick. */
 export const stickBytesMax = 256e9;
-/** Number of bytes in each write. */
+/** Write chunk size, in bytes. */
 export const writeBytes = 4 * 2 ** 20;
 /** Interval between progress updates in milliseconds. */
 export const progressMs = 500;
-/** Interval between progress lines of a compiler in milliseconds. */
+/** Interval between compiler progress messages, in milliseconds. */
 export const compilerProgressMs = 10_000;

@@ -1,4 +1,4 @@
-// The IDs of the disk, its partitions and its file systems are not random, but hashes of everything that the image is built from. The same
+// Disk, partition and file system IDs are derived by hashing all build inputs, rather than generated randomly. The same
 // inputs therefore produce an identical image, and different images have different IDs.
 import { createHash } from 'node:crypto';
 

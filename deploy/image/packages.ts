@@ -3,7 +3,7 @@ import { architectures } from '../package/architectures.ts';
 import { distributions } from './distributions.ts';
 import type { ImageSettings } from './settings.ts';
 
-/** Releases in which systemd-repart is part of the package systemd, instead of a separate package. */
+/** Releases that ship systemd-repart in the systemd package rather than separately. */
 const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'noble']);
 
 export function imagePackages({
@@ -63,7 +63,7 @@ export function imagePackages({
     'dosfstools',
     'e2fsprogs',
     'rsync',
-    // For people at the console.
+    // Tools for interactive use.
     'sudo',
     'procps',
     'kmod',

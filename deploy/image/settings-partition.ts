@@ -15,14 +15,14 @@ export function makeSettingsPartition(disk: string, root: string, id: string, ep
   run('mcopy', ['-i', fatAt(disk, settingsAtMib), '-', '::/README.txt'], { input: readmeText(root), env });
 }
 
-/** Creates an empty FAT file system inside an image file. @param options options of mkfs.vfat(8) */
+/** Creates an empty FAT file system inside an image file. @param options mkfs.vfat(8) options */
 export function makeFat(disk: string, atMib: number, sizeMib: number, options: readonly string[]): void {
   // By default, the geometry would depend on the size of the image file.
   const place = ['-g', '8/32', '-h', '0', '--offset', String((atMib * mibBytes) / sectorBytes)];
   run('mkfs.vfat', ['--invariant', ...place, ...options, disk, String(sizeMib * 1024)]);
 }
 
-/** Returns the name by which mtools finds a file system inside an image file. */
+/** Returns the mtools path for a file system inside an image file. */
 export const fatAt = (disk: string, atMib: number) => `${disk}@@${atMib * mibBytes}`;
 
 /** Returns the text of README.txt with Windows line endings, for old editors. */
@@ -40,7 +40,7 @@ export function putSettings(disk: string, files: ReadonlyMap<string, string>): v
   const label = spawnSync('mlabel', ['-s', '-i', partition, '::'], { encoding: 'utf8' }).stdout;
   if (!label.includes(partitionLabel))
     throw new BuildError(
-      `${disk} has no partition ${partitionLabel}\nhint: an older version of ClusterOS built this image; run "make image" again`,
+      `${disk} has no ${partitionLabel} partition\nhint: this image was built by an older version of ClusterOS; run "make image" again`,
     );
   for (const [name, input] of files) run('mcopy', ['-o', '-i', partition, '-', `::/${name}`], { input });
 }

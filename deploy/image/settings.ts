@@ -1,4 +1,4 @@
-// Settings of `make image`, all from environment variables.
+// Settings for `make image`, all read from environment variables.
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { contentProblem } from '../../src/boot/import/files.ts';
@@ -26,11 +26,11 @@ export interface ImageSettings extends PackageSettings {
   readonly isFresh: boolean;
   /** Path of the cluster key to put into the image; undefined for none. */
   readonly clusterKey: string | undefined;
-  /** File with the public SSH keys that may log in as root; undefined for none. */
+  /** File containing the public SSH keys authorised for root; undefined for none. */
   readonly authorizedKeys: string | undefined;
-  /** Path of a Debian package with tailscale; undefined to compile it. */
+  /** Path to a Tailscale Debian package; undefined to build from source. */
   readonly tailscale: string | undefined;
-  /** Files of k3s; undefined for an image without Kubernetes. */
+  /** k3s files; undefined for an image without Kubernetes. */
   readonly k3s: K3sFiles | undefined;
   readonly formats: readonly Format[];
 }
@@ -68,7 +68,7 @@ export function imageSettings(root: string, environment: Environment): ImageSett
   };
   const [program, images] = [file('K3S'), file('K3S_IMAGES')];
   if (images !== undefined && program === undefined)
-    throw new BuildError('K3S_IMAGES has no effect without K3S=FILE: set K3S to the k3s program');
+    throw new BuildError('K3S_IMAGES has no effect without K3S=FILE: set K3S to the path of the k3s binary');
   const wanted = (environment.FORMATS || formats.join()).split(',');
   for (const FORMATS of wanted) setting({ FORMATS }, 'FORMATS', '', formats);
   return {
@@ -99,7 +99,7 @@ function readableFile(name: string, file: string): string {
   try {
     accessSync(file, constants.R_OK);
   } catch {
-    throw new BuildError(`${name}: ${file} cannot be read`);
+    throw new BuildError(`${name}: cannot read ${file}`);
   }
   if (!statSync(file).isFile()) throw new BuildError(`${name}: ${file} is not a regular file`);
   return file;
@@ -115,7 +115,7 @@ export function publicKeysFrom(root: string, { AUTHORIZED_KEYS }: Environment): 
 }
 
 /**
- * Returns the path of the cluster key, if WITH_KEY=1 is set. Agents reject a key that other users can read, and an invalid key.
+ * Returns the path of the cluster key, if WITH_KEY=1 is set. Agents reject keys that are invalid or readable by other users.
  * @throws BuildError
  */
 export function clusterKeyFrom(root: string, environment: Environment): string | undefined {

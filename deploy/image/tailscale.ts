@@ -1,5 +1,5 @@
-// Builds a Debian package of Tailscale from its pinned source, because Debian has no such package. Go verifies the modules with its public
-// checksum database. The package has the same name and files as Tailscale's own, so that a newer official package can replace it.
+// Builds a Debian package of Tailscale from its pinned source, because Debian has no such package. Go verifies the modules against its
+// public checksum database. The package has the same name and files as Tailscale's own, so that a newer official package can replace it.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ArchitectureName } from '../package/architectures.ts';
@@ -19,7 +19,7 @@ const { module, version } = tailscaleSource;
 const packageFile = (kept: string, architecture: ArchitectureName) =>
   join(kept, `tailscale-${version}`, `tailscale_${version}_${architecture}.deb`);
 
-/** @throws BuildError if tailscale still has to be compiled and Go is not installed */
+/** @throws BuildError if Tailscale needs to be compiled and Go is not installed */
 export function requireGo(kept: string, architecture: ArchitectureName): void {
   if (existsSync(packageFile(kept, architecture)) || goProgram() !== undefined) return;
   throw new BuildError(
@@ -30,7 +30,7 @@ export function requireGo(kept: string, architecture: ArchitectureName): void {
 /**
  * Resolves with the path of the package.
  * @param kept folder for packages that later builds reuse
- * @param architecture as Debian and Go name it
+ * @param architecture the Debian architecture name, which Go also uses
  * @throws Error if it cannot be compiled
  */
 export async function tailscalePackage(

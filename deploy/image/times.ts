@@ -1,4 +1,4 @@
-// Resets timestamps in an image that are later than its commit (SOURCE_DATE_EPOCH), so that builds are reproducible.
+// Clamps the timestamps in an image to the commit date (SOURCE_DATE_EPOCH), so that builds are reproducible.
 import { lstatSync, lutimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathsIn } from '../package/folders.ts';
@@ -41,7 +41,7 @@ export function usedInodes(dump: string): readonly number[] {
   if (!(all > 0) || isFree.size !== free)
     throw new BuildError('cannot parse the list of inodes from dumpe2fs');
   const used: number[] = [];
-  // Inodes before the first ordinary one belong to the file system itself, except for number 2, which is the root folder.
+  // Skip the reserved inodes, except for inode 2, which is the root folder.
   for (let inode = 2; inode <= all; inode++)
     if ((inode === 2 || inode >= first) && !isFree.has(inode)) used.push(inode);
   return used;

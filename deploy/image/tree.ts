@@ -1,4 +1,4 @@
-// Builds the root file system of the image: unpacks the base system, installs the packages, writes the configuration and removes
+// Builds the image's root file system: unpacks the base system, installs the packages, writes the configuration and removes
 // identities. Runs as root in its own namespaces (inside.ts), so that its mounts are private.
 import { chmodSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -15,7 +15,7 @@ export function unpackBase(tree: string, { base }: ImageBuild): void {
   mkdirSync(join(tree, 'dev'), { recursive: true });
 }
 
-/** Runs a program in the root file system of the image. @throws BuildError if it fails */
+/** Runs a program in the image's root file system. @throws BuildError if it fails */
 export function inTree(tree: string, argv: readonly string[]): string {
   const env = {
     PATH: '/usr/sbin:/usr/bin:/sbin:/bin',
@@ -45,7 +45,7 @@ export function withKernel<T>(tree: string, work: () => T): T {
   }
 }
 
-/** Removes the tree, but does not enter file systems that are still mounted in it. */
+/** Removes the tree, without descending into file systems that are still mounted in it. */
 export function removeTree(tree: string): void {
   run('rm', ['-rf', '--one-file-system', '--', tree]);
 }
@@ -55,7 +55,7 @@ export function installPackages(tree: string, { debs }: ImageBuild): void {
   mkdirSync(join(tree, folder));
   for (const deb of debs) put(tree, { path: `/${folder}/${basename(deb)}`, copy: deb });
   const files = debs.map(deb => `/${folder}/${basename(deb)}`);
-  // The tree contains no package lists, so apt fails if packages.ts lacks a dependency.
+  // The tree contains no package lists, so apt fails if a dependency is missing from packages.ts.
   inTree(tree, ['apt-get', 'install', '--yes', '--no-install-recommends', ...files]);
   rmSync(join(tree, folder), { recursive: true });
 }

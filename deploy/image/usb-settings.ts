@@ -1,5 +1,5 @@
-// Reads the settings of `make usb` from the environment, and the files for the settings partition. Checks the files in the same way as the
-// machine, so that errors appear during the build and not on first boot.
+// Reads the `make usb` settings from the environment and loads the files for the settings partition. Runs the same checks as the target
+// machine, so that errors appear at build time rather than on first boot.
 import { mkdtempDisposableSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -22,7 +22,7 @@ export interface UsbSettings {
   readonly architecture: ArchitectureName;
   /** Folder that contains the image from `make image`. The stick image is created in the same folder. */
   readonly out: string;
-  /** Maps the names of the settings files to their content. */
+  /** Contents of the settings files, keyed by file name. */
   readonly files: ReadonlyMap<ImportedFile, string>;
   /** Names of the files that contain secrets. */
   readonly secrets: readonly string[];
@@ -59,7 +59,7 @@ async function filesOf(folder: string): Promise<Map<ImportedFile, string>> {
     names = readdirSync(folder).map(name => (statSync(join(folder, name)).isDirectory() ? `${name}/` : name));
   } catch (error) {
     throw refusal(
-      `${folder} cannot be read (${(error as NodeJS.ErrnoException).code})`,
+      `cannot read ${folder} (${(error as NodeJS.ErrnoException).code})`,
       'set it to a folder with files such as tailscale.env',
     );
   }

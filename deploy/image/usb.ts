@@ -60,7 +60,7 @@ await endWithBuildError(async () => {
 });
 
 /**
- * Builds the image without the cluster key, which belongs on the settings partition, because the machine wipes it there after the import.
+ * Builds the image without the cluster key. The key belongs on the settings partition, where it is wiped after import.
  */
 function makeImage(): void {
   const env = { ...process.env, WITH_KEY: '', FORMATS: 'raw' };

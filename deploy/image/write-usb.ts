@@ -1,5 +1,5 @@
-// `deploy/image/write-usb /dev/sdX`: writes the image to a stick and verifies it. Checks the checksum of the image first, and rejects disks
-// by the same rules as cluster-os-install.
+// `deploy/image/write-usb /dev/sdX`: writes the image to a stick and verifies it. Verifies the image checksum first, and applies the same
+// disk safety checks as cluster-os-install.
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { constants, open } from 'node:fs/promises';
@@ -93,7 +93,8 @@ async function main(): Promise<number> {
   if (flags.dryRun) return exitCode.done;
   if (!flags.yes) await confirmed(noTerminal);
   await refuseIfChanged(host, disk);
-  // O_EXCL prevents other programs from mounting the stick. With O_DSYNC, the progress shows what is on the stick and not what is in memory.
+  // O_EXCL prevents other programs from mounting the stick. O_DSYNC makes the progress reflect data written to the stick rather than to the
+  // page cache.
   await using stick = await open(device.path, constants.O_RDWR | constants.O_EXCL | constants.O_DSYNC);
   await stick.writeFile(withProgress('writing', contentOf(image), bytes));
   await host.run('blockdev', ['--flushbufs', device.path], { timeoutMs: 60_000 });
@@ -105,10 +106,10 @@ async function main(): Promise<number> {
   });
   if ((await hashOf(withProgress('verifying', written, bytes))).sha256 !== sha256)
     throw BootError.failed(
-      `verification failed: ${device.path} does not contain what was written`,
-      'the stick is broken or smaller than it claims: use another one',
+      `verification failed: the data on ${device.path} does not match the image`,
+      'the stick is faulty or smaller than its reported size: use another one',
     );
-  console.log(`${device.path} contains the image and was verified. You can unplug it now.`);
+  console.log(`Image written to ${device.path} and verified. You can now unplug the stick.`);
   return exitCode.done;
 }
 
@@ -118,7 +119,7 @@ function stickRefusals({ device }: Disk): readonly Problem[] {
   if (type === 'disk' && !isRemovable(device))
     return [{ why: `${path} is not removable, so it is probably not a stick`, fix }];
   if (size <= stickBytesMax) return [];
-  return [{ why: `${path} has ${megabytes(size)}, which is unusually large for a stick`, fix }];
+  return [{ why: `${path} is ${megabytes(size)}, which is unusually large for a stick`, fix }];
 }
 
 /** Reads the whole image once. Resolves with its uncompressed size and hash. @throws BootError if it is damaged */
@@ -135,11 +136,11 @@ async function readImage(image: string) {
   });
 }
 
-/** Reads the image, and uncompresses it if necessary. */
+/** Reads the image, decompressing it if necessary. */
 function contentOf(image: string): AsyncIterable<Buffer> {
   const file = createReadStream(image, { highWaterMark: writeBytes });
   if (!image.endsWith('.gz')) return file;
-  // The loop that reads the result also gets the errors.
+  // Errors propagate to the loop that consumes the stream.
   return pipeline(file, createGunzip({ chunkSize: writeBytes }), () => {});
 }
 
@@ -155,7 +156,7 @@ async function hashOf(
   return { bytes, sha256: hash.digest('hex') };
 }
 
-/** Passes the chunks on, and prints how many have been processed. */
+/** Passes the chunks through and prints progress. */
 async function* withProgress(what: string, chunks: AsyncIterable<Buffer>, totalBytes: number) {
   let bytes = 0;
   for await (const chunk of chunks) {

@@ -1,4 +1,4 @@
-// The architectures that packages and images can be built for, by Debian's name.
+// The architectures that packages and images can be built for, keyed by Debian architecture name.
 
 export interface Architecture {
   /** Node's name, as in `process.arch` and in the npm package `node-linux-ARCH`. */
@@ -10,7 +10,7 @@ export interface Architecture {
   readonly nodeIntegrity: string;
   /** Prefix of the `strip` program, and the Debian package that contains it. */
   readonly binutils: { readonly prefix: string; readonly package: string };
-  /** Prebuilt addon of classic-level for glibc. */
+  /** Prebuilt classic-level addon for glibc. */
   readonly addon: string;
   /** Architecture name in the file names of shim and the signed GRUB. */
   readonly efiName: string;
@@ -18,13 +18,13 @@ export interface Architecture {
   readonly grubPackages: readonly string[];
   /** Whether to install GRUB for BIOS. */
   readonly hasBios: boolean;
-  /** sgdisk's code for the partition type by which systemd-repart recognises the root partition. */
+  /** sgdisk type code that systemd-repart uses to identify the root partition. */
   readonly rootType: string;
   /** Kernel name and speed of the serial console. */
   readonly serial: string;
-  /** Whether GRUB can use the serial port directly, and not only through the firmware's console. */
+  /** Whether GRUB can use the serial port directly, rather than only through the firmware's console. */
   readonly hasGrubSerial: boolean;
-  /** Packages with microcode updates for processors. */
+  /** CPU microcode packages. */
   readonly microcode: readonly string[];
   /** e_machine in the ELF header of programs, elf(5). */
   readonly elfMachine: number;

@@ -1,4 +1,4 @@
-// `make package`: builds the Debian packages of this checkout in dist/. Settings come from the environment: ARCH=amd64|arm64, VERSION=1.2.3
+// `make package`: builds Debian packages from this checkout into dist/. Settings come from the environment: ARCH=amd64|arm64, VERSION=1.2.3
 // (default: from package.json), RELEASE=1 (smaller packages, takes a minute longer), SOURCE_DATE_EPOCH (default: date of the commit),
 // OUT=FOLDER (default: dist).
 import { fileURLToPath } from 'node:url';
@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 await endWithBuildError(async () => {
   const settings = packageSettings(root, process.env);
   const { version, architecture, out } = settings;
-  console.log(`Building the packages of ClusterOS ${version} for ${architecture}`);
+  console.log(`Building ClusterOS ${version} packages for ${architecture}`);
   const files = await buildPackages(settings);
   await step('SHA256SUMS', () => updateSums(out, files));
   console.log(`Created the packages in ${out}. To install ClusterOS, run "apt-get install ${files[0]}".`);

@@ -19,7 +19,7 @@ export interface Bundle {
   readonly packages: readonly string[];
 }
 
-/** Defines require(), which does not exist in an ES module, because esbuild does not replace require() calls for Node's own modules. */
+/** Defines require(), which does not exist in an ES module, because esbuild does not replace require() calls for built-in modules. */
 const requireBanner = {
   js: `import { createRequire as createRequireOfNode } from 'node:module';
 const require = createRequireOfNode(import.meta.url), __dirname = import.meta.dirname, __filename = import.meta.filename;`,
@@ -55,7 +55,7 @@ export async function bundle(options: BundleOptions): Promise<Bundle> {
 }
 
 /**
- * Loads each of Node's own modules when it is first used. Otherwise, every program would load all of them at each start, and `node:http`
+ * Loads Node's built-in modules on first use. Otherwise, every program would load all of them at startup, and `node:http`
  * alone loads the whole fetch API.
  */
 const lateBuiltins: Plugin = {

@@ -1,4 +1,4 @@
-// Contents of the package "clusteros-machine", which dedicates a machine to ClusterOS, starting with its next boot. It is a separate
+// Contents of the "clusteros-machine" package, which dedicates a machine to ClusterOS from the next boot onwards. It is a separate
 // package because its netplan file takes precedence over an administrator's own network settings, so a server would lose its static
 // address.
 import { readFileSync } from 'node:fs';

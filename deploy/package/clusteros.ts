@@ -1,5 +1,5 @@
-// Contents of the package "clusteros": the programs and their units. The package does not enable or start the units, because the operator
-// or the package "clusteros-machine" does this.
+// Contents of the "clusteros" package: the programs and their units. Enabling and starting the units is left to the operator or the
+// "clusteros-machine" package.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -11,7 +11,7 @@ import { run } from './tools.ts';
 
 export const maintainer = 'ClusterOS maintainers <maintainers@clusteros.invalid>';
 
-/** What the content of a package depends on. */
+/** Settings that determine a package's contents. */
 export type ContentOptions = Pick<PackageSettings, 'root' | 'version' | 'epoch'>;
 
 export interface ProgramParts {
@@ -91,7 +91,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
         path: '/usr/lib/systemd/system-preset/90-clusteros.preset',
         text: `${file('90-clusteros.preset')}${presetText('disable', units)}`,
       },
-      // This folder contains keys. Its mode must be the same as ConfigurationDirectoryMode= in the agent's unit.
+      // This folder contains keys. Its mode must match ConfigurationDirectoryMode= in the agent's unit.
       { path: '/etc/clusteros', folderMode: 0o750 },
       { path: '/etc/clusteros/node.yaml', text: file('node.yaml'), isSetting: true },
       ...documents(options, parts.notices),

@@ -1,5 +1,5 @@
-// Uses dpkg-deb to build a Debian package from a list of files. Needs neither root nor fakeroot. The same list always produces an identical
-// package.
+// Uses dpkg-deb to build a Debian package from a list of files. Does not require root or fakeroot. The same list always produces an
+// identical package.
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -17,7 +17,7 @@ import { dirname, join } from 'node:path';
 import { pathsIn } from './folders.ts';
 import { run } from './tools.ts';
 
-/** A file, link or folder of the package. Parent folders are created with mode 0755. */
+/** A file, link or folder in the package. Parent folders are created with mode 0755. */
 export type Entry = { readonly path: string } & (
   | { readonly text: string | Uint8Array; readonly mode?: number; readonly isSetting?: boolean }
   | { readonly copy: string; readonly mode?: number; readonly isSetting?: boolean }
@@ -29,7 +29,7 @@ export interface Package {
   readonly name: string;
   readonly version: string;
   readonly architecture: string;
-  /** Additional fields of the control file, in order. */
+  /** Additional control file fields, in order. */
   readonly fields: Readonly<Record<string, string>>;
   /** Synopsis, in one line. */
   readonly summary: string;
@@ -37,16 +37,16 @@ export interface Package {
   readonly description: readonly string[];
   readonly entries: readonly Entry[];
   readonly scripts: Readonly<Record<string, string>>;
-  /** Folders of other packages. When files in these folders change, dpkg runs the postinst of this package (deb-triggers(5)). */
+  /** Folders owned by other packages. When files in these folders change, dpkg runs this package's postinst (deb-triggers(5)). */
   readonly triggers?: readonly string[];
 }
 
 export interface DebOptions {
-  /** Temporary folder that only this package uses. */
+  /** Temporary folder private to this package. */
   readonly work: string;
   /** Output folder. */
   readonly out: string;
-  /** Date of every file, in seconds since 1970. */
+  /** Timestamp for all files, in seconds since the Unix epoch. */
   readonly epoch: number;
   readonly compression: 'zstd' | 'xz';
 }

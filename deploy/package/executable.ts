@@ -9,7 +9,7 @@ export interface ExecutableOptions {
   /** The Node binary to embed the bundle in. */
   readonly runtime: string;
   readonly code: Uint8Array;
-  /** Temporary folder that only this build uses. */
+  /** Temporary folder private to this build. */
   readonly work: string;
 }
 

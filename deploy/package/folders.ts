@@ -1,10 +1,10 @@
-// Lists and creates the folders of a build.
+// Lists and creates build folders.
 import { existsSync, globSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
  * Returns every path in a folder and its subfolders, parents first. Does not follow links, because an absolute link such as /var/run would
- * lead to files of the build machine. `readdirSync` with `recursive` would follow links.
+ * resolve to files on the build machine. `readdirSync` with `recursive` would follow links.
  */
 export function pathsIn(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap(entry => {
@@ -14,8 +14,8 @@ export function pathsIn(folder: string): readonly string[] {
 }
 
 /**
- * Creates a folder that only this build uses, because several builds may run at the same time. First removes the folders of builds that were
- * killed, because each takes several hundred megabytes.
+ * Creates a private work folder, because several builds may run concurrently. First removes folders left behind by killed builds, because
+ * each takes up several hundred megabytes.
  */
 export function workFolder(parent: string): string {
   for (const name of globSync('work-*', { cwd: parent }))

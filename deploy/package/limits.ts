@@ -1,8 +1,8 @@
-// Limits of the build, each with its unit and reason.
+// Build limits, each with its unit and reason.
 
-/** Timeout for one program of the build, in milliseconds. The slowest program, xz, takes 60 s for the whole package on two slow cores. */
+/** Timeout for a single build command, in milliseconds. The slowest command, xz, takes 60 s for the whole package on two slow cores. */
 export const programTimeoutMs = 600_000;
-/** Maximum output of a program in bytes: enough for warnings and the listing of a large folder. */
+/** Maximum command output, in bytes. This is enough for warnings and a large folder listing. */
 export const outputBytesMax = 16 * 2 ** 20;
-/** Width of the help texts in the manual pages, in characters. */
+/** Width of the help text in manual pages, in characters. */
 export const helpColumns = 80;

@@ -1,4 +1,4 @@
-// Generates the manual page of each program from its --help output, and the changelog in Debian's format.
+// Generates each program's manual page from its --help output, and the changelog in Debian's format.
 import { gzipSync } from 'node:zlib';
 import { helpColumns } from './limits.ts';
 import { run } from './tools.ts';
@@ -8,7 +8,7 @@ export interface Page {
   readonly section: 1 | 8;
 }
 
-/** Returns the compressed manual page of a program. @param program path of the program in bin/ */
+/** Returns a program's compressed manual page. @param program path of the program in bin/ */
 export function manualPage(
   program: string,
   { name, section }: Page,

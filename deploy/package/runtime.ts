@@ -1,4 +1,4 @@
-// Provides the Node binary for the package. Uses the binary of this checkout or, for another architecture, downloads the same version from
+// Provides the Node binary for the package. Uses this checkout's binary or, for another architecture, downloads the same version from
 // npm. Removes debug symbols, which take up a fifth of the space.
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -42,7 +42,7 @@ function fetchNode(what: string, integrity: string, home: string): void {
   const found = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
   if (found !== integrity)
     throw new BuildError(
-      `the npm package ${what} has the hash ${found}, expected ${integrity}\nhint: after an update of Node, put the new hash into deploy/package/architectures.ts`,
+      `hash mismatch for npm package ${what}: got ${found}, expected ${integrity}\nhint: if you have updated Node, update the hash in deploy/package/architectures.ts`,
     );
   const wanted = ['LICENSE', 'bin/node', 'package.json'].map(name => `package/${name}`);
   run('tar', ['-xzf', archive, '-C', unpacked, ...wanted]);

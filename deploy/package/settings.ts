@@ -1,4 +1,4 @@
-// Settings of `make package`, all from environment variables.
+// Settings for `make package`, all read from environment variables.
 import { existsSync, mkdtempSync, readFileSync, rmdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type ArchitectureName, architectures, ownArchitecture } from './architectures.ts';
@@ -14,7 +14,7 @@ export interface PackageSettings {
   readonly compression: 'zstd' | 'xz';
   /** Output folder. */
   readonly out: string;
-  /** Date of every file, in seconds since 1970. */
+  /** Timestamp for all files, in seconds since the Unix epoch. */
   readonly epoch: number;
 }
 
@@ -56,7 +56,7 @@ export function packageSettings(root: string, environment: Environment): Package
       'VERSION',
       manifest.version,
       /^\d[0-9A-Za-z.+~]*$/,
-      'a Debian version, which is a digit followed by digits, letters and . + ~',
+      'a Debian version: a digit followed by digits, letters and . + ~',
     ),
     compression: isOn(environment, 'RELEASE') ? 'xz' : 'zstd',
     out: outFrom(root, environment),
@@ -73,7 +73,7 @@ export function outFrom(root: string, { OUT }: Environment): string {
   let nearest = out;
   while (!existsSync(nearest)) nearest = dirname(nearest);
   try {
-    // Create a folder to test this, because permissions are not reliable. For example, root appears to have write access to /proc, but
+    // Test by creating a folder, because permission checks are unreliable. For example, root appears to have write access to /proc, but
     // cannot create files there. Node's recursive mkdir would retry there forever.
     rmdirSync(mkdtempSync(join(nearest, '.clusteros-')));
   } catch {

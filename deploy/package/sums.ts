@@ -1,4 +1,4 @@
-// Updates the file SHA256SUMS in a folder, in the format of `sha256sum --check`. Keeps the lines of other files that still exist.
+// Updates the SHA256SUMS file in a folder, in the format read by `sha256sum --check`. Keeps entries for other files that still exist.
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

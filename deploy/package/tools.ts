@@ -1,4 +1,4 @@
-// Runs the programs of a build and reports the progress. Missing programs are reported together before the build starts, with the command
+// Runs build commands and reports progress. Missing programs are reported together before the build starts, with the command
 // that installs them.
 import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
@@ -24,7 +24,7 @@ export async function endWithBuildError(work: () => Promise<void>): Promise<void
 const installPackages = fileURLToPath(new URL('../dev/install-packages', import.meta.url));
 
 /**
- * Installs the packages of missing programs if the build runs as root.
+ * Installs any missing programs if the build is running as root.
  * @param needed the programs, each with its Debian package
  * @throws BuildError that lists all programs that are still missing
  */
@@ -73,7 +73,7 @@ export function run(
   throw new BuildError(`"${program} ${args.slice(0, 2).join(' ')}" failed (${end})\n${stderr}`.trimEnd());
 }
 
-/** Runs one step of a build, and prints its duration and result. @param result a short summary, such as a size */
+/** Runs a build step and prints its duration and result. @param result a short summary, such as a size */
 export async function step<T>(
   what: string,
   work: () => T | Promise<T>,

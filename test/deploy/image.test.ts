@@ -51,7 +51,7 @@ test('the cluster key is added only on request, and only if it is valid and priv
   writeFileSync(key, 'short');
   chmodSync(key, 0o600);
   assert.throws(() => imageSettings(root, { KEY: key, WITH_KEY: '1' }), /not a cluster key/);
-  assert.throws(() => imageSettings(root, { KEY: join(folder, 'none'), WITH_KEY: '1' }), /cannot be read/);
+  assert.throws(() => imageSettings(root, { KEY: join(folder, 'none'), WITH_KEY: '1' }), /cannot read /);
 });
 
 test('invalid settings are rejected', () => {
@@ -86,9 +86,9 @@ test('k3s is installed with its links if it is built for the architecture', () =
     { path: '/var/lib/rancher/k3s/agent/images/k3s-airgap-images-amd64.tar.zst', copy: images },
   ]);
   assert.throws(() => imageSettings(root, { ...given, ARCH: 'arm64' }), {
-    message: `K3S: ${program} is not a program for arm64\nhint: download k3s-arm64 from https://github.com/k3s-io/k3s/releases`,
+    message: `K3S: ${program} is not an arm64 binary\nhint: download k3s-arm64 from https://github.com/k3s-io/k3s/releases`,
   });
-  assert.throws(() => imageSettings(root, { ...given, K3S: images }), /is not a program for amd64/);
+  assert.throws(() => imageSettings(root, { ...given, K3S: images }), /is not an amd64 binary/);
   assert.throws(() => imageSettings(root, { ...given, K3S: folder }), /K3S: .* is not a regular file/);
   assert.throws(() => imageSettings(root, { ...given, K3S_IMAGES: program }), /cannot import k3s/);
   assert.throws(() => imageSettings(root, { K3S_IMAGES: images }), /has no effect without K3S=FILE/);
@@ -117,7 +117,7 @@ test("DISTRIBUTION=ubuntu uses Ubuntu's mirrors, package names and keyring", () 
   );
   assert.throws(
     () => imageSettings(root, { DISTRIBUTION: 'ubuntu', KEYRING: join(folder, 'none') }),
-    /KEYRING: .*cannot be read/,
+    /KEYRING: cannot read /,
   );
   assert.throws(() => imageSettings(root, { DISTRIBUTION: 'gentoo' }), /use debian or ubuntu/);
   const packages = imagePackages(settings);

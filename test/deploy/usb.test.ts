@@ -73,8 +73,8 @@ test('the build rejects invalid settings files, and no error contains the conten
   await refused('cluster.key', 'canary', /must be 32 bytes in base64/);
   await refused('node.yaml', 'bootstap: auto\n', /node\.yaml: unknown setting bootstap/);
   await refused('id_ed25519', 'canary', /id_ed25519 is not a settings file/);
-  await assert.rejects(usbSettings(root, { SETTINGS: join(folder, 'none') }), /cannot be read/);
-  await assert.rejects(usbSettings(root, { WITH_KEY: '1', KEY: join(folder, 'none') }), /cannot be read/);
+  await assert.rejects(usbSettings(root, { SETTINGS: join(folder, 'none') }), /cannot read /);
+  await assert.rejects(usbSettings(root, { WITH_KEY: '1', KEY: join(folder, 'none') }), /cannot read /);
 });
 
 test('the partition contains the given files, and a README that lists all supported files', forFat, () => {
@@ -84,7 +84,7 @@ test('the partition contains the given files, and a README that lists all suppor
   const make = (epoch: number) => {
     writeFileSync(disk, '');
     truncateSync(disk, (settingsAtMib + settingsMib) * mibBytes);
-    assert.throws(() => putSettings(disk, new Map()), /has no partition CLUSTEROS/);
+    assert.throws(() => putSettings(disk, new Map()), /has no CLUSTEROS partition/);
     makeSettingsPartition(disk, root, 'ABCD0123', epoch);
     return readFileSync(disk);
   };

@@ -41,7 +41,7 @@ onDisk('an image is written and verified', async (disk, image) => {
   assert.equal(exitCode, 0, output);
   assert.match(
     output,
-    /checking image\.raw\.gz\n[\s\S]*writing: done.*\nverifying: done.*\n.*contains the image and was verified/,
+    /checking image\.raw\.gz\n[\s\S]*writing: done.*\nverifying: done.*\nImage written to .* and verified/,
   );
   assert.ok(startOf(disk.path).equals(content));
 });

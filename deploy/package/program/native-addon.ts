@@ -1,5 +1,5 @@
-// Loads LevelDB's native addon, which cannot be bundled, from a file in the folder of the executable. Checks the hash of this file first,
-// in order to detect an incomplete upgrade or a modified file.
+// Loads LevelDB's native addon, which cannot be bundled, from a file next to the executable. Verifies the file's hash first to detect an
+// incomplete upgrade or a modified file.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,5 +1,5 @@
 // The agent role: runs k3s without the control plane or the datastore. Each node joins with a separate token from the coordinator, and then
-// identifies itself with its own certificate.
+// authenticates with its own certificate.
 import type { Assignment, ClusterView } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
 import { Waiting } from '../reconciler.ts';
@@ -26,7 +26,7 @@ export class K3sAgent {
   }
 
   /**
-   * Finds the next step; undefined when the node is ready.
+   * Returns the next step, or undefined if the node is ready.
    * @throws Waiting, ServiceError
    */
   async next(host: Host, view: ClusterView, assignment: Assignment): Promise<Step | undefined> {
@@ -61,7 +61,7 @@ export class K3sAgent {
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
     if (isLeaving) throw new Waiting('ready', 'this node is losing its role');
-    // A node that was ready counts as ready while the coordinator is not responding.
+    // Keep reporting a previously ready node as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;
     const life = { running, key, words: await logOf(host, 'agent'), nowMs: view.wallMs };

@@ -14,8 +14,8 @@ export async function k3sCapabilities(host: Host, markFile: string): Promise<str
 }
 
 /**
- * True if k3s was set up outside ClusterOS: it has a datastore or has joined a cluster, but there is no installation record. Does not check
- * the content of the record. The role reconcilers do that later, so that the agent can still start and report a damaged record.
+ * True if k3s was set up outside ClusterOS: it has a datastore or has joined a cluster, but there is no installation record. The record's
+ * contents are validated later by the role reconcilers, so that the agent can still start and report a damaged record.
  */
 async function isOthers(host: Host, markFile: string): Promise<boolean> {
   const { isMember, isNode } = await tracesOf(host);

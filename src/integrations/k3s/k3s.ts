@@ -1,4 +1,4 @@
-// The Kubernetes integration: connects its parts, and answers requests from other members.
+// The Kubernetes integration: wires up its components and handles requests from other members.
 import type { Counterparts } from '../counterparts.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Integration } from '../integration.ts';
@@ -19,9 +19,9 @@ import { calleesOf, operatorAnswer } from './operator-requests.ts';
 import { holdersOf } from './view.ts';
 
 export interface K3sOptions {
-  /** File with the fencing tokens of the newest role assignments. Its folder must exist. */
+  /** File that stores the fencing tokens for the latest role assignments. Its folder must exist. */
   readonly fencingFile: string;
-  /** File with this machine's installation record. Its folder must exist. */
+  /** File that stores this machine's installation record. Its folder must exist. */
   readonly markFile: string;
   readonly retry: Retry;
   /** Sends requests to this integration on any node, including this one. */

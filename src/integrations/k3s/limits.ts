@@ -1,8 +1,8 @@
-// Limits of the k3s integration. Each comment gives the reason for the value.
+// Limits for the k3s integration. Each comment gives the reason for the value.
 
-/** Maximum time for k3s to become ready. It unpacks itself, creates certificates and waits for etcd, which takes minutes on a slow disk. */
+/** Timeout for k3s to become ready. On startup, k3s unpacks itself, generates certificates and waits for etcd, which can take minutes on a slow disk. */
 export const startDeadlineMs = 300_000;
-/** Grace period after k3s starts before its node is considered missing. A small machine may need this long to register it. */
+/** Grace period after k3s starts before its node is considered missing. Node registration can take this long on a small machine. */
 export const settleMs = 120_000;
 /** Delay between server restarts when several servers have lost their flannel interface, for example because tailscaled was updated on all of them. */
 export const flannelStaggerMs = 90_000;
@@ -10,43 +10,43 @@ export const flannelStaggerMs = 90_000;
 export const restartFirstMs = 5000;
 /** Maximum delay before the agent restarts k3s after an exit. */
 export const restartMaxMs = 300_000;
-/** How long k3s must run to be considered healthy, which resets the restart delay to its minimum. */
+/** How long k3s must run before it is considered healthy and the restart backoff is reset. */
 export const healthyAfterMs = 600_000;
-/** Maximum time for k3s to stop. k3s leaves its pods running, but etcd has to sync its data to disk. */
+/** Timeout for stopping k3s. Pods are left running, but etcd must flush its data to disk. */
 export const stopTimeoutMs = 60_000;
 /** Polling interval while waiting for k3s to stop. */
 export const stopPollMs = 250;
-/** Timeout for `systemctl`, `ip` and `start-stop-daemon`. These commands finish immediately, unless the machine is swapping. */
+/** Timeout for `systemctl`, `ip` and `start-stop-daemon`. These commands return almost immediately unless the machine is swapping. */
 export const commandTimeoutMs = 10_000;
 /** Timeout for short k3s commands. `k3s token create`, for example, starts a 60 MB program and calls the API. */
 export const k3sCommandTimeoutMs = 30_000;
 /** Number of k3s log lines to search for the cause of an exit or a delay. A server writes about 900 lines in its first minute, most of them from etcd. */
 export const wordLines = 500;
-/** Number of log lines to search for the cause after k3s has exited. Older lines show what k3s was waiting for earlier. */
+/** Number of trailing log lines to search for the cause of a k3s exit. Earlier lines only show what k3s had been waiting for. */
 export const fatalLines = 10;
-/** Timeout for one API request. etcd reports requests over 100 ms as slow, and fails them after a few seconds. */
+/** Timeout for a single API request. etcd considers requests slow after 100 ms and times them out after a few seconds. */
 export const apiTimeoutMs = 10_000;
-/** Maximum number of old server tokens that a server keeps for its snapshots. */
+/** Maximum number of old server tokens that a server keeps for restoring snapshots. */
 export const formerTokensMax = 8;
-/** Timeout for creating the volumes folder. It allows for writes hanging when a storage member fails. */
+/** Timeout for creating the volumes folder. Writes can stall temporarily when a storage member fails. */
 export const volumesTimeoutMs = 15_000;
-/** Lifetime of a join token. This is long enough for k3s to start once. The k3s default is one day. */
+/** Join token lifetime, long enough for one k3s startup. The k3s default is one day. */
 export const joinTokenLifeMs = 900_000;
-/** A member that asks again within this time gets the same join token, because the first response may have been lost. */
+/** Period during which a repeated request returns the same join token, in case the first response was lost. */
 export const joinTokenReuseMs = 600_000;
 /** Lease age after which a node is considered stopped. A kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
 export const leaseGoneMs = 60_000;
-/** A server whose lease is older than this does not count towards etcd's majority when another server is removed. A healthy kubelet may miss one or two renewals. */
+/** Maximum lease age for a server to count towards etcd quorum when another server is being removed. A healthy kubelet may miss one or two renewals. */
 export const leaseLateMs = 30_000;
-/** How long to wait before replacing a server whose machine failed before it joined, or before removing an etcd member that has no Node and does not belong to a ClusterOS server. This is long enough for a machine to reboot, or for a manually added server to join. */
+/** Grace period before replacing a server that went down while joining, or removing an orphaned etcd member (one with no Node and no ClusterOS server). This allows time for a machine to reboot or for a manually added server to join. */
 export const lostWaitMs = 300_000;
-/** Maximum number of remaining pods to name in a report. */
+/** Maximum number of remaining pods listed in a report. */
 export const podsShownMax = 5;
-/** Maximum number of blocking pods to name in the status of a `leave` operation. The status must also have room for the commands that delete them. */
+/** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room for the commands to delete them. */
 export const heldPodsShownMax = 3;
 /** Maximum number of evidence entries in one report. A member record cannot hold more (membership, `evidenceMax`). */
 export const evidenceMax = 16;
-/** Interval at which the coordinator polls the nodes. It is long enough to keep the load on the Kubernetes API low. */
+/** Interval at which the coordinator polls the nodes. The value is chosen to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;
 /** Interval at which the coordinator polls the nodes while a member is joining, leaving or draining. */
 export const keepBusyMs = 1000;
@@ -61,7 +61,7 @@ export const flannelFixedIn: Readonly<Record<string, number>> = {
   '1.35': 6,
   '1.36': 2,
 };
-/** Timeout for `k3s server --cluster-reset`, which reads and rewrites a whole snapshot. The snapshot may be several gigabytes in size, and the disk may be slow. */
+/** Timeout for `k3s server --cluster-reset`, which reads and rewrites a whole snapshot. The value allows for a multi-gigabyte snapshot on a slow disk. */
 export const resetTimeoutMs = 600_000;
 /** Timeout for copying a datastore. etcd limits a datastore to 8 GB. */
 export const copyTimeoutMs = 600_000;
@@ -69,7 +69,7 @@ export const copyTimeoutMs = 600_000;
 export const snapshotTimeoutMs = 120_000;
 /** Maximum lifetime of an administrator credential. k3s's own credential has the same lifetime. */
 export const credentialLifeMaxMs = 365 * 86_400_000;
-/** New credentials are backdated by this amount, because the clocks of two machines may differ. */
+/** How far new credentials are backdated to allow for clock skew. */
 export const credentialBackdateMs = 300_000;
-/** How far in advance to warn that a certificate will expire. Within this period, k3s renews certificates when it starts. */
+/** How far in advance to warn that a certificate will expire. On startup, k3s renews any certificate that expires within this period. */
 export const certificateWarningMs = 120 * 86_400_000;

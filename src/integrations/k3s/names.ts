@@ -1,9 +1,9 @@
-// Names that are shared within the k3s integration: roles, steps, secrets, labels and k3s files.
+// Names shared across the k3s integration: roles, steps, secrets, labels and k3s files.
 import type { SecretKey } from '../integration.ts';
 
 export const service = 'k3s';
 
-/** Steps of a join, as `clusterctl operations` shows them. */
+/** Join steps, as shown by `clusterctl operations`. */
 export const serverParts = ['admission', 'configure', 'start', 'answering', 'ready'];
 export const agentParts = ['admission', 'configure', 'start', 'ready'];
 /** Startup steps for the coordinator role. The coordinator role is ready once the server on the same machine is ready. */
@@ -15,7 +15,7 @@ export const recoverParts = ['check', 'fence', 'reset'];
 
 export const roles = { coordinator: 'coordinator', server: 'server', agent: 'agent' } as const;
 
-/** The token that servers join with. Anyone who has this token is an administrator of the cluster (docs.k3s.io, cli/token). */
+/** The token that servers join with. Anyone with this token has full administrator access to the cluster (docs.k3s.io, cli/token). */
 export const serverToken: SecretKey = { name: 'k3s/server.token', bytes: 32, roles: ['server'] };
 /**
  * Hash of the certificate authority that the first server created: 64 hex digits. Once the hash is recorded, no server creates a new
@@ -45,12 +45,12 @@ export const isImageArchive = (name: string): boolean =>
   /\.(tar(\.(gz|zst|lz4|bz2))?|tgz|tzst|tbz)$/.test(name);
 
 export const files = {
-  /** Settings from ClusterOS. k3s reads an operator's files, such as 90-site.yaml, after this file. */
+  /** Settings written by ClusterOS. k3s reads operator-provided files, such as 90-site.yaml, after this one. */
   config: `${folders.drop}/10-clusteros.yaml`,
   serverToken: `${etc}/clusteros-server.token`,
   /** Previous server tokens, which are needed to restore older snapshots. */
   formerTokens: `${etc}/clusteros-former.tokens`,
-  /** Join token of this agent, valid for 15 minutes. */
+  /** This agent's join token, valid for 15 minutes. */
   joinToken: `${etc}/clusteros-join.token`,
   kubeconfig: `${etc}/k3s.yaml`,
   /** File in which k3s itself stores the server token. */
@@ -59,20 +59,20 @@ export const files = {
   authority: `${data}/server/tls/server-ca.crt`,
   /** The StorageClass on the shared home folders. k3s applies all files in this folder (docs.k3s.io, installation/packaged-components). */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
-  /** The provisioner that is part of k3s. The file does not exist if an operator has disabled the component. */
+  /** The provisioner bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,
   /** Exists once a server has accepted this node. */
   kubeletCertificate: `${data}/agent/client-kubelet.crt`,
   nodePassword: '/etc/rancher/node/password',
 } as const;
 
-/** Node label with the ID of the node's member. */
+/** Node label that holds the member ID. */
 export const memberLabel = 'clusteros.io/member';
 /** Prefix of the labels that hold a member's tags. */
 export const tagPrefix = 'tag.clusteros.io/';
-/** Node annotation with the reason why ClusterOS has cordoned the node. */
+/** Node annotation that records why ClusterOS cordoned the node. */
 export const drainAnnotation = 'clusteros.io/drain';
-/** Node annotation with the taints that ClusterOS has set, as JSON. */
+/** Node annotation that lists the taints set by ClusterOS, as JSON. */
 export const taintsAnnotation = 'clusteros.io/taints';
 /** Annotations that make k3s remove a server from etcd (k3s, pkg/etcd/member_controller.go). */
 export const etcdAnnotations = {

@@ -1,4 +1,4 @@
-// The roles `server` and `agent`: runs k3s on this machine in the role that the leader has assigned.
+// The `server` and `agent` roles: runs k3s on this machine in the role that the leader has assigned.
 import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Fence } from '../fencing.ts';
 import { textOrEmpty } from '../file-text.ts';
@@ -43,7 +43,7 @@ export class NodeRoles implements RoleGroup {
     this.#agent = new K3sAgent(means);
   }
 
-  /** The view of the last pass; undefined before the first pass. */
+  /** The view used in the last pass; undefined before the first pass. */
   get lastView(): ClusterView | undefined {
     return this.#lastView;
   }
@@ -113,7 +113,7 @@ export class NodeRoles implements RoleGroup {
     return detail === '' ? report : { ...report, reason: 'certificates-end', detail };
   }
 
-  /** Returns the record of the cluster's k3s on this machine. Moves its data aside if an operator has discarded that Kubernetes cluster. */
+  /** Returns this machine's installation record for this cluster. If the Kubernetes cluster was discarded, moves the k3s data aside. */
   async #markOf(host: Host, view: ClusterView): Promise<Mark | undefined> {
     const { markFile } = this.#means;
     const mark = await readMark(host, markFile);
@@ -126,8 +126,7 @@ export class NodeRoles implements RoleGroup {
 
 /** Evidence for the leader, the version of the settings that k3s uses, and problems that do not stop the role. */
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
-  // Once the leader has recorded the certificate authority, no server creates a new cluster. So the authority's files must survive a power
-  // cut.
+  // Once the leader has recorded the certificate authority, no server will create a new cluster, so the CA files must survive a power cut.
   const problem = view.secret(caSecret) ? '' : await syncFiles(host);
   if (problem !== '') return { detail: problem };
   const hash = await authorityHash(host);

@@ -1,4 +1,4 @@
-// Answers an operator's requests to a k3s server for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
+// Handles operator requests to a k3s server for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
 // these requests through the agent of any member.
 import type { ClusterView } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
@@ -13,17 +13,17 @@ import { isRunning } from './node/service-unit.ts';
 import { kubeconfig } from './server/admin-credential.ts';
 import { holdersOf, isAway, ownRole, readyServers } from './view.ts';
 
-/** IDs of the members that can answer `verb`, best first; undefined for an unknown verb. */
+/** IDs of the members that can handle `verb`, in order of preference; undefined for an unknown verb. */
 export function calleesOf(view: ClusterView, verb: string): readonly string[] | undefined {
   if (verb === 'kubeconfig' || verb === 'snapshot-save') return readyServers(view).map(({ id }) => id);
   if (verb !== 'snapshots' && verb !== 'datastore') return undefined;
-  // A server has its datastore and snapshots even when k3s does not start.
+  // A server's datastore and snapshots are available even if k3s fails to start.
   const servers = holdersOf(view, roles.server).filter(({ member }) => !isAway(member));
   return servers.map(({ node }) => node);
 }
 
 /**
- * Carries out a command and returns the result.
+ * Runs a command and returns the result.
  * @throws Error with a message for the operator
  */
 export async function operatorAnswer(
@@ -81,7 +81,7 @@ async function saveSnapshot(host: Host, name: string): Promise<void> {
 }
 
 /**
- * Describes the datastore on this machine, to compare it with those of other servers. A datastore from an earlier role does not count: the
+ * Describes the datastore on this machine, for comparison with other servers. A datastore from an earlier role does not count: the
  * cluster has been restored or rebuilt since then, so the indexes cannot be compared.
  */
 async function datastoreOf(host: Host, view: ClusterView, markFile: string): Promise<object> {
@@ -92,7 +92,7 @@ async function datastoreOf(host: Host, view: ClusterView, markFile: string): Pro
   return {
     isMember: end !== undefined,
     running: await isRunning(host, 'server'),
-    // The datastore with the higher term is newer. If the terms are equal, the datastore with the higher index is newer.
+    // Datastores are compared by term, then by index.
     term: end?.term ?? 0,
     index: end?.index ?? 0,
     changedAtMs: newest?.atMs ?? 0,

@@ -1,4 +1,4 @@
-// The reports of the Kubernetes roles, and the facts that they can contain as evidence for the leader.
+// Status reports for the Kubernetes roles, and the evidence they carry for the leader.
 import type { ServiceReport } from '../cluster-view.ts';
 import { service } from './names.ts';
 
@@ -13,7 +13,7 @@ export function reportWith(
 export const evidence = {
   /** Hash of the certificate authority on a server. */
   ca: (hash: string) => `ca=${hash}`,
-  /** The datastore of a server is encrypted with this version of the server token. */
+  /** The server's datastore is encrypted with this version of the server token. */
   token: (id: string) => `token=${id}`,
   /** A server can carry out this recovery operation. Until the leader has this evidence, no other server loses its role. */
   able: (operation: number) => `able=${operation}`,

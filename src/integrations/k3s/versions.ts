@@ -1,7 +1,7 @@
 // k3s versions, such as `v1.34.9+k3s1`: which are supported, which can run together, and which lose the flannel interface.
 import { flannelFixedIn } from './limits.ts';
 
-/** Supported minor versions of Kubernetes: the version that the tests run, the previous version and the next version. */
+/** Supported Kubernetes minor versions: the tested version and one on either side. */
 const supportedMinors: readonly number[] = [34, 35, 36];
 
 export interface Version {
@@ -31,8 +31,8 @@ export function compareVersions(a: Version, b: Version): number {
 }
 
 /**
- * Why a kubelet of version `own` must not join a server of version `server`; empty when it may. The kubelet may be up to three minor
- * versions older, but never newer (kubernetes.io, version skew policy).
+ * Explains why a kubelet at version `own` cannot join a server at version `server`; empty if the versions are compatible. The kubelet may
+ * be up to three minor versions older, but never newer (kubernetes.io, version skew policy).
  */
 export function skewOf(own: Version | undefined, server: Version | undefined): string {
   if (!own || !server) return '';
@@ -52,7 +52,7 @@ export function unsupportedText(version: Version | undefined): string {
     version.minor < (supportedMinors[0] ?? 0)
       ? 'install a newer k3s'
       : 'upgrade ClusterOS, or install an older k3s';
-  return `k3s v1.${version.minor}.${version.patch} is not supported, only ${supported}: ${fix}`;
+  return `k3s v1.${version.minor}.${version.patch} is not supported (supported versions: ${supported}): ${fix}`;
 }
 
 /** True when flannel in this version permanently loses its interface if tailscaled restarts. */

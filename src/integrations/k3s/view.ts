@@ -1,4 +1,4 @@
-// What the cluster view says about Kubernetes: who has which role, who can have one, and which operations are running. Pure.
+// Kubernetes-specific queries on the cluster view: role holders, eligible members and running operations. Pure.
 import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { hasJoined, reportOf } from '../joins.ts';
 import { type K3sSettings, settingsIn } from './config/settings.ts';
@@ -69,7 +69,7 @@ export function versionProblem(
     : unsupportedText(own);
 }
 
-/** Members that can get a role now: they have a supported version of k3s, and no operator has excluded or drained them. */
+/** Members that are currently eligible for a role: they have a supported version of k3s, and no operator has excluded or drained them. */
 export function candidates(
   view: ClusterView,
   states: readonly ViewNode['state'][] = ['alive'],
@@ -85,7 +85,7 @@ export function candidates(
   );
 }
 
-/** Members that can be servers, best first: those that an operator chose, then those with a wired and direct connection, then voters. */
+/** Eligible servers, in order of preference: those that an operator chose, then those with a wired and direct connection, then voters. */
 export function serverCandidates(
   view: ClusterView,
   states?: readonly ViewNode['state'][],
@@ -104,7 +104,7 @@ export function serverCandidates(
 }
 
 /**
- * The number of servers to aim for: 1, 3 or 5, depending on the settings and the number of suitable members. Current servers count as
+ * The target number of servers: 1, 3 or 5, depending on the settings and the number of suitable members. Current servers count as
  * suitable even when they are unreachable.
  */
 export function serversWanted(view: ClusterView): number {

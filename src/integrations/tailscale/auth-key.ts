@@ -1,5 +1,6 @@
 // Creates an auth key for one machine with Tailscale's API: exchanges the credentials of an OAuth client for an access token (RFC 6749,
-// 4.4), and uses the token to create the key. Never stores or prints a secret. Rejects redirects, so that no other server gets a secret.
+// 4.4), and uses the token to create the key. Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another
+// server.
 // Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error texts from Tailscale's issue tracker.
 import { z } from 'zod';
 import { apiMessageLengthMax, apiTimeoutMs, authKeyLifeS, keyDescriptionLengthMax } from './limits.ts';
@@ -16,7 +17,7 @@ export function isPrivateWay(url: string): boolean {
 export interface OAuthClient {
   readonly id: string;
   readonly secret: string;
-  /** Whether keys of this client admit a machine without an administrator's approval; true by default. */
+  /** Whether this client's keys admit a machine without administrator approval; true by default. */
   readonly isPreauthorized?: boolean;
   /** URL of the API, if the client secret contains one (client-secret.ts). */
   readonly apiUrl?: string | undefined;
@@ -37,7 +38,7 @@ export interface AuthKeyRequest {
   readonly description: string;
   /** Lifetime in seconds; default {@link authKeyLifeS}. */
   readonly lifeS?: number;
-  /** URL of the API. Set it only in tests, or for another control server with the same API. */
+  /** API URL. Set this only in tests or for another control server with the same API. */
   readonly apiUrl?: string;
   readonly signal?: AbortSignal;
 }
@@ -47,10 +48,10 @@ export class AuthKeyError extends Error {
   /**
    * `bad-client`: the API does not accept the client ID or its secret. `missing-scope`: the client is not allowed to create keys.
    * `tag-not-owned`: the client is not allowed to assign these tags, or the tailnet policy does not define them. `refused`: another reason.
-   * `unavailable`: the same request may succeed if it is repeated soon.
+   * `unavailable`: the request may succeed if retried.
    */
   readonly reason: 'bad-client' | 'missing-scope' | 'tag-not-owned' | 'refused' | 'unavailable';
-  /** One line: what to do. */
+  /** One-line description of the fix. */
   readonly fix: string;
 
   constructor(reason: AuthKeyError['reason'], message: string, fix: string) {
@@ -96,7 +97,7 @@ export async function createAuthKey({
       new AuthKeyError(
         'bad-client',
         `${host} rejected the OAuth client (${detail})`,
-        'create an OAuth client with the scope auth_keys in the admin console, and set its ID and secret as TAILSCALE_OAUTH_CLIENT_ID and TAILSCALE_OAUTH_CLIENT_SECRET',
+        'create an OAuth client with the auth_keys scope in the admin console, and set its ID and secret as TAILSCALE_OAUTH_CLIENT_ID and TAILSCALE_OAUTH_CLIENT_SECRET',
       ),
   });
   const create = { reusable: false, ephemeral: false, preauthorized: isPreauthorized, tags };
@@ -119,10 +120,10 @@ export async function createAuthKey({
       }
       if (status === 401 || status === 403) {
         const has = token.scope === '' ? '' : `; it has ${token.scope}`;
-        const fix = `in the admin console, give the OAuth client the scope auth_keys (write)${has}`;
+        const fix = `in the admin console, give the OAuth client the auth_keys (write) scope${has}`;
         return new AuthKeyError('missing-scope', message, fix);
       }
-      const fix = 'check the reason in the message; "tailscale-auth --dry-run" shows the requested tags';
+      const fix = 'see the error message for the reason; "tailscale-auth --dry-run" shows the requested tags';
       return new AuthKeyError('refused', message, fix);
     },
   });

@@ -7,7 +7,7 @@ export interface ClientSecret {
   readonly secret: string;
   /** False if an administrator must approve each new device; true by default. */
   readonly isPreauthorized: boolean;
-  /** URL of the API; undefined unless the option baseURL sets it. */
+  /** API URL from the baseURL option, if set. */
   readonly apiUrl: string | undefined;
 }
 

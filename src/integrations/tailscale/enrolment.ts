@@ -11,7 +11,7 @@ const shape = z.object({ machine: z.string(), stableId: z.string() });
 /** Written when this machine signs in. */
 export type Enrolment = z.infer<typeof shape>;
 
-/** Files with the serial number, from the firmware or the device tree. The first usable number identifies the machine. */
+/** Files that expose the serial number from the firmware or device tree. The first usable number identifies the machine. */
 const serialFiles = [
   '/sys/class/dmi/id/product_uuid',
   '/sys/firmware/devicetree/base/serial-number',

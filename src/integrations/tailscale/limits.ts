@@ -1,18 +1,18 @@
 // Limits for tailscaled and Tailscale's API, with their units and reasons.
 
-/** Timeout for requests to tailscaled. It serves them from memory, so a longer delay means that it has hung. */
+/** Timeout for requests to tailscaled. Responses are served from memory, so a longer delay means that tailscaled is hung. */
 export const localApiTimeoutMs = 5000;
-/** Maximum number of characters of an invalid response to include in an error message. */
+/** Maximum number of characters quoted from an invalid response in an error message. */
 export const shownAnswerLength = 120;
-/** Number of days before node key expiry at which a notice is shown. */
+/** How many days before the node key expires to show a notice. */
 export const keyExpiryNoticeDays = 30;
-/** Number of days before node key expiry at which the notice becomes a warning. A week gives the operator time to react. */
+/** How many days before the node key expires to escalate the notice to a warning. A week gives the operator time to react. */
 export const keyExpiryWarningDays = 7;
-/** Number of days before node key expiry at which the warning becomes an error. Without a valid key, the node is unreachable over the tailnet. */
+/** How many days before the node key expires to escalate the warning to an error. Without a valid key, the node is unreachable over the tailnet. */
 export const keyExpiryErrorDays = 1;
-/** Maximum number of peers to name in one warning. */
+/** Maximum number of peers listed in a single warning. */
 export const peersNamedMax = 5;
-/** Timeout for Tailscale API requests. This is long enough for a slow connection. */
+/** Timeout for Tailscale API requests. The value allows for slow connections. */
 export const apiTimeoutMs = 15_000;
 /** Maximum number of characters to quote from a Tailscale API error message. */
 export const apiMessageLengthMax = 200;

@@ -31,7 +31,7 @@ export interface WhoIs {
   readonly stableId: string;
   readonly name: string;
   readonly tags: readonly string[];
-  /** Login name of the user who owns the device; empty for a device with tags. */
+  /** Login name of the user who owns the device; empty for tagged devices. */
   readonly login: string;
 }
 
@@ -54,7 +54,7 @@ export function tailscaleLocalApi(socket: string = defaultSocket): LocalApi {
       try {
         const path = `whois?addr=${encodeURIComponent(address)}`;
         const { Node, UserProfile } = await get(socket, path, whoIsShape);
-        // tailscaled reports the user "tagged-devices" for all devices with tags.
+        // tailscaled reports the user "tagged-devices" for all tagged devices.
         const login = Node.Tags.length > 0 ? '' : UserProfile.LoginName;
         return { stableId: Node.StableID, name: Node.Name.replace(/\.$/, ''), tags: Node.Tags, login };
       } catch (error) {
@@ -78,7 +78,7 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     const headers = { Host: 'local-tailscaled.sock' };
     const asked = request({ socketPath, path: `/localapi/v0/${path}`, headers, agent: false, signal });
     const answered = once(asked, 'response') as Promise<[IncomingMessage]>;
-    // After the response has started, reading it reports the error.
+    // Errors that occur after the response has started are reported when the body is read.
     asked.on('error', () => {});
     asked.end();
     const [response] = await answered;

@@ -19,7 +19,7 @@ const peer = z.object({
   /** Stable ID, which stays the same if the key, name or address changes. Only this ID identifies a device. */
   ID: z.string(),
   HostName: text,
-  /** Ends in a dot; empty if the tailnet has no MagicDNS. */
+  /** Ends in a dot; empty if MagicDNS is disabled. */
   DNSName: text,
   /** IPv4 before IPv6. */
   TailscaleIPs: list.transform(ips => ips.sort((a, b) => Number(a.includes(':')) - Number(b.includes(':')))),
@@ -91,6 +91,6 @@ export const whoIsShape = z.object({
     .transform(value => value ?? { LoginName: '' }),
 });
 
-/** Settings of tailscaled. */
+/** tailscaled preferences. */
 export const prefsShape = z.object({ ControlURL: text });
 export type Prefs = z.infer<typeof prefsShape>;

@@ -1,4 +1,4 @@
-// Determines how far this machine has got in joining the tailnet, and what to do next. Pure.
+// Determines this machine's progress in joining the tailnet, and what to do next. Pure.
 import type { Status } from './schemas.ts';
 
 export interface Stage {
@@ -14,9 +14,9 @@ export interface Stage {
     /** On the tailnet, but without the cluster's tag, so the members do not recognise this machine. */
     | 'untagged'
     | 'ready';
-  /** One line that describes the stage. */
+  /** One-line description of the stage. */
   readonly text: string;
-  /** One line: what to do; empty if no action is needed. */
+  /** One-line fix; empty if no action is needed. */
   readonly fix: string;
   /** Tailnet addresses that are on an interface of this machine, IPv4 first; empty unless ready. */
   readonly addresses: readonly string[];
@@ -76,7 +76,7 @@ export function stageOf(
   if (!bound.has(first))
     return stage(
       'no-address',
-      `tailscaled is running, but its address ${first} is not assigned to any interface of this machine`,
+      `tailscaled is running, but its address ${first} is not assigned to any interface on this machine`,
       TUN
         ? 'check "ip address show tailscale0" and "journalctl -u tailscaled -n 30"'
         : 'remove --tun=userspace-networking from the tailscaled flags in /etc/default/tailscaled: it prevents programs from listening on the address',

@@ -1,9 +1,9 @@
-// Builds the arguments of `tailscale up`, and interprets its errors. Pure. Never uses `--reset`, so that an operator's settings are kept.
+// Builds the arguments for `tailscale up`, and interprets its errors. Pure. Never uses `--reset`, so that an operator's settings are kept.
 // The error texts are from cmd/tailscale/cli/up.go and health/warnings.go of tailscale.com v1.102.3, from Tailscale issues about its
 // control server, and from headscale v0.29.2.
 
 export interface UpRequest {
-  /** File with the auth key. */
+  /** File containing the auth key. */
   readonly keyFile: string;
   /** Tags to request. An empty list withdraws earlier requests; undefined leaves them unchanged. */
   readonly tags: readonly string[] | undefined;
@@ -13,11 +13,11 @@ export interface UpRequest {
   readonly loginServer: string;
   /** Whether to sign in again even if the machine is already on the tailnet. */
   readonly isRenewal: boolean;
-  /** Maximum time that the command waits for the connection to the tailnet, in seconds. */
+  /** Timeout for connecting to the tailnet, in seconds. */
   readonly timeoutS: number;
 }
 
-/** Returns the arguments of `tailscale`. They contain no secret. */
+/** Returns the arguments for `tailscale`. They never contain secrets. */
 export function upArguments(request: UpRequest): string[] {
   const { keyFile, tags, hostname, loginServer, isRenewal, timeoutS } = request;
   return [
@@ -28,7 +28,7 @@ export function upArguments(request: UpRequest): string[] {
     ...(tags === undefined ? [] : [`--advertise-tags=${tags.join(',')}`]),
     ...(hostname === '' ? [] : [`--hostname=${hostname}`]),
     ...(loginServer === '' ? [] : [`--login-server=${loginServer}`]),
-    // Signing in again interrupts Tailscale SSH for a moment. tailscale asks for confirmation unless this risk is accepted here.
+    // Signing in again briefly interrupts Tailscale SSH. tailscale asks for confirmation unless this risk is accepted here.
     ...(isRenewal ? ['--force-reauth', '--accept-risk=lose-ssh'] : []),
     `--timeout=${timeoutS}s`,
   ];
@@ -67,7 +67,7 @@ function wordsOf(line: string): string[] {
 
 export type SignInRefusal = 'key-expired' | 'key-used' | 'key-unknown' | 'tag-not-owned';
 
-/** Why the control server refuses the machine. */
+/** Why the control server rejected the machine. */
 export interface Refusal {
   readonly reason: SignInRefusal;
   readonly fix: string;
@@ -89,7 +89,7 @@ const refusals: readonly [RegExp, Refusal][] = [
     /already (been )?used|single-use|has been used/i,
     {
       reason: 'key-used',
-      fix: 'create a new key and set it as TAILSCALE_AUTHKEY: the old one was valid for one machine only',
+      fix: 'create a new key and set it as TAILSCALE_AUTHKEY: the old key was single-use',
     },
   ],
   [
@@ -106,7 +106,7 @@ export function refusalIn(words: string): Refusal | undefined {
   return refusals.find(([pattern]) => pattern.test(words))?.[1];
 }
 
-/** Extracts the error of the last sign-in attempt from the `Health` of a status; empty if there is none. */
+/** Extracts the last sign-in error from the status's `Health` field; empty if there is none. */
 export function lastLoginError(health: readonly string[]): string {
   for (const line of health) {
     const [, error] = /last login error was: (.*)/s.exec(line) ?? [];

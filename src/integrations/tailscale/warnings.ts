@@ -3,7 +3,7 @@ import type { EnrolmentVerdict } from './enrolment.ts';
 import { keyExpiryErrorDays, keyExpiryNoticeDays, keyExpiryWarningDays, peersNamedMax } from './limits.ts';
 import { type Device, membersIn, nameOf, type Status } from './schemas.ts';
 
-/** `notice`: good to know. `warning`: may become an error. `error`: the node is cut off, or soon will be. */
+/** `notice`: informational. `warning`: may become an error. `error`: the node is cut off, or soon will be. */
 const severities = ['notice', 'warning', 'error'] as const;
 
 export interface TailnetWarning {
@@ -16,9 +16,9 @@ export interface TailnetWarning {
     | 'relay-only'
     | 'tailscaled-health';
   readonly severity: (typeof severities)[number];
-  /** One line: the problem. */
+  /** One-line description of the problem. */
   readonly text: string;
-  /** One line: what to do. */
+  /** One-line description of the fix. */
   readonly fix: string;
 }
 
@@ -31,7 +31,7 @@ export interface WarningInputs {
   readonly enrolment: EnrolmentVerdict;
 }
 
-/** Returns the current warnings, the most severe first. */
+/** Returns the current warnings, most severe first. */
 export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs): TailnetWarning[] {
   const { Self: self, Health } = status;
   const warnings: TailnetWarning[] = [];
@@ -39,7 +39,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
     warnings.push({
       code: 'cloned-state',
       severity: 'error',
-      text: 'tailscaled has the state of another machine: both machines are the same tailnet node and are competing for its address',
+      text: 'the tailscaled state was copied from another machine: both machines share one tailnet node and are competing for its address',
       fix: 'on the copy, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", which would also sign out the original',
     });
   if (enrolment === 'renewed')
@@ -47,7 +47,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'ephemeral',
       severity: 'warning',
       text: "this machine's tailnet node has changed since it signed in: the old node was removed from the tailnet or used an ephemeral key",
-      fix: 'sign in with a key that is not ephemeral, for example with an OAuth client in /etc/clusteros/tailscale.env, and remove the old node in the admin console',
+      fix: 'sign in with a non-ephemeral key, for example with an OAuth client in /etc/clusteros/tailscale.env, and remove the old node in the admin console',
     });
   if (self) warnings.push(...keyWarnings(self, nowMs));
   if (self && !self.Tags.includes(tag))
@@ -57,7 +57,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       text: `${nameOf(self)} ${self.Tags.length === 0 ? 'belongs to a user and has no tag' : `has ${self.Tags.join(', ')}`}: without ${tag}, the other members cannot find it`,
       fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
     });
-  // `Relay` is the device's home region, even if no packets go there.
+  // `Relay` is the device's home region, even if no traffic is relayed.
   const relayed = membersIn(status, tag).filter(
     each => each.Active && each.Relay !== '' && each.CurAddr === '' && each.PeerRelay === '',
   );
@@ -68,7 +68,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'relay-only',
       severity: 'notice',
       text: `no direct connection to ${names.join(', ')}${more}: traffic goes through a relay, which is slower`,
-      fix: 'allow UDP port 41641 in both directions on both ends; "tailscale netcheck" and "tailscale ping NAME" show what is blocking it',
+      fix: 'allow UDP port 41641 in both directions on both ends; "tailscale netcheck" and "tailscale ping NAME" show where traffic is blocked',
     });
   }
   for (const text of Health)
@@ -92,7 +92,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
         code: 'key-expired',
         severity: 'error',
         text: `the tailnet key for ${nameOf(self)} has expired: no peer can reach it through the tailnet`,
-        fix: 'run "tailscale-auth" on this machine, from its console if necessary; disabling key expiry now does not help',
+        fix: 'run "tailscale-auth" on this machine, from its console if necessary; disabling key expiry now will not help',
       },
     ];
   if (!expires) return [];
@@ -102,7 +102,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
       severity:
         leftDays <= keyExpiryErrorDays ? 'error' : leftDays <= keyExpiryWarningDays ? 'warning' : 'notice',
       text: `the tailnet key for ${nameOf(self)} expires on ${self.KeyExpiry.slice(0, 10)}`,
-      fix: 'give the node a tag with "tailscale-auth" (keys of tagged nodes do not expire), or disable key expiry for it in the admin console before the key expires',
+      fix: 'give the node a tag with "tailscale-auth" (keys of tagged nodes do not expire), or disable key expiry in the admin console before that date',
     },
   ];
 }

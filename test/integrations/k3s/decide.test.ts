@@ -386,7 +386,7 @@ test('a member cannot be removed if it is creating the cluster, is the only serv
   const [b, c] = [{ state: 'dead' } as const, { state: 'dead' } as const];
   assert.match(harm(three, 'b', { names: trio }), /remove that role first/);
   assert.equal(harm(three, 'b', { names: trio, change: { b } }), '', 'the others have a majority');
-  assert.match(harm(three, 'b', { names: trio, change: { b, c } }), /lost its majority/);
+  assert.match(harm(three, 'b', { names: trio, change: { b, c } }), /lost quorum/);
 });
 
 test('role assignments of other services are kept', () => {

@@ -75,7 +75,7 @@ test('the operation names the pods that block a drain, the reasons, and the comm
     state: 'running',
     detail:
       '"clusterctl member drain doris --deadline 10m --requeue" (also ends SLURM jobs) or "k3s kubectl delete pod -n NAMESPACE NAME" deletes the remaining pods: ' +
-      'default/lone (no controller recreates it), default/web (PodDisruptionBudget)',
+      'default/lone (not managed by a controller), default/web (PodDisruptionBudget)',
   });
   const { index } = bench.log;
   await bench.rounds(100);
@@ -84,7 +84,7 @@ test('the operation names the pods that block a drain, the reasons, and the comm
   await bench.rounds(10);
   assert.match(
     stepOf(bench, node)?.detail ?? '',
-    /remaining pods: default\/lone \(no controller recreates it\)$/,
+    /remaining pods: default\/lone \(not managed by a controller\)$/,
   );
   assert.ok(bench.log.index - index <= 2, `${bench.log.index - index} entries`);
   kube.pods = [];

@@ -27,14 +27,14 @@ const refusals: readonly (readonly [unknown, RegExp])[] = [
   [{ clusterDns: 'dns' }, /^clusterDns: .*10\.43\.0\.10/],
   [{ flannelBackend: 'udp' }, /^flannelBackend: /],
   [{ disable: ['all'] }, /^disable\.0: /],
-  [{ tlsSans: ['a b'] }, /^tlsSans\.0: expected a name or an address/],
+  [{ tlsSans: ['a b'] }, /^tlsSans\.0: expected a host name or IP address/],
   [{ taints: [{ key: 'a b' }] }, /^taints\.0\.key: expected a key such as/],
   [{ taints: [{ key: 'a', effect: 'Never' }] }, /^taints\.0\.effect: /],
   [{ taints: [{ key: 'a', colour: 'red' }] }, /^taints\.0: .*colour/],
   [{ snapshots: { schedule: 'daily' } }, /^snapshots\.schedule: expected the five fields of crontab/],
   [{ snapshots: { schedule: '0 77 * * *' } }, /^snapshots\.schedule: /],
   [{ snapshots: { keep: 0 } }, /^snapshots\.keep: /],
-  [{ clusterCidr: '300.1.2.3/99' }, /^clusterCidr: expected a range/],
+  [{ clusterCidr: '300.1.2.3/99' }, /^clusterCidr: expected an IPv4 address range/],
   [{ clusterCidr: '100.64.0.0/16' }, /^clusterCidr: 100\.64\.0\.0\/16 overlaps 100\.64\.0\.0\/10/],
   [
     { serviceCidr: '10.42.128.0/17' },
@@ -76,7 +76,7 @@ test('basic settings can be changed only before the Kubernetes cluster exists', 
   assert.ok('refused' in after);
   assert.equal(
     after.refused,
-    'clusterCidr cannot be changed once the Kubernetes cluster exists: it is 10.42.0.0/16',
+    'clusterCidr cannot be changed once the Kubernetes cluster exists (current value: 10.42.0.0/16)',
   );
   for (const fixed of [
     { serviceCidr: '10.9.0.0/16' },
@@ -93,7 +93,9 @@ test('the check lists the changes, and what is lost when a node leaves Kubernete
   const judgement = await judged(bench, { servers: 3, roles: { doris: 'none' } });
   assert.ok(!('refused' in judgement));
   assert.deepEqual(judgement.changes, ['servers: "auto" becomes 3', 'roles: {} becomes {"doris":"none"}']);
-  assert.deepEqual(judgement.harms, ['pods on doris, which leaves Kubernetes (data on its disk is kept)']);
+  assert.deepEqual(judgement.harms, [
+    'pods on doris, which will leave Kubernetes (data on its disk will be kept)',
+  ]);
 });
 
 test('a role for an unknown member is refused', async () => {

@@ -15,7 +15,7 @@ const condition = z.object({
   type: z.string(),
   status: z.string(),
   message: z.string().default(''),
-  /** Null if the program that set the condition did not set the time. */
+  /** Null if the condition was set without a timestamp. */
   lastTransitionTime: z.string().nullish(),
 });
 const nodeShape = z.object({
@@ -41,7 +41,7 @@ const podShape = z.object({
   status: z.object({ phase: z.string().default('') }),
 });
 const memberShape = z.object({
-  /** An unsigned 64-bit number in decimal. It is a string, because a JavaScript number would lose digits. */
+  /** An unsigned 64-bit integer, as a decimal string because a JavaScript number would lose precision. */
   ID: z.string().regex(/^\d{1,20}$/),
   name: z.string().default(''),
   isLearner: z.boolean().default(false),
@@ -55,13 +55,12 @@ export interface KubeNode {
   readonly annotations: Readonly<Record<string, string>>;
   readonly taints: readonly KubeTaint[];
   readonly unschedulable: boolean;
-  /** Whether the condition `Ready` is true. */
+  /** Whether the `Ready` condition is true. */
   readonly ready: boolean;
   /** Why the node is not ready, according to Kubernetes; empty when it is ready. */
   readonly why: string;
   /**
-   * Time since the kubelet last renewed its lease; infinite without a lease. The time may be wrong by a few seconds, because it depends on
-   * the clocks of two machines.
+   * Time since the kubelet last renewed its lease; infinite without a lease. May be off by a few seconds because of clock skew.
    */
   readonly leaseAgeMs: number;
 }
@@ -71,15 +70,15 @@ export interface KubePod {
   readonly name: string;
   readonly uid: string;
   /**
-   * `movable`: a controller recreates the pod elsewhere; `bare`: no controller recreates it; `bound`: it belongs to the node (a DaemonSet
-   * pod or a static pod); `ended`: it no longer runs.
+   * `movable`: a controller recreates the pod elsewhere; `bare`: it has no controller; `bound`: it belongs to the node (a DaemonSet
+   * pod or a static pod); `ended`: it has terminated.
    */
   readonly kind: 'movable' | 'bare' | 'bound' | 'ended';
   /** The pod is already terminating. */
   readonly leaving: boolean;
 }
 
-/** Changes to a Node. Absent fields are not changed. */
+/** Changes to a Node. Omitted fields are left unchanged. */
 export interface NodeChange {
   readonly unschedulable?: boolean;
   /** Null removes a label. */
@@ -96,7 +95,7 @@ export interface EtcdMember {
   readonly isLearner: boolean;
 }
 
-/** The URL of a server on this machine, and the credentials for it. */
+/** URL and credentials for a server on this machine. */
 type Access = RequestOptions & { readonly server: string };
 
 export type Kube = ReturnType<typeof kubeClient>;
@@ -138,7 +137,7 @@ export function kubeClient(root = '') {
       const { items } = await api(`GET /api/v1/pods?fieldSelector=spec.nodeName=${node}`, listOf(podShape));
       return items.map(podFrom);
     },
-    /** Resolves with false while a PodDisruptionBudget forbids the eviction. A pod that does not exist counts as evicted. */
+    /** Resolves with false if a PodDisruptionBudget blocks the eviction. A pod that does not exist counts as evicted. */
     evict(pod: KubePod): Promise<boolean> {
       const { name, namespace } = pod;
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
@@ -158,32 +157,33 @@ export function kubeClient(root = '') {
       const patch = { metadata: { labels, annotations }, spec: { unschedulable, taints } };
       await api(`PATCH /api/v1/nodes/${name}`, undefined, patch);
     },
-    /** Also succeeds when the node does not exist. */
+    /** Succeeds even if the node does not exist. */
     deleteNode: (name: string): Promise<void> => remove(`/api/v1/nodes/${name}`),
-    /** Deletes the password that k3s requires from a machine that joins under this node name. Also succeeds when no password exists. */
+    /** Deletes the password that k3s requires from a machine that joins under this node name. Succeeds even if there is no password. */
     deleteNodePassword: (node: string): Promise<void> =>
       remove(`/api/v1/namespaces/kube-system/secrets/${node}.node-password.k3s`),
     /**
-     * Re-encrypts the data that joining servers need, using a new server token. Each server must then restart with the new token. Also
-     * succeeds when the token was already replaced and this server still runs with the old one.
+     * Re-encrypts the data that joining servers need, using a new server token. Each server must then restart with the new token. Succeeds
+     * even if the token has already been replaced and this server is still using the old one.
      */
     async replaceServerToken(former: string, next: string): Promise<void> {
-      // Send the request that "k3s token rotate" sends (k3s, pkg/cli/token), because the command itself needs both tokens as arguments.
+      // Send the request that "k3s token rotate" sends (k3s, pkg/cli/token), because running the command would expose both tokens as
+      // arguments.
       const access = async () => {
         const { server, ca } = await administratorIn(root);
         return { server, ca, auth: `server:${former}` };
       };
       await ask(access, 'PUT /v1-k3s/token', { body: { newToken: next } });
     },
-    /** Resolves with the member list that a majority of the etcd members has confirmed. */
+    /** Resolves with the etcd member list, as confirmed by a quorum. */
     async etcdMembers(): Promise<readonly EtcdMember[]> {
-      // Without `linearizable`, etcd on this machine would answer from its own state, which may be outdated.
+      // Without `linearizable`, the local etcd member could return stale data.
       const options = { shape: z.object({ members: z.array(memberShape) }), body: { linearizable: true } };
       const { members } = await ask(() => etcdIn(root), 'POST /v3/cluster/member/list', options);
       return members.map(({ ID: id, name, isLearner }) => ({ id, name, isLearner }));
     },
     /**
-     * Also succeeds when the member does not exist. etcd refuses the removal when too few of the remaining voters have ever started
+     * Succeeds even if the member does not exist. etcd refuses the removal when too few of the remaining voters have ever started
      * (`api-refused`) or are connected (`api-unreachable`, which may be temporary).
      */
     async removeEtcdMember(id: string): Promise<void> {
@@ -225,7 +225,7 @@ class HttpError extends ServiceError {
   constructor(what: string, status: number, text: string) {
     const { data } = z.object({ message: z.string().min(1) }).safeParse(jsonIn(text));
     const message = data?.message ?? `HTTP status ${status} ${text}`;
-    // etcd refuses a change with status 500 (etcd v3.6.7), which otherwise means that the problem is temporary.
+    // Status 500 normally indicates a temporary problem, but etcd also uses it to reject a change (etcd v3.6.7).
     const isRefused = (status < 500 && status !== 429) || /re-configuration failed/.test(message);
     super(isRefused ? 'api-refused' : 'api-unreachable', false, `${what} failed: ${message}`, true);
     this.status = status;
@@ -276,7 +276,7 @@ function exchange(
   });
 }
 
-/** The JSON value in a text, or the text itself if it is not JSON. */
+/** Parses the text as JSON, or returns it unchanged if it is not valid JSON. */
 function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -292,8 +292,8 @@ function nodeFrom(
   const ready = status.conditions.find(({ type }) => type === 'Ready');
   const isReady = ready?.status === 'True';
   const sinceMs = (time: string) => Date.now() - Date.parse(time);
-  // If a kubelet's clock is ahead, its last lease renewal appears to be in the future. So also use the time since Kubernetes lost contact
-  // with the kubelet.
+  // If a kubelet's clock is ahead, its last lease renewal appears to be in the future. To allow for this, also use the time since
+  // Kubernetes lost contact with the kubelet.
   const silentMs =
     ready?.status === 'Unknown' && ready.lastTransitionTime ? sinceMs(ready.lastTransitionTime) : 0;
   return {

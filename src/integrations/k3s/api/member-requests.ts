@@ -1,6 +1,6 @@
-// Requests that members send each other about Kubernetes, over the streams between their agents. A node asks the coordinator for admission
+// Kubernetes-related requests between members, sent over the agent-to-agent streams. A node asks the coordinator for admission
 // and for its own status. Join tokens are sent only in the responses, and never appear in logs, gossip or command arguments. Responses are
-// JSON, and an invalid one counts as no response.
+// JSON; an invalid response is treated as no response.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
@@ -77,7 +77,7 @@ export async function isRoleConfirmed(
 
 /**
  * Tells another member whether it still has the role assignment with this token.
- * @throws Error while no leader has confirmed the cluster state to this member
+ * @throws Error if this member has not yet synchronised with a leader
  */
 export function hasRole(view: ClusterView | undefined, asker: string, token: number): boolean {
   if (!view?.isCurrent) throw new Error('this member has not yet synchronised with the leader');

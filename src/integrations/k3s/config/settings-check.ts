@@ -27,7 +27,7 @@ export const settingsChecker: SettingsChecker = {
     const fixed = fixedKeys.find(key => settings[key] !== before[key]);
     if (fixed !== undefined && view.secretNames.includes(caSecret))
       return {
-        refused: `${fixed} cannot be changed once the Kubernetes cluster exists: it is ${before[fixed]}`,
+        refused: `${fixed} cannot be changed once the Kubernetes cluster exists (current value: ${before[fixed]})`,
       };
     for (const key of ['clusterCidr', 'serviceCidr'] as const) {
       const member = view.nodes.find(({ ip }) => overlaps(settings[key], ip));
@@ -48,7 +48,7 @@ export const settingsChecker: SettingsChecker = {
   },
 };
 
-/** Leaves out default values, because an older version of ClusterOS rejects all settings if it does not know one of them. */
+/** Omits default values, because older ClusterOS versions reject the entire configuration if it contains an unknown setting. */
 function decidedText(settings: K3sSettings): Readonly<Record<string, unknown>> {
   const isUsual = ([key, value]: [string, unknown]) =>
     JSON.stringify(value) === JSON.stringify(defaultSettings[key as keyof K3sSettings]);
@@ -72,5 +72,7 @@ function harmsOf(
   const leaving = nodes.filter(
     ({ id, name }) => has(id) && after.roles[name] === 'none' && before.roles[name] !== 'none',
   );
-  return leaving.map(({ name }) => `pods on ${name}, which leaves Kubernetes (data on its disk is kept)`);
+  return leaving.map(
+    ({ name }) => `pods on ${name}, which will leave Kubernetes (data on its disk will be kept)`,
+  );
 }

@@ -6,12 +6,12 @@ import { readable, settingsError, textual } from '../../settings-file.ts';
 import { taintsMax } from '../limits.ts';
 import { service } from '../names.ts';
 
-const cidr = z.cidrv4('expected a range of IPv4 addresses such as 10.42.0.0/16');
+const cidr = z.cidrv4('expected an IPv4 address range such as 10.42.0.0/16');
 const ip = z.ipv4('expected an IPv4 address such as 10.43.0.10');
 const domain = z
   .string()
   .regex(/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/, 'expected a lowercase domain name such as cluster.local');
-const member = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'expected the name of a member');
+const member = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'expected a member name');
 const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'expected a tag of 1 to 63 letters, digits or . _ : / @ -');
@@ -26,16 +26,14 @@ const taint = z.strictObject({
       'expected a key such as site.example/gpu',
     ),
   value: textual
-    .pipe(
-      z.string().regex(/^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/, 'expected the value of a taint'),
-    )
+    .pipe(z.string().regex(/^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/, 'expected a taint value'))
     .default(''),
   effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']).default('NoSchedule'),
 });
 const names = z.strictObject({
-  /** Number of servers. `auto`: three in a cluster of three nodes or more, otherwise one. */
+  /** Number of servers. `auto` means three if the cluster has at least three nodes, and one otherwise. */
   servers: z.literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5').default('auto'),
-  /** The roles that an operator chose, keyed by member name. The leader chooses the roles of all other members. */
+  /** Operator-assigned roles, keyed by member name. The leader chooses the roles of all other members. */
   roles: z.record(member, z.enum(['server', 'agent', 'none'])).default({}),
   /** Members with an older k3s version are not assigned a role. Empty means no minimum. */
   minimumVersion: z
@@ -48,19 +46,19 @@ const names = z.strictObject({
   clusterDns: ip.optional(),
   clusterDomain: domain.default('cluster.local'),
   flannelBackend: z.enum(['vxlan', 'host-gw', 'wireguard-native', 'none']).default('vxlan'),
-  /** Components of k3s to leave out. */
+  /** Packaged k3s components to disable. */
   disable: z
     .array(z.enum(['coredns', 'servicelb', 'traefik', 'local-storage', 'metrics-server', 'runtimes']))
     .default(['traefik', 'servicelb']),
   secretsEncryption: z.boolean().default(false),
   embeddedRegistry: z.boolean().default(false),
-  /** Additional host names and addresses to include in the certificate of the Kubernetes API. */
+  /** Additional host names and addresses to include in the API server certificate. */
   tlsSans: z
-    .array(z.string().regex(/^[A-Za-z0-9.:-]{1,253}$/, 'expected a name or an address'))
+    .array(z.string().regex(/^[A-Za-z0-9.:-]{1,253}$/, 'expected a host name or IP address'))
     .max(32)
     .default([]),
   taints: z.array(taint).max(taintsMax).default([]),
-  /** When to take etcd snapshots, in the format of crontab(5), and how many to keep. */
+  /** etcd snapshot schedule, in crontab(5) format, and the number of snapshots to keep. */
   snapshots: z
     .strictObject({
       schedule: z
@@ -72,7 +70,7 @@ const names = z.strictObject({
     .default({ schedule: '0 */12 * * *', keep: 5 }),
 });
 
-/** The smallest and largest number in each field of crontab(5): minute, hour, day of the month, month, day of the week. */
+/** Valid range for each crontab(5) field: minute, hour, day of the month, month, day of the week. */
 const scheduleRanges = [
   [0, 59],
   [0, 23],
@@ -93,7 +91,7 @@ function isSchedule(text: string): boolean {
   );
 }
 
-/** The first and last address of a range of IPv4 addresses, as numbers. A single address is a range, too. */
+/** Returns the first and last addresses in an IPv4 range, as numbers. Also accepts a single address. */
 function boundsOf(range: string): readonly [number, number] {
   const [address = '', bits = '32'] = range.split('/');
   const size = 2 ** (32 - Number(bits));
@@ -110,7 +108,7 @@ export function overlaps(a: string, b: string): boolean {
 /** Tailscale assigns addresses from this range (RFC 6598). */
 const tailnetRange = '100.64.0.0/10';
 
-/** The default DNS address of k3s for a service range: the tenth address. */
+/** Returns the default k3s DNS address, which is the tenth address in the service range. */
 function usualDns(serviceCidr: string): string {
   const number = boundsOf(serviceCidr)[0] + 10;
   return [24, 16, 8, 0].map(shift => Math.floor(number / 2 ** shift) % 256).join('.');
@@ -152,7 +150,7 @@ export const fixedKeys = [
   'secretsEncryption',
 ] as const;
 
-/** Parses settings and fills in the defaults. Returns the reason when they are invalid. */
+/** Parses settings and fills in the defaults. Returns the reason if validation fails. */
 export function settingsFrom(value: unknown): K3sSettings | { readonly refused: string } {
   const read = shape.safeParse(value ?? {});
   if (read.success) return read.data;
@@ -161,14 +159,14 @@ export function settingsFrom(value: unknown): K3sSettings | { readonly refused: 
 }
 
 /**
- * Leaves out the DNS address if it is the default for the service range, so that an operator who changes the range does not have to change
+ * Omits the DNS address if it is the default for the service range, so that an operator who changes the range does not have to change
  * the address too.
  */
 export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<Record<string, unknown>> {
   return clusterDns === usualDns(rest.serviceCidr) ? rest : { clusterDns, ...rest };
 }
 
-/** The parsed settings, keyed by their object in the cluster state. The leader reads them many times per decision. */
+/** Cache of parsed settings, keyed by the cluster state object. The leader reads the settings many times per decision. */
 const parsed = new WeakMap<object, K3sSettings>();
 
 /** The settings in the cluster state. If this version of ClusterOS cannot read them, the defaults apply. */

@@ -1,4 +1,4 @@
-// Admits members to Kubernetes under their names, once nothing is left of previous nodes with these names.
+// Admits a member to Kubernetes once any previous node with the same name has been fully removed.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import { Waiting } from '../../reconciler.ts';
@@ -70,7 +70,7 @@ export class Admissions {
       throw wait(`${server.member.name} is joining: servers join one at a time`);
   }
 
-  /** Removes what is left of a previous node with this name. Resolves with the remaining members and nodes. */
+  /** Cleans up any previous node with this name. Resolves with the remaining members and nodes. */
   async #removeFormer(view: ClusterView, { id, name }: ViewNode): Promise<Etcd> {
     const kube = this.#kube;
     const node = await kube.node(name);
@@ -90,7 +90,7 @@ export class Admissions {
     return etcd;
   }
 
-  /** Creates a join token. A member that soon asks again gets the same token, because the first response may have been lost. */
+  /** Creates a join token. A member that retries shortly afterwards gets the same token, in case the first response was lost. */
   async #joinToken(host: Host, view: ClusterView, { id, name }: ViewNode): Promise<string> {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
@@ -113,7 +113,7 @@ function assertCoordinator(view: ClusterView): void {
 }
 
 /**
- * @throws Waiting while etcd has a member that is no longer a server: if it is unreachable, etcd rejects new members until it is removed
+ * @throws Waiting while etcd has a member that is no longer a server: etcd rejects new members while an existing one is unreachable
  */
 function assertNoneStale(view: ClusterView, { members, nodes }: Etcd): void {
   const servers = holdersOf(view, roles.server).map(({ member }) => member.name);

@@ -1,4 +1,4 @@
-// The coordinator role: one server at a time keeps Kubernetes' nodes in line with the cluster's members. It admits, cordons, drains and
+// The coordinator role: one server at a time keeps the Kubernetes nodes in sync with the cluster membership. It admits, cordons, drains and
 // removes nodes, and reports to the leader which members have left Kubernetes.
 import type { ClusterView, OperationView, ServiceReport } from '../../cluster-view.ts';
 import { beginsInMs } from '../../exclusive-role.ts';
@@ -132,10 +132,11 @@ export class Coordinator implements RoleGroup {
   }
 
   /**
-   * Does the pending work. Stops early if the role lease ends. Resolves with the evidence and the problems for the coordinator's report.
+   * Performs any pending work, stopping early if the role lease expires. Resolves with the evidence and problems for the coordinator's
+   * report.
    */
   async #keep(view: ClusterView): Promise<Pick<ServiceReport, 'evidence' | 'detail'>> {
-    // A member that asks for its status may replace `#seen` with an observation from before a drain, which lacks the pods of the drained node.
+    // A concurrent status request may overwrite `#seen` with a pre-drain observation, which lacks the drained node's pods.
     const seen = await this.#look(view);
     const orphans = orphansIn(view, seen);
     const newcomers = holdersOf(view, roles.server).filter(
@@ -170,7 +171,7 @@ export class Coordinator implements RoleGroup {
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }
 
-  /** Runs the tasks one after another. Resolves with the reason for each failed task, keyed by node name. */
+  /** Runs the tasks sequentially. Resolves with the reason for each failed task, keyed by node name. */
   async #workOn(
     view: ClusterView,
     tasks: readonly { readonly name: string; readonly run: () => Promise<void> }[],
@@ -195,7 +196,7 @@ export class Coordinator implements RoleGroup {
     await this.#kube.removeEtcdMember(orphan.id);
   }
 
-  /** Makes the changes that are due on a node, or removes the node. */
+  /** Applies any pending changes to a node, or removes the node. */
   async #keepNode(view: ClusterView, seen: Observation, node: KubeNode): Promise<void> {
     const kube = this.#kube;
     const id = memberOf(node);
@@ -252,7 +253,7 @@ export class Coordinator implements RoleGroup {
   }
 }
 
-/** Returns the settings version once all servers run with the latest settings; otherwise an empty object. */
+/** Returns the settings version once all servers are running with the latest settings; otherwise an empty object. */
 function followed(view: ClusterView): Pick<ServiceReport, 'settingsVersion'> {
   const settingsVersion = view.settings[service]?.version ?? 0;
   const servers = holdersOf(view, roles.server);

@@ -29,8 +29,8 @@ function etcdMemberOf({ annotations }: KubeNode): string {
 }
 
 /**
- * Removes a node from etcd first. Deletes it from Kubernetes only when etcd no longer lists it, because k3s would otherwise add it again
- * (k3s#12920). Call this again until the node is gone.
+ * Removes a node from etcd, then from Kubernetes. The Node is deleted only once etcd no longer lists the member, because k3s would
+ * otherwise recreate it (k3s#12920). Call repeatedly until the node no longer exists.
  * @throws Waiting when etcd would lose its majority
  */
 export async function removeNode(kube: Kube, view: ClusterView, node: KubeNode): Promise<void> {
@@ -76,8 +76,8 @@ export interface Orphan extends EtcdMember {
 
 /**
  * Finds etcd members that have no Node, and whose ClusterOS member is not a server, is losing the server role, or is waiting for admission
- * after an earlier join. Leaves out servers that may be joining, because their nodes are about to register. Also leaves out members without
- * a name, which have never started, because k3s itself drops learners that make no progress.
+ * after an earlier join. Excludes servers that may be joining, because their nodes are about to register. Also excludes unnamed members
+ * (which have never started), because k3s itself drops learners that make no progress.
  */
 export function orphansIn(view: ClusterView, { members, nodes }: Etcd): readonly Orphan[] {
   return members.flatMap(member => {

@@ -1,4 +1,4 @@
-// Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves changes that others have made to the node. Also
+// Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves external changes to the node. Also
 // describes which pods block a drain. Pure.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import { oneLine } from '../../service-error.ts';
@@ -11,7 +11,7 @@ import { leaveOf } from '../view.ts';
 
 export interface Draining {
   readonly reason: string;
-  /** From this time on (wall clock), pods are deleted despite a PodDisruptionBudget; 0 for never. */
+  /** Wall-clock time after which pods are deleted regardless of PodDisruptionBudgets; 0 means never. */
   readonly forceAtMs: number;
 }
 
@@ -25,11 +25,11 @@ export const memberOf = (node: KubeNode) => node.labels[memberLabel] ?? '';
 
 /** True when the node has stopped, judging by its lease. */
 export function isGone({ ready, leaseAgeMs }: KubeNode): boolean {
-  // Check `ready` too, because the lease age depends on the clocks of two machines.
+  // Check `ready` too, because the lease age is subject to clock skew.
   return !ready && leaseAgeMs > leaseGoneMs;
 }
 
-/** Returns the change that is due for a member's node; undefined if there is none. */
+/** Returns the pending change for a member's node, or undefined if the node is up to date. */
 export function changeDue(view: ClusterView, node: KubeNode, member: ViewNode): NodeChange | undefined {
   const cordon = cordonChange(node, drainingOf(view, member));
   const taints = taintChange(node, taintsOf(member, settingsIn(view).taints));
@@ -76,7 +76,7 @@ function taintChange(node: KubeNode, rules: readonly KubeTaint[]): NodeChange | 
   return { taints: [...others, ...taints], annotations: { [taintsAnnotation]: note } };
 }
 
-/** The pods that a drain has to wait for. */
+/** The pods that a drain must wait for. */
 export function staying(pods: readonly KubePod[]): readonly KubePod[] {
   return pods.filter(({ kind }) => kind === 'movable' || kind === 'bare');
 }
@@ -96,7 +96,7 @@ export function holdUpOf(
   const held = left
     .filter(({ kind, uid, leaving }) => !leaving && (kind === 'bare' || forbidden.has(uid)))
     .map(({ namespace, name, kind }) => {
-      const why = kind === 'bare' ? 'no controller recreates it' : 'PodDisruptionBudget';
+      const why = kind === 'bare' ? 'not managed by a controller' : 'PodDisruptionBudget';
       return `${namespace}/${name} (${why})`;
     })
     .sort();

@@ -20,18 +20,18 @@ export async function setAside(host: Host, nowMs: number): Promise<void> {
 
 /**
  * Resets the cluster: makes this server the only member of its datastore, at its current address. The datastore keeps its content, or is
- * restored from `snapshot`. A copy of the old datastore stays in `db.before-LABEL`. After a crash, call this again with the same label. k3s
- * must not be running.
+ * restored from `snapshot`. A copy of the old datastore is kept in `db.before-LABEL`. After a crash, call this again with the same label.
+ * k3s must not be running.
  * @param snapshot name of a snapshot; empty to keep the content
  * @throws ServiceError
  */
 export async function resetDatastore(host: Host, label: string, snapshot: string): Promise<void> {
   await copyOnce(host, folders.database, `${folders.database}.before-${label}`);
   // k3s refuses another reset while this file exists. k3s writes the file before it resets etcd (k3s, pkg/etcd, Reset), so an interrupted
-  // reset also leaves the file behind. A second reset does no harm.
+  // reset also leaves the file behind. Repeating the reset is harmless.
   await host.removeFile(`${folders.database}/reset-flag`);
   if (snapshot === '') await commitWholeLog(host);
-  // k3s refuses a reset while its settings contain a server to join (k3s, pkg/cli/server).
+  // k3s refuses to reset if its configuration specifies a server to join (k3s, pkg/cli/server).
   await writeConfig(
     host,
     (await textOrEmpty(host, files.config)).replace(/^server: .*$/m, 'cluster-init: true'),
@@ -45,7 +45,7 @@ export async function resetDatastore(host: Host, label: string, snapshot: string
 }
 
 /**
- * Copies a folder completely or not at all. Does nothing if `to` already exists, or if `from` is empty or missing because the disk was
+ * Copies a folder atomically. Does nothing if `to` already exists, or if `from` is empty or missing because the disk was
  * replaced.
  */
 async function copyOnce(host: Host, from: string, to: string): Promise<void> {

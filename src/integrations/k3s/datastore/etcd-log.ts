@@ -3,15 +3,14 @@ import type { Host } from '../../host.ts';
 import { folders } from '../names.ts';
 
 /**
- * The last entry of a log. Of two logs from the same cluster, the log with the higher term is newer. If the terms are equal, the log with
- * the higher index is newer (Raft §5.4.1).
+ * The last entry of a log. Logs from the same cluster are compared by term, then by index (Raft §5.4.1).
  */
 export interface LogEnd {
   readonly term: number;
   readonly index: number;
 }
 
-/** Types of records in the log (etcd, server/storage/wal: entryType, stateType, snapshotType). */
+/** WAL record types (etcd, server/storage/wal: entryType, stateType, snapshotType). */
 const entryRecord = 2;
 const stateRecord = 3;
 const snapshotRecord = 5;
@@ -19,11 +18,11 @@ const snapshotRecord = 5;
 interface WalRecord {
   readonly kind: number;
   readonly checksum: number;
-  /** The numbers in the record's data, by field. */
+  /** Numeric fields in the record's data, keyed by field number. */
   readonly data: ReadonlyMap<number, number>;
 }
 
-/** Returns the last entry of the log on this machine; undefined without a readable datastore. */
+/** Returns the last entry of the log on this machine, or undefined if there is no readable datastore. */
 export async function logEndOf(host: Host): Promise<LogEnd | undefined> {
   return endOf((await lastSegments(host)).map(({ bytes }) => bytes));
 }
@@ -43,8 +42,8 @@ export function endOf(segments: readonly Uint8Array[]): LogEnd | undefined {
 
 /**
  * Marks every entry in the log as committed. `k3s server --cluster-reset` drops all entries that are not known to be committed (etcd,
- * bootstrap.go, CommitedEntries). But an etcd member learns of a commit only with the next message from its leader, so the last successful
- * writes would be lost. etcd must not be running. Does nothing when the log cannot be read.
+ * bootstrap.go, CommitedEntries). However, an etcd member learns of a commit only with the next message from its leader, so the last
+ * successful writes would be lost. etcd must not be running. Does nothing when the log cannot be read.
  */
 export async function commitWholeLog(host: Host): Promise<void> {
   const segments = await lastSegments(host);
@@ -95,7 +94,7 @@ function recordsIn(segment: Uint8Array): { readonly records: readonly WalRecord[
     const highest = view.getUint8(at + 7);
     const length = Number(view.getBigUint64(at, true) & 0x00ff_ffff_ffff_ffffn);
     const next = at + 8 + length + (highest & 0x80 ? highest & 0x07 : 0);
-    // etcd allocates space in advance, and unwritten space contains zeros.
+    // etcd preallocates segments, and unwritten space is zero-filled.
     if (length === 0 || next > segment.length) break;
     const { numbers, data } = fieldsIn(segment.subarray(at + 8, at + 8 + length));
     records.push({ kind: numbers.get(1) ?? 0, checksum: numbers.get(2) ?? 0, data: fieldsIn(data).numbers });
@@ -105,7 +104,7 @@ function recordsIn(segment: Uint8Array): { readonly records: readonly WalRecord[
 }
 
 /**
- * Returns a record as bytes.
+ * Encodes a record.
  * @param values the fields 1, 2, 3 and so on of its data
  * @param before checksum of the previous record
  */
@@ -120,7 +119,7 @@ export function recordOf(kind: number, values: readonly number[], before: number
   return new Uint8Array([...length, ...body, ...new Array<number>(padding).fill(0)]);
 }
 
-/** The numbers in a protobuf message, by field, and its last byte string. These records contain no other types. */
+/** Decodes the numeric fields and the last byte string in a protobuf message. These records contain no other types. */
 function fieldsIn(bytes: Uint8Array): {
   readonly numbers: ReadonlyMap<number, number>;
   readonly data: Uint8Array;

@@ -1,4 +1,4 @@
-// Ends a Kubernetes role on this machine: stops k3s with its containers, and moves a datastore aside without deleting it.
+// Releases a Kubernetes role on this machine: stops k3s and its containers, and moves any datastore aside without deleting it.
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -12,7 +12,7 @@ import { leaveOf } from '../view.ts';
 import { setAside } from './datastore.ts';
 
 /**
- * Stops the k3s service that `mark` describes, if anything is left of it. Resolves with the report that the leader needs to complete the
+ * Stops and cleans up the k3s service described by `mark`, if needed. Resolves with the report that the leader needs to complete the
  * `leave` operation, even when k3s was never started for the role; undefined when there is nothing to report.
  */
 export async function released(
@@ -50,7 +50,7 @@ export async function withdrawK3s(host: Host, markFile: string, nowMs: number): 
   try {
     mark = await readMark(host, markFile);
   } catch (error) {
-    // Without a readable record, this k3s might belong to someone else, so it keeps running.
+    // Without a readable record, this installation might not be ours, so leave it running.
     if (error instanceof ServiceError) return error.message;
     throw error;
   }

@@ -38,7 +38,7 @@ import { advanced } from './progress.ts';
 import { recoveryDecisions } from './recovery.ts';
 
 export function decideK3s(view: ClusterView): Decision[] {
-  // Decisions that revoke roles need cluster version 2.
+  // Revoking roles requires cluster version 2.
   if (view.level < 2) return [];
   const decisions = roleDecisions(view);
   if (decisions.length === 0 && !view.assignments.some(each => each.service === service)) return [];
@@ -63,8 +63,8 @@ function roleDecisions(view: ClusterView): Decision[] {
 }
 
 /**
- * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits for this server as long
- * as necessary, because it may already have created a cluster. Chooses another member only after an operator has removed this one.
+ * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits indefinitely for this
+ * server, because it may already have created a cluster. Chooses another member only after an operator has removed this one.
  */
 function founding(view: ClusterView): Decision[] {
   const coordinator = coordinatorOf(view);
@@ -114,16 +114,16 @@ function serverChanges(view: ClusterView): Decision[] {
       .map(leave);
   if (!servers.every(isServing)) return [];
   const next = nextServers(view);
-  // Two servers are less reliable than one, and a drain can take any amount of time. So drain all agents that will become servers before
-  // the first of them starts as a server.
+  // Two servers are less reliable than one, and a drain can take arbitrarily long, so drain all agents that are due for promotion before
+  // promoting any of them.
   const agent = holdersOf(view, roles.agent).find(({ member }) => next.includes(member));
   if (agent) return [leave(agent)];
   return next.slice(0, 1).map(({ id }) => ({ kind: 'assign', service, role: roles.server, node: id }));
 }
 
 /**
- * Returns the servers to remove: all servers to which an operator has given another role or, if there are none, one surplus server, or one
- * that must be replaced. Prefers a surplus server that will not join, then an unreachable one. Never returns the coordinator.
+ * Returns the servers to remove: all servers that an operator has reassigned or, failing that, one server that is surplus or must be
+ * replaced. Prefers a surplus server that will not join, then an unreachable one. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -188,7 +188,7 @@ function leaveProgress(view: ClusterView, operation: OperationView): Decision[] 
   const coordinator = coordinatorOf(view);
   const words = coordinator?.report?.evidence ?? [];
   const assignment = view.assignments.find(each => each.token === token);
-  // The node has become the coordinator in the meantime, because no other server was ready. So no other server can remove it from etcd.
+  // The node has since become the coordinator because no other server was ready, so there is no server left to remove it from etcd.
   if (assignment?.role === roles.server && coordinator?.node === node)
     return [{ kind: 'advance-operation', id, steps, outcome: 'failed', reason: 'is-coordinator' }];
   const isForgotten = assignment === undefined || words.includes(evidence.gone(token));
@@ -198,7 +198,7 @@ function leaveProgress(view: ClusterView, operation: OperationView): Decision[] 
   const hasStopped = !member || !isHere(member) || report?.state === 'released';
   const done = [isDrained, isForgotten, assignment === undefined && hasStopped];
   const held = words.find(each => each.startsWith(evidence.held(token, '')));
-  // Ignore reports about steps other than `stop`, because they are from before the node learned that it had lost the role.
+  // Ignore reports about steps other than `stop`, because they were sent before the node learned that it had lost the role.
   const isEnding = report?.state === 'failing' && report.step === 'stop';
   const waitsFor = isEnding ? report.detail : held?.slice(evidence.held(token, '').length);
   const revoked: Decision[] =
@@ -215,11 +215,11 @@ export function removalHarm(view: ClusterView, id: string): string {
   if (!view.secretNames.includes(caSecret))
     return `${name} is creating the Kubernetes cluster: wait until "clusterctl operations" shows that it is done`;
   if (servers.length === 1)
-    return `${name} is the only Kubernetes server and has the only copy of the datastore: add another server first (setting "servers" in "clusterctl service configure k3s")`;
+    return `${name} is the only Kubernetes server and holds the only copy of the datastore: add another server first (setting "servers" in "clusterctl service configure k3s")`;
   if (isHere(own.member))
     return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl service configure k3s")`;
   if (!mayLose(view, own))
-    return `Kubernetes has lost its majority of servers and cannot remove ${name}: start the other servers, or see "clusterctl k3s recover"`;
+    return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or see "clusterctl k3s recover"`;
   return '';
 }
 

@@ -20,8 +20,8 @@ const serverJoins = ({ operations }: ClusterView) =>
   operations.filter(each => each.kind === 'join' && each.service === service && each.role === roles.server);
 
 /**
- * True when neither the server's report nor the log shows that it has joined. A server whose join is not in the log, because the join was
- * long ago or is just beginning, counts as joined.
+ * True when neither the server's report nor the log shows that it has joined. A server with no join in the log (because the join was long
+ * ago or is only just starting) is treated as joined.
  */
 export function hasNeverJoined(view: ClusterView, { token, report }: Holder): boolean {
   const joins = serverJoins(view).filter(each => each.token === token);
@@ -68,7 +68,7 @@ export function replaceable(view: ClusterView, hopeless: readonly Holder[]): Hol
 /**
  * True when etcd has a majority now and keeps it without `leaving`, according to the members' own reports. If `leaving` has never joined,
  * only servers that have joined count as voters. Otherwise, a server that has never joined counts as an unreachable voter, because it may
- * already have a vote. Before it removes a member, the coordinator checks this again with etcd's own member list.
+ * already have a vote. The coordinator repeats this check against etcd's own member list before removing a member.
  */
 export function mayLose(view: ClusterView, leaving: Holder): boolean {
   const servers = holdersOf(view, roles.server);

@@ -18,7 +18,7 @@ export function advanced(
     if (i > at) return { name, state: 'pending', detail: '' };
     return { name, state: 'running', detail: waitsFor ?? detail };
   });
-  // Ignore counts and times. They may change with every pass, and such a change does not need a new entry in the log.
+  // Ignore counts and times. They can change on every pass, which does not justify a new log entry.
   const essence = (all: OperationView['steps']) =>
     all.map(({ state, detail }) => `${state} ${detail.replace(/\d+/g, '#')}`).join();
   if (!isDone && essence(steps) === essence(before)) return [];

@@ -1,17 +1,17 @@
 // The leader's decisions in a recovery, which resets the datastore on one server or restores a snapshot there. All other reachable servers
-// leave their role first, because previous etcd members would otherwise join again with the old data (k3s#7841). A server that was
-// unreachable has lost its role by the time it returns, so it must rejoin. Pure.
+// lose their role first, because former etcd members would otherwise rejoin with stale data (k3s#7841). A server that was unreachable has
+// lost its role by the time it returns, so it must rejoin. Pure.
 import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { roles, service } from '../names.ts';
 import { evidence } from '../reports.ts';
 import { coordinatorOf, holdersOf, isAway, operationsUnderWay } from '../view.ts';
 import { advanced } from './progress.ts';
 
-/** Reason codes of a server that cannot recover the cluster. */
+/** Reason codes that a server reports when it cannot recover the cluster. */
 const unable = ['no-datastore', 'no-snapshot', 'snapshot-of-other-cluster', 'foreign-k3s'];
 
 /**
- * The decisions of a running recovery: revoke the roles of all other servers, make the chosen server the coordinator, and record the
+ * Decisions for a recovery in progress: revoke the roles of all other servers, make the chosen server the coordinator, and record the
  * steps.
  */
 export function recoveryDecisions(view: ClusterView, recovery: OperationView): Decision[] {

@@ -1,5 +1,5 @@
-// Renders the k3s settings of one machine, 10-clusteros.yaml. Settings that must be the same on all servers (docs.k3s.io, cli/server) come
-// from the cluster state. k3s then reads the operator's own files in the same folder. Pure.
+// Renders a machine's k3s configuration file, 10-clusteros.yaml. Settings that must be the same on all servers (docs.k3s.io, cli/server)
+// come from the cluster state. k3s then reads the operator's own files in the same folder. Pure.
 import { stringify } from 'yaml';
 import type { ViewNode } from '../../cluster-view.ts';
 import type { K3sSettings, TaintRule } from '../config/settings.ts';
@@ -71,11 +71,11 @@ export function joinLineOf(text: string): string | undefined {
  * labels and taints of a new node.
  */
 export function essenceOf(text: string): string {
-  // The entries of a list are on the lines below its key, which start with a space.
+  // List entries follow their key on indented lines.
   return text.replace(/^(server|cluster-init|node-label|node-taint):.*\n( .*\n)*/gm, '');
 }
 
-/** Returns the labels for a member's Node: its ID, hardware and tags. Leaves out values that are invalid in a label (RFC 1123 names). */
+/** Returns the labels for a member's Node: its ID, hardware and tags. Omits invalid label values (RFC 1123 names). */
 export function labelsOf({
   id,
   capabilities,

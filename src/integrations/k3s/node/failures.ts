@@ -1,6 +1,6 @@
 // Determines from the k3s log why k3s fails to start, whether a retry can help, and how to fix the problem. The tests use log messages from
-// the real k3s (test/k3s/recorded.ts). The patterns are loose, because messages differ between versions. An unknown message counts as a
-// temporary failure.
+// the real k3s (test/k3s/recorded.ts). The patterns are loose, because messages differ between versions. Unrecognised messages are treated
+// as temporary failures.
 import { oneLine, ServiceError } from '../../service-error.ts';
 import { fatalLines } from '../limits.ts';
 
@@ -32,7 +32,7 @@ const failures: readonly Failure[] = [
     code: 'datastore-other-token',
     pattern: /bootstrap data already found and encrypted with different token/i,
     needs: 'change',
-    fix: 'the datastore on this machine was created with another token: move /var/lib/rancher/k3s/server/db aside, or restore a snapshot of this cluster',
+    fix: 'the datastore on this machine was created with a different token: move /var/lib/rancher/k3s/server/db aside, or restore a snapshot of this cluster',
   },
   {
     code: 'bootstrap-incomplete',
@@ -44,25 +44,25 @@ const failures: readonly Failure[] = [
     code: 'stale-credentials',
     pattern: /newer than datastore and could cause a cluster outage/i,
     needs: 'change',
-    fix: 'files from an earlier server are in the way: move the cred and tls folders in /var/lib/rancher/k3s/server aside',
+    fix: 'stale files from a previous server are preventing k3s from starting: move the cred and tls folders in /var/lib/rancher/k3s/server aside',
   },
   {
     code: 'node-password-rejected',
     pattern: /Node password rejected/i,
     needs: 'admission',
-    fix: 'Kubernetes still has an earlier node with this name: the coordinator will remove it once that node has stopped',
+    fix: 'Kubernetes still has a previous node with this name: the coordinator will remove it once that node has stopped',
   },
   {
     code: 'etcd-name-taken',
     pattern: /duplicate node name found/i,
     needs: 'admission',
-    fix: 'an earlier server with this name is still an etcd member: the coordinator will remove it once that server has stopped',
+    fix: 'a previous server with this name is still an etcd member: the coordinator will remove it once that server has stopped',
   },
   {
     code: 'settings-differ',
     pattern: /critical configuration (value )?mismatch/i,
     needs: 'change',
-    fix: "this server's settings do not match the other servers: check the files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d",
+    fix: "this server's settings differ from those of the other servers: check any files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d",
   },
   {
     code: 'etcd-member-removed',
@@ -95,7 +95,7 @@ const failures: readonly Failure[] = [
     code: 'unknown-setting',
     pattern: /flag provided but not defined|token is required|invalid flag use/i,
     needs: 'change',
-    fix: 'this version of k3s does not accept its settings: update k3s, or check the files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d',
+    fix: 'this version of k3s rejected its configuration: update k3s, or check any files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d',
   },
   {
     code: 'token-refused',
@@ -103,7 +103,7 @@ const failures: readonly Failure[] = [
     pattern:
       /(configuration from server|bootstrap cluster data|kubelet\.crt): not authorized|kubelet\.crt\S* http: ContentLength=\d+ with Body length 0|\/(v1-k3s|cacerts)\S*: 40[13]/i,
     needs: 'admission',
-    fix: "the servers rejected this node's token: the node will ask the coordinator for a new token",
+    fix: "the servers rejected this node's token: the node will request a new one from the coordinator",
   },
   {
     code: 'datastore-differs',
@@ -120,7 +120,7 @@ const failures: readonly Failure[] = [
     code: 'quorum-lost',
     pattern:
       /etcdserver: no leader|etcdserver: request timed out|leaderelection lost|test etcd connection: .*context deadline exceeded/i,
-    fix: 'too few servers are running for etcd to work: start the other servers, or run "clusterctl k3s recover --dry-run"',
+    fix: 'too few servers are running for etcd to reach quorum: start the other servers, or run "clusterctl k3s recover --dry-run"',
   },
   {
     code: 'server-starting',
@@ -148,13 +148,13 @@ const failures: readonly Failure[] = [
   },
 ];
 
-/** Matches the lines that k3s logs when it exits: a fatal error, or a controller that lost its lease because etcd does not respond. */
+/** Matches the lines that k3s logs when it exits: a fatal error, or a controller that lost its lease because etcd is not responding. */
 const endsBy = /level=fatal|Shutdown request received: |leaderelection lost/;
 /** etcd logs JSON, with warnings and errors during every normal start and join. Only more severe lines are failures. */
 const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.test(line);
 
 /**
- * Finds the last known failure in the log of one start; undefined if there is none. After an exit, only the last lines count, because k3s
+ * Returns the last recognised failure in the log for a single run, if any. After an exit, only the last lines count, because k3s
  * may have recovered from earlier failures.
  */
 export function failureIn(words: string): { readonly failure: Failure; readonly line: string } | undefined {
@@ -185,7 +185,7 @@ export function errorFrom(what: string, words: string): ServiceError {
   return new ServiceError('unexpected', false, `${what}: ${message}`, true);
 }
 
-/** The message without time and level, so that the same failure always gives the same report. Tokens are removed. */
+/** Strips the timestamp and log level, so that a given failure always produces the same report. Also redacts tokens. */
 function messageOf(line: string): string {
   // k3s: time="..." level=info msg="..."; Kubernetes (klog): E1220 03:18:20.819981 109 file.go:474] "..." err="...".
   const text = /(?:msg|\berr)="((?:[^"\\]|\\.)*)"/.exec(line)?.[1];
@@ -202,7 +202,7 @@ function messageOf(line: string): string {
 const codesThatNeed = (what: Failure['needs']) =>
   failures.filter(({ needs }) => needs === what).map(({ code }) => code);
 
-/** Failures that the coordinator fixes by admitting the node again. */
+/** Failures that the coordinator fixes by readmitting the node. */
 export const fixedByCoordinator: ReadonlySet<string> = new Set(codesThatNeed('admission'));
 
 const permanentCodes = new Set([
@@ -215,5 +215,5 @@ const permanentCodes = new Set([
   ...codesThatNeed('change'),
 ]);
 
-/** True when a retry cannot help after a failure with this reason code. False for failures that the coordinator fixes. */
+/** True if retrying cannot fix a failure with this reason code. False for failures that the coordinator fixes. */
 export const isPermanent = (code: string): boolean => permanentCodes.has(code);

@@ -10,9 +10,9 @@ import { holdersOf, isHere, isServing, nodeOf } from '../view.ts';
 import type { Restarts } from './restarts.ts';
 
 export class FlannelWatch {
-  /** When the interface was first missing; infinity after k3s was restarted for this loss, because another restart would not help. */
+  /** When the interface was first found missing; infinity after k3s was restarted for this loss, because another restart would not help. */
   #lostAtMs: number | undefined;
-  /** The start of k3s (`Restarts.startedAtMs`) after which the interface has existed. */
+  /** Start time (`Restarts.startedAtMs`) of the last k3s run in which the interface existed. */
   #seenAfterMs: number | undefined;
 
   /** True when k3s should restart now. Returns true at most once for each loss, and for one server at a time. */
@@ -31,7 +31,7 @@ export class FlannelWatch {
     }
     this.#lostAtMs ??= view.wallMs;
     const lostMs = view.wallMs - this.#lostAtMs;
-    // After a start, k3s may take minutes to create the interface on a slow machine.
+    // On a slow machine, k3s can take minutes after startup to create the interface.
     const isDue =
       lostMs >= (this.#seenAfterMs === startedAtMs ? 0 : startDeadlineMs) && isOwnTurn(view, lostMs);
     if (isDue) this.#lostAtMs = Number.POSITIVE_INFINITY;

@@ -1,4 +1,4 @@
-// Code that the server and agent roles share: inspects k3s on this machine, starts and stops it, and asks the coordinator to admit the node.
+// Code shared by the server and agent roles: inspects k3s on this machine, starts and stops it, and asks the coordinator to admit the node.
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import { textOrEmpty } from '../../file-text.ts';
@@ -15,7 +15,7 @@ import { isRunning, type Kind, missingK3s } from './service-unit.ts';
 
 export interface Means {
   readonly counterparts: Counterparts;
-  /** File with this machine's installation record. Its folder must exist. */
+  /** File that stores this machine's installation record. Its folder must exist. */
   readonly markFile: string;
   readonly restarts: Restarts;
 }
@@ -50,7 +50,7 @@ export function placeOf(host: Host, view: ClusterView): Place {
 
 /**
  * Asks the coordinator to admit this node. Resolves with the join token; empty for a server.
- * @throws Waiting while the node has to wait
+ * @throws Waiting if the node cannot be admitted yet
  * @throws ServiceError when the coordinator refuses the node
  */
 export async function letIn(view: ClusterView, counterparts: Counterparts, role: Kind): Promise<string> {

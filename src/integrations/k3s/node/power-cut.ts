@@ -1,5 +1,5 @@
-// Protects k3s against power cuts. Of all k3s components, only etcd syncs its files to disk. After a power cut, other files that were
-// written in the last half minute may be empty. k3s mistakes an empty certificate for a valid one, and then exits at every start (k3s,
+// Protects k3s against power cuts. etcd is the only k3s component that syncs its files to disk. After a power cut, other files that were
+// written in the last 30 seconds may be empty. k3s mistakes an empty certificate for a valid one, and then fails on every start (k3s,
 // pkg/daemons/control/deps).
 import type { Host } from '../../host.ts';
 import { oneLine } from '../../service-error.ts';
@@ -15,7 +15,7 @@ const remade: readonly (readonly [folder: string, names: RegExp])[] = [
   ['/etc/rancher/node', /^password$/],
 ];
 
-/** Removes empty files. Call it before k3s starts. */
+/** Removes empty files. Must be called before k3s starts. */
 export async function removeEmptied(host: Host): Promise<void> {
   for (const [folder, names] of remade)
     for (const name of await host.listFolder(folder)) {

@@ -1,5 +1,5 @@
-// Decides from the k3s log and from earlier starts when k3s may start again. While a restart can help, k3s restarts after increasing delays.
-// Otherwise, k3s stays stopped until something changes. The state is only in memory, so a restarted agent always makes one attempt.
+// Decides when k3s may restart, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
+// Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted agent always makes one attempt.
 import { action, failure, type Step } from '../../step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
@@ -24,7 +24,7 @@ export class Restarts {
   #wasReady = false;
   /** The error from the last attempt to reset the datastore. */
   #failure: unknown;
-  /** True if the next start does not have to wait, and the old log does not matter. */
+  /** True if the next start should skip the backoff and ignore the old log. */
   #isFixed = true;
 
   /** Wall clock; negative infinity if this process has not started k3s. */
@@ -41,7 +41,7 @@ export class Restarts {
   waitMs({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): number {
     if (key !== this.#key || this.#isFixed) return 0;
     const delayMs = Math.min(restartMaxMs, restartFirstMs * 2 ** (this.#count - 1));
-    // A clock that was set back must not delay the start forever.
+    // Cap the delay in case the clock was set back.
     return Math.min(delayMs, Math.max(0, this.#startedAtMs + delayMs - nowMs));
   }
 
@@ -54,7 +54,7 @@ export class Restarts {
     return mustWait ? failure('start', error.message, error) : start;
   }
 
-  /** The reason code of the failure in the log, if something can be done about it now; otherwise empty. */
+  /** Returns the reason code for the logged failure if it can be acted on now, or an empty string otherwise. */
   failure(life: Life): string {
     const isOld = !life.running && this.#isFixed;
     return isOld || this.waitMs(life) > 0 ? '' : (failureIn(life.words)?.failure.code ?? '');
@@ -68,7 +68,7 @@ export class Restarts {
 
   /**
    * Describes what a running k3s is waiting for.
-   * @throws ServiceError when it has waited longer than a start may take
+   * @throws ServiceError if the startup deadline has passed
    */
   progress({ words, nowMs }: Life, what: string): string {
     this.#soundAtMs ??= nowMs;
@@ -108,7 +108,7 @@ export class Restarts {
     this.#wasReady = true;
   }
 
-  /** Records that k3s was stopped on purpose, or that the cause of its exit was fixed. If it fails again, the delays keep growing. */
+  /** Records that k3s was stopped on purpose, or that the cause of its exit was fixed. Does not reset the backoff. */
   fixed(): void {
     this.#isFixed = true;
   }

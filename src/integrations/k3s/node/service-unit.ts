@@ -1,5 +1,5 @@
 // Runs k3s as a service. With systemd, k3s runs as our own unit, or as an operator's unit with our drop-in. Without systemd, k3s is a
-// process that outlives the agent. The agent does not wait for systemd, because a start with a bad token would block forever (k3s,
+// process that outlives the agent. The agent does not wait for systemd, because starting k3s with a bad token would block forever (k3s,
 // install.sh: Type=notify, TimeoutStartSec=0). After an exit, k3s is restarted by the agent instead of systemd, because a restart does not
 // fix every failure.
 import { textOf, textOrEmpty } from '../../file-text.ts';
@@ -27,7 +27,7 @@ const dropInFile = (kind: Kind) => `${unitFile(kind)}.d/10-clusteros.conf`;
 
 const pidOf = (host: Host, kind: Kind) => host.runningPid(pidFile(kind), `k3s-${kind}`);
 
-/** True when k3s runs as `kind`, however it was started. */
+/** True if k3s is running as `kind`, regardless of how it was started. */
 export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
   if (!(await hasSystemd(host))) return (await pidOf(host, kind)) !== undefined;
   return ['active', 'activating', 'reloading', 'deactivating'].includes(
@@ -62,7 +62,7 @@ async function propertyOf(host: Host, kind: Kind, name: string): Promise<string>
 }
 
 /**
- * Starts k3s without waiting until it is ready.
+ * Starts k3s without waiting for it to become ready.
  * @throws ServiceError when it cannot be started
  */
 export async function startK3s(host: Host, kind: Kind): Promise<void> {
@@ -74,7 +74,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   else await startProcess(host, kind, program);
 }
 
-/** Writes our drop-in, and also the unit if no operator has written one. */
+/** Writes our drop-in, and the unit itself unless the operator has provided one. */
 async function startUnit(host: Host, kind: Kind, program: string): Promise<void> {
   const name = `${unitOf(kind)}.service`;
   const folders = ['/etc/systemd/system', '/usr/local/lib/systemd/system', '/usr/lib/systemd/system'];
@@ -85,7 +85,7 @@ async function startUnit(host: Host, kind: Kind, program: string): Promise<void>
   await host.writeFile(dropInFile(kind), dropInText(kind), { mode: 0o644 });
   await commanded(host, 'systemctl', ['daemon-reload']);
   await host.writeFile(leaveFile(kind), '', { mode: 0o644 });
-  // systemd counts the starts of a failed unit, and refuses to start it after too many.
+  // Reset systemd's start counter, so that a failed unit does not hit the start limit.
   await systemctl(host, 'reset-failed', name);
   await commanded(host, 'systemctl', ['start', '--no-block', name]);
 }
@@ -100,7 +100,7 @@ After=network-online.target wait-for-tailscale.service
 Restart=no
 `;
 
-/** The unit as k3s's own installer writes it. The drop-in contains our changes. */
+/** The unit file as written by the k3s installer. The drop-in contains our changes. */
 const unitText = (kind: Kind, program: string) => `${mark}
 [Unit]
 Description=Kubernetes (k3s ${kind}), managed by ClusterOS
@@ -130,7 +130,7 @@ async function startProcess(host: Host, kind: Kind, program: string): Promise<vo
   const places = ['--make-pidfile', '--pidfile', pidFile(kind), '--output', logFile(kind)];
   const args = ['--start', '--background', ...places, '--startas', program, '--', kind];
   await commanded(host, 'start-stop-daemon', args);
-  // Until k3s has changed its process name, it would count as dead.
+  // Wait for k3s to change its process name; until then, it appears not to be running.
   await waitUntil(host, { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs }, () =>
     isRunning(host, kind),
   );
@@ -166,7 +166,7 @@ export async function stopWithContainers(host: Host, kind: Kind): Promise<void> 
 }
 
 /**
- * Runs a program outside the agent's own unit, because the restrictions of that unit prevent unmounting, for example. Two programs with the
+ * Runs a program outside the agent's own unit, because that unit's sandbox blocks operations such as unmounting. Two programs with the
  * same `name` never run at the same time.
  */
 export async function runFreely(

@@ -1,5 +1,5 @@
-// Creates a kubeconfig for an administrator. It contains a new client certificate with a lifetime that the operator chooses, signed by the
-// client certificate authority that every k3s server has. ClusterOS never hands out k3s's own credential.
+// Creates a kubeconfig for an administrator. It contains a new client certificate with an operator-specified lifetime, signed by the client
+// CA that is present on every k3s server. ClusterOS never hands out k3s's own credential.
 import 'reflect-metadata';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import {

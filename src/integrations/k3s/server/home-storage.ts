@@ -1,4 +1,4 @@
-// Offers the shared home folders to pods, as the StorageClass `home`. k3s includes the provisioner local-path, but manages its settings
+// Exposes the shared home folders to pods as the `home` StorageClass. k3s includes the local-path provisioner, but manages its settings
 // itself, so a second instance of the same program provides this class (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 import type { ClusterView } from '../../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
@@ -10,7 +10,7 @@ import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 
 /**
- * Writes the manifest of the StorageClass, which k3s applies. Call it on each server, because any of them may apply manifests. If the home
+ * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them may apply manifests. If the home
  * folders are no longer shared, the manifest has no objects, and k3s deletes the class.
  * @returns why pods cannot use the home folders; empty when there is no problem
  */
@@ -18,8 +18,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const settings = settingsIn(view);
   if (!settings) return '';
   const present = await textOf(host, files.homeManifest);
-  // The images of k3s's own provisioner are available wherever k3s is installed. The second one has a shell. There are no images if an operator
-  // has disabled the component.
+  // The built-in provisioner's images are available wherever k3s is installed. The second image includes a shell. There are no images if an
+  // operator has disabled the component.
   const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
     ([, image]) => image,
@@ -27,7 +27,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const isOffered = provisioner !== undefined && helper !== undefined;
   const text = `${confMark}\n${isOffered ? manifest(provisioner, helper) : ''}`;
   if (present === text || (present === undefined && !isOffered)) return '';
-  // Without the mount, the folder would be on the disk of this machine.
+  // Without the mount, the folder would be created on the local disk.
   if (isOffered && !(await isMounted(host))) return '';
   const problem = isOffered ? await prepareFolder(host) : '';
   if (problem === '') await host.writeFile(files.homeManifest, text, { mode: 0o600 });
@@ -43,7 +43,7 @@ async function prepareFolder(host: Host): Promise<string> {
   await host.run('mkdir', ['--mode=0700', volumesFolder], options);
   const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%F %U', volumesFolder], options);
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
-  // The storage treats root on a member as the user nobody.
+  // The shared storage maps root on a member to the `nobody` user.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
   return `cannot use ${volumesFolder} for Kubernetes, because it belongs to another user: remove it`;
 }

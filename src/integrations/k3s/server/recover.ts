@@ -46,7 +46,7 @@ async function assertRecoverable(
 }
 
 /**
- * Runs one recovery step. After a crash, the recovery continues where it stopped. A failed reset is retried after increasing delays,
+ * Runs one recovery step. After a crash, the recovery resumes where it left off. A failed reset is retried with backoff,
  * because each attempt reads the whole datastore.
  * @returns the report while waiting for the leader; undefined once the datastore has been reset
  * @throws Waiting until all other servers have stopped
@@ -82,19 +82,19 @@ export async function recover(
 /** Writes the settings and tokens that a k3s server needs, because they are missing on a machine with a new disk. */
 async function prepareServer(host: Host, view: ClusterView, snapshot: string): Promise<void> {
   const present = tokenFrom(view) ?? '';
-  // The restored datastore may need an old token. After the start, the coordinator replaces that token.
+  // The restored datastore may need an old token. The coordinator rotates the token after startup.
   const secret = await secretOfSnapshot(host, view, snapshot);
   if (secret === undefined)
     throw new ServiceError('no-snapshot', false, `cannot read the snapshot ${snapshot}`, true);
   const token = `${present.slice(0, present.lastIndexOf(':') + 1)}${secret}`;
   await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'found'));
-  // A restore needs the file in which k3s keeps the token, even when the settings name another file (k3s, pkg/cli/server).
+  // A restore requires k3s's own token file, even if the configuration specifies a different one (k3s, pkg/cli/server).
   await writeSecret(host, files.keptToken, token);
 }
 
 /**
  * Finds the secret of the server token that decrypts a snapshot: the current secret, or one that this machine used before. Resolves with
- * undefined if none of them matches. k3s stores the data that it encrypts with a token under a key that contains the token's hash (k3s,
+ * undefined if none of them matches. k3s stores token-encrypted data under a key that contains the token's hash (k3s,
  * pkg/cluster, storageKey).
  */
 async function secretOfSnapshot(

@@ -20,10 +20,10 @@ export function tokenFrom(view: Pick<ClusterView, 'secret'>): string | undefined
   return ca ? `K10${new TextDecoder().decode(ca)}::server:${secret}` : secret;
 }
 
-/** Returns the secret from a server token. The token may be a full token or only the secret. */
+/** Extracts the secret from a server token. Accepts either a full token or a bare secret. */
 export const secretIn = (token: string): string => token.slice(token.lastIndexOf(':') + 1);
 
-/** Identifies the settings and the token that a server runs with. The server needs a restart when they change. */
+/** Identifies the settings and the token that a server runs with. The server must restart when either changes. */
 export const startedWithOf = (config: string, token: string): string =>
   `${essenceOf(config)}# token ${sha256(secretIn(token)).slice(0, 8)}\n`;
 

@@ -23,7 +23,7 @@ import { evidence } from '../reports.ts';
 import { coordinatorOf, holdersOf, leaveOf, readyServers } from '../view.ts';
 import { formerTokens, secretIn, startedWithOf, tokenFrom, writeServerFiles } from './server-files.ts';
 
-/** A server at the beginning of a pass. */
+/** The server's state at the start of a pass. */
 interface Pass extends OwnK3s {
   readonly view: ClusterView;
   readonly assignment: Assignment;
@@ -51,7 +51,7 @@ export class K3sServer {
   }
 
   /**
-   * Finds the next step; undefined when the server is ready.
+   * Returns the next step, or undefined if the server is ready.
    * @throws Waiting, ServiceError
    */
   async next(host: Host, view: ClusterView, assignment: Assignment): Promise<Step | undefined> {
@@ -75,7 +75,7 @@ export class K3sServer {
     // Without a datastore, k3s would follow its old settings: it would create another cluster, or join a previous server.
     const former = traces.isMember ? joinLineOf(config) : undefined;
     const joins = isFirst ? 'found' : other ? urlOf(other.ip) : former;
-    if (joins === undefined) throw new Waiting('admission', 'waiting for a server to join');
+    if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
     const text = serverConfig(own, settingsIn(view), joins);
     return (await this.#configuration(host, pass, text, joins)) ?? (await this.#run(host, pass, text));
   }
@@ -92,7 +92,7 @@ export class K3sServer {
     }
   }
 
-  /** The step that updates the settings and the token with which k3s starts. @param text the desired settings */
+  /** Returns the step that updates the k3s settings and token. @param text the desired settings */
   async #configuration(host: Host, pass: Pass, text: string, joins: string): Promise<Step | undefined> {
     const { traces, config, token, isCoordinator, problem } = pass;
     const present = (await textOf(host, files.serverToken))?.trim();
@@ -113,7 +113,7 @@ export class K3sServer {
   }
 
   /**
-   * Replaces the server token. k3s accepts only the token with which it was started. After several token changes, k3s may still be running
+   * Replaces the server token. k3s accepts only the token it was started with. After several token changes, k3s may still be running
    * with any of the older tokens, so try all of them.
    */
   async #replaceToken(host: Host, next: string): Promise<void> {
@@ -153,7 +153,7 @@ export class K3sServer {
       return restarts.start(life, 'start k3s as a server', async () => {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
         await host.ensureFolder(folders.snapshots, { mode: 0o700 });
-        // Write the record before k3s starts: a datastore without a record does not count as ours.
+        // Write the record before k3s starts: a datastore without a record is treated as foreign.
         await writeMark(host, markFile, {
           clusterId: view.clusterId,
           kind: 'server',
@@ -251,8 +251,8 @@ function isReencrypted(view: ClusterView): boolean {
 }
 
 /**
- * Servers restart one at a time, in the order of their IDs. Each server restarts when all servers before it run with the latest settings
- * and all others are ready.
+ * Servers restart one at a time, in the order of their IDs. Each server restarts once all preceding servers are running with the latest
+ * settings and all others are ready.
  */
 function isOwnTurn(view: ClusterView): boolean {
   const version = view.settings[service]?.version ?? 0;
