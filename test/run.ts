@@ -1,6 +1,6 @@
 // Runs the tests. Without arguments, these are the static checks, the unit tests, the simulator with a few seeds, and one real cluster with
-// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files. The exit code is
-// 0 only if at least one test passed and none failed.
+// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files. `--name PATTERN`
+// selects tests by their titles. The exit code is 0 only if at least one test passed and none failed.
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,16 +29,12 @@ const tiers = {
   disk: 'test/disk/**/*.test.ts',
 } as const;
 
-/** Test files for a run without arguments, by tier. */
-const quick: Readonly<Record<string, string>> = {
-  unit: tiers.unit,
-  simulation: tiers.simulation,
-  lab: 'test/lab/cluster.test.ts',
-};
+/** The lab for a run without arguments. */
+const quickLab = 'test/lab/cluster.test.ts';
 /** Number of seeds for each scenario in a run without arguments. */
 const quickSeeds = '2';
 
-const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | FILE...]
+const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | FILE...] [--name PATTERN]
 tiers: static, ${Object.keys(tiers).join(', ')}; default: a quick selection of tests`;
 
 function refuse(problem: string): never {
@@ -47,7 +43,12 @@ function refuse(problem: string): never {
 }
 
 function parseCommandLine() {
-  const options = { tier: { type: 'string' }, all: { type: 'boolean' }, help: { type: 'boolean' } } as const;
+  const options = {
+    tier: { type: 'string' },
+    all: { type: 'boolean' },
+    name: { type: 'string' },
+    help: { type: 'boolean' },
+  } as const;
   try {
     return parseArgs({ options, allowPositionals: true });
   } catch (error) {
@@ -174,13 +175,10 @@ const fileLimitMs = 5_400_000;
 /** Time that a test file has to exit after SIGTERM. */
 const fileGraceMs = 30_000;
 
-/**
- * Kills test files that ignore SIGTERM. A test in an endless loop never handles the signal, and would block all later files.
- * @returns a function that stops the watch
- */
-function killStuckFiles(): () => void {
+/** Kills test files that ignore SIGTERM. A test in an endless loop never handles the signal, and would block all later files. */
+function killStuckFiles(): void {
   const seenAt = new Map<number, number>();
-  const timer = setInterval(() => {
+  setInterval(() => {
     for (const task of readdirSync('/proc/self/task')) {
       const children = readFileSync(`/proc/self/task/${task}/children`, 'utf8').split(' ').filter(Boolean);
       for (const child of children.map(Number)) {
@@ -189,17 +187,14 @@ function killStuckFiles(): () => void {
         if (Date.now() - since > fileLimitMs + fileGraceMs) process.kill(child, 'SIGKILL');
       }
     }
-  }, 5000);
-  return () => clearInterval(timer);
+  }, 5000).unref();
 }
 
-async function runFiles(name: string, files: readonly string[], concurrency: number): Promise<void> {
-  console.log(`\n== ${name}`);
-  if (files.length === 0) return;
-  const events = run({ files: [...files], concurrency, timeout: fileLimitMs });
+/** Starts running test files. @returns a function that prints their results, and resolves when all files have finished */
+function startFiles(name: string, files: readonly string[], concurrency: number): () => Promise<void> {
+  const events = run({ files: [...files], concurrency, timeout: fileLimitMs, testNamePatterns: values.name });
   const times: { readonly file: string; readonly seconds: number }[] = [];
   const startedAt = Date.now();
-  const endWatch = killStuckFiles();
   events.on('test:pass', ({ name: title, skip, details }) => {
     if (details.type === 'suite') return;
     if (skip === undefined) passed += 1;
@@ -215,38 +210,56 @@ async function runFiles(name: string, files: readonly string[], concurrency: num
     if (path === undefined) return;
     times.push({ file: relative(root, path), seconds: Math.ceil(ms / 1000) });
   });
-  try {
-    for await (const text of events.compose(spec)) process.stdout.write(String(text));
-  } finally {
-    endWatch();
-  }
-  const slowest = times.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown);
-  const named = slowest.map(({ file, seconds }) => `${file} ${seconds} s`).join(', ');
-  console.log(`${name}: ${Math.round((Date.now() - startedAt) / 1000)} s; slowest: ${named}`);
+  const report = events.compose(spec);
+  return async () => {
+    console.log(`\n== ${name}`);
+    for await (const text of report) process.stdout.write(String(text));
+    const slowest = times.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown);
+    const named = slowest.map(({ file, seconds }) => `${file} ${seconds} s`).join(', ');
+    console.log(`${name}: ${Math.round((Date.now() - startedAt) / 1000)} s; slowest: ${named}`);
+  };
 }
 
 /** Skipped if k3s is not built yet, because this test would first compile k3s, which takes up to 45 minutes. */
 const podTest = 'test/disk/kubernetes.test.ts';
 
-const startedAt = Date.now();
-if (positionals.length > 0) await runFiles('files', positionals, 1);
-else {
-  if (asked === undefined && isRoot()) installForQuickTests();
-  if (asked?.includes('static') ?? true) staticChecks();
-  if (asked === undefined) process.env.TEST_SEEDS ??= quickSeeds;
-  for (const [tier, pattern] of Object.entries(asked === undefined ? quick : tiers)) {
-    if (!(asked?.includes(tier) ?? true)) continue;
+function startTier(tier: string, pattern: string): () => Promise<void> {
+  const found = globSync(pattern);
+  const skipsPods = found.includes(podTest) && !isReleaseBuilt();
+  if (skipsPods) skipped.push(`${podTest}: k3s is not built yet; run "make test-pods" to build it`);
+  const files = found.filter(file => !(skipsPods && file === podTest));
+  // Tests with lab hosts, virtual machines or builds can keep all cores busy. Run one such file at a time, so that its time limits hold.
+  return startFiles(tier, files.sort(), tier === 'unit' || tier === 'simulation' ? 2 : 1);
+}
+
+async function runQuickTests(): Promise<void> {
+  if (isRoot()) installForQuickTests();
+  staticChecks();
+  process.env.TEST_SEEDS ??= quickSeeds;
+  // The simulator runs at the lowest priority, and uses the processors while the other tests are waiting.
+  const finishSimulation = startTier('simulation', tiers.simulation);
+  await startTier('unit', tiers.unit)();
+  await startTier('lab', quickLab)();
+  await finishSimulation();
+}
+
+async function runTiers(names: readonly string[]): Promise<void> {
+  if (names.includes('static')) staticChecks();
+  for (const [tier, pattern] of Object.entries(tiers)) {
+    if (!names.includes(tier)) continue;
     if (tier === 'k3s') await prepareK3s();
     if (tier === 'tailnet') prepareTailnet();
     if (tier === 'disk') prepareDisk();
-    // Tests with lab hosts, virtual machines or builds can keep all cores busy. Run one such file at a time, so that its time limits hold.
-    const found = globSync(pattern);
-    const skipsPods = found.includes(podTest) && !isReleaseBuilt();
-    if (skipsPods) skipped.push(`${podTest}: k3s is not built yet; run "make test-pods" to build it`);
-    const files = found.filter(file => !(skipsPods && file === podTest));
-    await runFiles(tier, files.sort(), tier === 'unit' || tier === 'simulation' ? 2 : 1);
+    await startTier(tier, pattern)();
   }
 }
+
+// Without this cache, each test file strips the types from the same sources again. The launchers in bin/ use the same folder.
+process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/compile');
+const startedAt = Date.now();
+killStuckFiles();
+if (positionals.length > 0) await startFiles('files', positionals, 1)();
+else await (asked === undefined ? runQuickTests() : runTiers(asked));
 
 console.log(`\nfinished in ${Math.round((Date.now() - startedAt) / 1000)} s`);
 for (const each of skipped) console.log(`skipped: ${each}`);

@@ -6,6 +6,7 @@ import { Worker } from 'node:worker_threads';
 import './k3s-scenarios.ts';
 import { type Finished, type Scenario, scenarios } from './scenario.ts';
 import './scenarios.ts';
+import './swarm-scenarios.ts';
 import type { Task } from './seed-worker.ts';
 import { World } from './world.ts';
 

@@ -1,4 +1,4 @@
-// Defines all scenarios except those about Kubernetes, which run as a separate test file.
+// Defines all scenarios except those about Kubernetes and large clusters, which have their own test files.
 import './bootstrap-scenarios.ts';
 import './change-scenarios.ts';
 import './disk-scenarios.ts';
@@ -9,4 +9,3 @@ import './membership-scenarios.ts';
 import './operator-scenarios.ts';
 import './role-lease-scenarios.ts';
 import './slurm-scenarios.ts';
-import './swarm-scenarios.ts';

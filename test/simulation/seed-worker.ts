@@ -3,6 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import './k3s-scenarios.ts';
 import { scenarios } from './scenario.ts';
 import './scenarios.ts';
+import './swarm-scenarios.ts';
 
 export interface Task {
   readonly name: string;

@@ -1,4 +1,4 @@
-// Runs all scenarios except those about Kubernetes, which `k3s-simulation.test.ts` runs in parallel.
+// Runs most scenarios. The slow ones have their own test files, which run in parallel.
 import './scenarios.ts';
 import { testScenarios } from './seed-suite.ts';
 

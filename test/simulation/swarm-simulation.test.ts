@@ -1,0 +1,5 @@
+// Runs the scenarios with large clusters.
+import './swarm-scenarios.ts';
+import { testScenarios } from './seed-suite.ts';
+
+testScenarios();
