@@ -68,6 +68,7 @@ function actionText(command: Command, member: string): string {
     case 'restore':
       return 'restored a backup';
     case 'secret':
+      return `added the secret ${command.name}`;
     case 'replace-secret':
       return `replaced the secret ${command.name}`;
     case 'replace-cluster-key':

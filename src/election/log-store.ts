@@ -8,7 +8,7 @@ import { type Entry, payloadFrom } from './command.ts';
 import type { Save } from './messages.ts';
 import { noBase } from './raft-log.ts';
 import { nothingSaved, type Saved } from './replica.ts';
-import { type Snapshot, snapshotContent } from './snapshot.ts';
+import { NewerFormat, type Snapshot, snapshotContent } from './snapshot.ts';
 import { checksumOf } from './snapshot-transfer.ts';
 
 /** Durable storage for the election. The simulator has an in-memory fake. */
@@ -73,6 +73,10 @@ export async function openLogStore(folder: string): Promise<LogStore> {
         lastIndex = base.index + saved.entries.length;
         return saved;
       } catch (error) {
+        if (error instanceof NewerFormat)
+          throw new LogStoreError(
+            `a newer version of ClusterOS wrote the log in ${folder} (${error.message}): install that version or a later one`,
+          );
         throw new LogStoreError(
           `the log in ${folder} is damaged (${error instanceof Error ? error.message : error}): ${fix}`,
         );
@@ -143,8 +147,8 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   for await (const [key, value] of db.iterator({ gte: 'entry/', lt: 'entry0' })) {
     const raw = unsealed(value) as Entry;
     const payload = payloadFrom(raw.payload);
-    if ('refused' in payload)
-      throw new Error(`${key}: ${payload.refused}; a newer version may have written it`);
+    // The checksum is correct, so the entry is not damaged.
+    if ('refused' in payload) throw new NewerFormat(`${key}: ${payload.refused}`);
     const due = base.index + entries.length + 1;
     if (raw.index !== due || key !== entryKey(raw.index)) throw new Error(`entry ${due} is missing`);
     entries.push({ index: raw.index, term: raw.term, payload });

@@ -16,7 +16,7 @@ export interface Snapshot {
  * Increase this number if a field is added, or if older versions of ClusterOS would misread a new snapshot. In older snapshots, missing
  * fields get default values.
  */
-const snapshotVersion = 6;
+const snapshotVersion = 7;
 
 export interface SnapshotContent {
   readonly configuration: Configuration;
@@ -27,12 +27,18 @@ export function snapshotText({ configuration, state }: SnapshotContent): string 
   return JSON.stringify({ version: snapshotVersion, configuration, state });
 }
 
+/** The data is intact, but was written by a newer version of ClusterOS. */
+export class NewerFormat extends Error {
+  override readonly name = 'NewerFormat';
+}
+
 /** Parses a snapshot. @throws Error if the snapshot is malformed or from a newer version of ClusterOS */
 export function snapshotContent(text: string): SnapshotContent {
   const { version, configuration, state } = JSON.parse(text) ?? {};
-  if (typeof version !== 'number' || version < 1 || version > snapshotVersion)
-    throw new Error(
-      `the snapshot has version ${JSON.stringify(version)}, but this program supports only versions up to ${snapshotVersion}`,
+  if (typeof version !== 'number' || version < 1) throw new Error('the snapshot has no valid version');
+  if (version > snapshotVersion)
+    throw new NewerFormat(
+      `the snapshot has version ${version}, but this program supports only versions up to ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
   if (!known) throw new Error('the snapshot has no configuration');

@@ -67,6 +67,18 @@ test('the checksum of an entry detects a changed character', async t => {
   assert.match((await loadError(path)).message, /damaged \(checksum mismatch\)/);
 });
 
+test('a log from a newer version is not reported as damaged, so that the operator keeps it', async t => {
+  const path = await writtenLog(t);
+  const store = await openLogStore(path);
+  await store.load();
+  const entries = [{ index: 4, term: 1, payload: { kind: 'command', command: { kind: 'dance' } } as never }];
+  await store.save({ clusterId: 'c', term: 1, votedFor: 'me', commitIndex: 3, truncateFrom: 0, entries });
+  await store.close();
+  const { message } = await loadError(path);
+  assert.match(message, /^a newer version of ClusterOS wrote .*unknown command dance.*install that version/);
+  assert.doesNotMatch(message, /move the data folder/);
+});
+
 test('a missing entry is detected in the middle and at the end', async t => {
   for (const [index, expected] of [
     [2, /entry 2 is missing/],

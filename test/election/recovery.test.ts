@@ -107,8 +107,8 @@ test('a snapshot from an old version gets default values, and a snapshot from a 
   const configuration = { voters: ['a'], outgoing: [], learners: [] };
   const read = (version: number) => snapshotContent(JSON.stringify({ version, configuration, state: old }));
   assert.deepEqual(read(1), { configuration, state: after(founding) });
-  assert.throws(() => read(7), /version 7/);
-  assert.throws(() => read(6), /does not contain a valid cluster state/);
+  assert.throws(() => read(8), /version 8/);
+  assert.throws(() => read(7), /does not contain a valid cluster state/);
 });
 
 test('property: a snapshot restores the whole state', () => {
