@@ -60,11 +60,15 @@ export class Verb extends Command {
     for (let each: Command | null = this; each; each = each.parent) names.unshift(each.name());
     const [message = '', suggestion = ''] = text.replace(/^error: /, '').split('\n');
     const [, nearest] = /Did you mean (?:one of )?(.*)\?\)/.exec(suggestion) ?? [];
+    // People often leave out the noun, as in "clusterctl drain".
+    const [, unknown] = /^unknown command '(.*)'/.exec(message) ?? [];
+    const nested = this.commands
+      .filter(({ commands }) => commands.some(each => each.name() === unknown))
+      .map(noun => `${noun.name()} ${unknown}`);
+    const guesses = nested.length > 0 ? nested : (nearest?.split(', ') ?? []);
     throw usageError(
       message,
-      nearest === undefined
-        ? `run "${names.join(' ')} --help"`
-        : `did you mean "${nearest.replaceAll(', ', '" or "')}"?`,
+      guesses.length === 0 ? `run "${names.join(' ')} --help"` : `did you mean "${guesses.join('" or "')}"?`,
     );
   }
 

@@ -13,6 +13,8 @@ import { fakeAgent, refusal } from './fake-agent.ts';
 
 const usage: readonly (readonly [args: string, error: RegExp, hint: RegExp])[] = [
   ['membrs', /unknown command 'membrs'/, /did you mean "members"\?/],
+  ['drain atlas', /unknown command 'drain'/, /did you mean "member drain"\?/],
+  ['service move slurm atlas', /unexpected argument "atlas"/, /use --to atlas/],
   ['k3s snapshot lst', /unknown command 'lst'/, /did you mean "list"/],
   ['members --stat alive', /unknown option '--stat'/, /did you mean "--state"\?/],
   ['members --state asleep', /"asleep" for --state/, /use alive, suspect, degraded, dead or left/],

@@ -23,7 +23,7 @@ export function integrationNamed({ options }: Agent, service: string): Integrati
   const names = options.integrations.map(({ name }) => name).join(', ');
   throw notFound(
     'no-such-service',
-    `service ${service} is not enabled on this agent (enabled: ${names || 'none'})`,
+    `service "${service}" is unknown or not enabled on this agent (enabled: ${names || 'none'})`,
   );
 }
 
@@ -122,8 +122,10 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
 /** Replaces the key of a service, and waits until all reachable members use the new key. */
 export const rotateKey: Handler<'RotateKey'> = async (admin, { service, dryRun, noWait }) => {
   const { agent } = admin;
-  const integration = agent.options.integrations.find(({ name }) => name === service);
-  const key = integration?.keys.find(({ name }) => Object.hasOwn(agent.state.secrets, name));
+  const { keys, commands } = integrationNamed(agent, service);
+  const key = keys.find(({ name }) => Object.hasOwn(agent.state.secrets, name));
+  const idle = key ? '' : commands?.idleReason(agent.view());
+  if (idle) throw notFound('no-role', `${service} is not running: ${idle}`);
   if (!key) throw notFound('no-such-service', `service ${service} has no key to replace`);
   if (!dryRun) {
     const sealed = agent.newSecret(key.bytes);

@@ -1,6 +1,8 @@
 // Collects the cluster's workload and each member's load. The holders of the exclusive SLURM and Kubernetes roles report jobs and pods, and
 // each member reports its own load.
+
 import { freemem, loadavg } from 'node:os';
+import { type ServiceError, status } from '@grpc/grpc-js';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
 import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts';
@@ -75,9 +77,10 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
 async function askHolder({ agent, peers }: Asking, service: string, question: string): Promise<string> {
   const holder = exclusiveOf(agent, service)?.node;
   if (holder === undefined) throw unavailable('no-role', `${service} is not running`);
-  const answer = await peers.ask(peerNamed(agent, holder), service, question);
-  if (answer === undefined) throw unavailable('unreachable', `${agent.nameOf(holder)} is not responding`);
-  return answer;
+  return await peers.ask(peerNamed(agent, holder), service, question).catch((error: ServiceError) => {
+    const isSilent = error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED;
+    throw isSilent ? unavailable('unreachable', `${agent.nameOf(holder)} is not responding`) : error;
+  });
 }
 
 /** Cancels a SLURM job. A viewer can cancel only their own jobs. */

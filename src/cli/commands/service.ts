@@ -69,6 +69,11 @@ export function addService(program: Verb): void {
     )
     .addArgument(movable())
     .option('--to <NAME>', 'name or ID of the standby that takes over the role (default: any standby)', '')
+    .allowExcessArguments()
+    .hook('preAction', ({ args: [, extra] }) => {
+      if (extra !== undefined)
+        throw usageError(`unexpected argument "${extra}"`, `to choose the member, use --to ${extra}`);
+    })
     .run(async (session, { to }, name: string) =>
       printService(session, await session.client.moveService({ service: name, member: to })),
     );

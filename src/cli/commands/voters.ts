@@ -45,9 +45,10 @@ export function addVoterOverrides(member: Verb): void {
 async function printVoters(session: Session, { wanted, nodes }: VotingReply__Output): Promise<void> {
   await printList(session, votingNoun, nodes);
   const voting = nodes.filter(({ role }) => role === 'leader' || role === 'voter').length;
-  if (isTable(session) && voting !== wanted)
-    note(
-      session.shell,
-      `Voters: ${voting} (target: ${wanted}). The leader will change the number of voters once enough nodes are ready.`,
-    );
+  if (!isTable(session)) return;
+  const next = voting < wanted ? 'add voters once enough nodes are ready' : 'demote the extra voters';
+  if (voting !== wanted)
+    note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
+  if (wanted === 1 && nodes.length >= 3)
+    note(session.shell, 'warning: with one voter, the cluster has no leader while that machine is down');
 }
