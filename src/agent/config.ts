@@ -25,7 +25,7 @@ const toggle = z
 const trueOrFalse = z.boolean({ error: 'must be true or false' });
 const path = z.string().startsWith('/', 'must be an absolute path');
 const tagValue = z.union([z.string(), z.number(), z.boolean()], {
-  error: 'each value must be text, a number, true or false',
+  error: 'each value must be a string, number or boolean',
 });
 const tags = z
   .record(z.string(), tagValue, { error: 'must be a map of KEY: VALUE' })

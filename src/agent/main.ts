@@ -9,7 +9,7 @@ import { exitCode, StartError, usageError } from './start-error.ts';
 
 const program = new Command('node-agent')
   .description(
-    'The ClusterOS agent. It finds its peers, elects a leader with them, and runs the services assigned to this machine.',
+    'The ClusterOS agent. It discovers peers, takes part in leader election, and runs the services assigned to this machine.',
   )
   .version(version, '-V, --version', 'print the version')
   .exitOverride()

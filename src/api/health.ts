@@ -71,7 +71,7 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
     ? ''
-    : `${reply.name} is the leader, but a majority has not confirmed it`;
+    : `${reply.name} is the leader, but a majority of the voters has not confirmed its leadership`;
 }
 
 const startVoters = 'Start machines until a majority of the voters is online.';

@@ -46,7 +46,7 @@ export const usageError = (message: string, hint = '') => new CliError(exitCode.
 const notFoundHints: Readonly<Record<string, string>> = {
   'no-role': '',
   'no-such-service': 'run "clusterctl members" to see the services',
-  'no-such-verb': 'the agent and clusterctl may have different versions: run "clusterctl version"',
+  'no-such-verb': 'run "clusterctl version" to check that the agent and clusterctl versions match',
 };
 
 const unavailableHints: Readonly<Record<string, string>> = {
@@ -104,7 +104,7 @@ export function agentFailure(
       return new CliError(
         exitCode.failed,
         `${agent} does not support this command`,
-        'the agent and clusterctl may have different versions: run "clusterctl version"',
+        'run "clusterctl version" to check that the agent and clusterctl versions match',
       );
     case 'failed':
       return new CliError(exitCode.failed, `${agent} returned an error: ${detail}`, seeLog);

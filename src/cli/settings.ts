@@ -82,7 +82,7 @@ async function printChanges(session: Session, reply: SettingsReply__Output): Pro
 }
 
 function linesOf({ changes, harms }: SettingsReply__Output): string[] {
-  return [...changes, ...harms.map(harm => `this ends ${harm}`)];
+  return [...changes, ...harms.map(harm => `this terminates ${harm}`)];
 }
 
 /** Returns the exit code: 6 if the service is not using the settings yet. */

@@ -135,7 +135,7 @@ export class Discovery {
       return 'looking for peers';
     const founder = [this.#id, ...fresh].sort()[0] ?? this.#id;
     if (founder === this.#id) return undefined;
-    return `waiting for ${this.nameOf(founder)} to create the cluster, because it has the lowest ID`;
+    return `waiting for ${this.nameOf(founder)} to create the cluster because it has the lowest ID`;
   }
 
   /** Decides what a member does when it sees another cluster with the same key, or when its own cluster has lost all voters. */

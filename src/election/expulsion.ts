@@ -27,7 +27,7 @@ export function expulsionOf(
     return { kind: 'expelled', reason: 'log-lost', text: `${text}. ${cause}. ${again}` };
   }
   if (needed > level) {
-    const text = `cluster ${clusterName} now requires cluster version ${needed}, but this program supports only versions up to ${level}`;
+    const text = `cluster ${clusterName} now requires cluster version ${needed}, but this agent supports only versions up to ${level}`;
     return { kind: 'expelled', reason: 'outgrown', text: `${text}: upgrade ClusterOS on this machine` };
   }
   if (Object.hasOwn(removed, id) || isQuorum(configuration, refusedBy)) {

@@ -59,7 +59,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
     // Without the marker, this node has not voted or acknowledged anything yet. The power must have failed while LevelDB was creating its
     // first files, which it does not sync.
     if (begun || codeOf(error) !== 'LEVEL_CORRUPTION')
-      throw new LogStoreError(`the log in ${folder} cannot be opened (${causeOf(error)}): ${fix}`);
+      throw new LogStoreError(`cannot open the log in ${folder} (${causeOf(error)}): ${fix}`);
     await rm(folder, { recursive: true });
     return openLevel(folder, false);
   });
@@ -105,7 +105,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
         if (!begun) await touch(marker);
       } catch (error) {
         throw new LogStoreError(
-          `the log in ${folder} could not be written (${causeOf(error)}): ` +
+          `cannot write to the log in ${folder} (${causeOf(error)}): ` +
             'check that the disk has free space and that "dmesg" shows no disk errors, then start the agent again',
         );
       }

@@ -31,10 +31,10 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   const state = stateIn(saved);
   if (state.level > clusterVersionMax)
     throw new Error(
-      `the cluster version is ${state.level}, but this program supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
+      `the cluster version is ${state.level}, but this agent supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
     );
   if (!Object.hasOwn(state.nodes, node))
-    throw new Error("this node's log does not list it as a member of the cluster: recover from another node");
+    throw new Error('this node is not a cluster member according to its own log: recover from another node');
   const lastIndex = saved.base.index + saved.entries.length;
   const index = lastIndex + recoveryIndexGap;
   const recovery = { formerId: saved.clusterId, node, index, atMs };

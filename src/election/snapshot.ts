@@ -38,7 +38,7 @@ export function snapshotContent(text: string): SnapshotContent {
   if (typeof version !== 'number' || version < 1) throw new Error('the snapshot has no valid version');
   if (version > snapshotVersion)
     throw new NewerFormat(
-      `the snapshot has version ${version}, but this program supports only versions up to ${snapshotVersion}`,
+      `the snapshot has version ${version}, but this agent supports only versions up to ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
   if (!known) throw new Error('the snapshot has no configuration');

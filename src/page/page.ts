@@ -293,7 +293,7 @@ function showAge(): void {
   const stale = find('stale');
   stale.hidden = Date.now() - heardAtMs <= staleMs;
   if (!stale.hidden)
-    stale.textContent = `No data from the agent for ${ago(heardAtMs)}. This page is out of date. Try opening it on another member.`;
+    stale.textContent = `No data from the agent for ${ago(heardAtMs)}. This page is out of date. Try connecting to another member.`;
 }
 
 ask('/api/me').then(answer => {

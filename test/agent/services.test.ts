@@ -93,7 +93,7 @@ test('the first reachable member answers, and no other member is asked after an 
 
 test('if no member answers, the error names the member and the command to run next', async () => {
   const isAway = failing(status.UNAVAILABLE, 'no connection');
-  const see = 'see "clusterctl service show k3s"';
+  const see = 'run "clusterctl service show k3s"';
   for (const [all, problem] of [
     [admin(isAway), 'borea: no connection'],
     [admin(isAway, []), 'no member can run "datastore" for k3s'],

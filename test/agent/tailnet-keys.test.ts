@@ -90,5 +90,5 @@ test('an invalid OAuth client, key lifetime or tag is rejected', async () => {
       pattern,
     );
   assert.deepEqual(decided, []);
-  await assert.rejects(createTailnetKey(admin, { ...override, lifeS: 0 }), /use a value from 1s to 90d/);
+  await assert.rejects(createTailnetKey(admin, { ...override, lifeS: 0 }), /must be between 1s and 90d/);
 });

@@ -134,7 +134,7 @@ test('a relayed connection is reported only if it persists', async t => {
 test('only addresses of devices with the tag are accepted', async t => {
   const { link } = await linked(t);
   assert.equal(await link.refusalOf('100.64.0.2'), '');
-  assert.match(await link.refusalOf('100.64.0.9'), /phone.* does not have tag:cluster/);
+  assert.match(await link.refusalOf('100.64.0.9'), /phone.* is not tagged tag:cluster/);
   assert.match(await link.refusalOf('100.64.0.50'), /not a device in this tailnet/);
 });
 

@@ -43,7 +43,7 @@ const usage: readonly (readonly [args: string, error: RegExp, hint: RegExp])[] =
   ['member tag ceres word', /invalid tag "word"/, /KEY=VALUE/],
   // protobuf would drop this key silently.
   ['member tag ceres __proto__=x', /invalid tag "__proto__=x"/, /KEY=VALUE/],
-  ['member tag ceres a=1 a-', /tag "a" is specified twice/, /use each key once/],
+  ['member tag ceres a=1 a-', /tag "a" is specified more than once/, /use each key once/],
 ];
 
 for (const [args, error, hint] of usage)

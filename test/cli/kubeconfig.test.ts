@@ -51,7 +51,7 @@ test('--merge keeps the entries of other clusters, and saves the previous file',
   assert.equal(await readFile(`${file}.before`, 'utf8'), before);
   assert.deepEqual([await modeOf(file), await modeOf(`${file}.before`)], [0o600, 0o600]);
   // A new credential replaces the old one.
-  assert.doesNotMatch((await merge({ KUBECONFIG: file })).stderr, /different cluster/);
+  assert.doesNotMatch((await merge({ KUBECONFIG: file })).stderr, /an existing cluster/);
   assert.deepEqual(parse(await readFile(file, 'utf8')), merged);
 });
 
@@ -59,7 +59,7 @@ test('--merge replaces a different cluster with the same name, and prints a mess
   const KUBECONFIG = join(await temporaryFolder(t), 'config');
   await writeFile(KUBECONFIG, kubeconfig('b3RoZXI='));
   const { stderr } = await merge({ KUBECONFIG });
-  assert.match(stderr, /^The file already contained a different cluster named lab.*saved as .*\.before\.$/m);
+  assert.match(stderr, /^Replaced an existing cluster named lab.*Saved the previous file as .*\.before\.$/m);
   assert.deepEqual(parse(await readFile(KUBECONFIG, 'utf8')), parse(kubeconfig()));
 });
 

@@ -47,7 +47,7 @@ test('a missing log folder is not treated as an empty log', async t => {
   await rm(path, { recursive: true });
   const error = await loadError(path);
   assert.ok(error instanceof LogStoreError);
-  assert.match(error.message, /cannot be opened.*move the data folder aside/s);
+  assert.match(error.message, /cannot open the log.*move the data folder aside/s);
 });
 
 test('a log folder that was emptied is not treated as an empty log', async t => {
@@ -103,7 +103,7 @@ test('if there is a file in place of the log folder, the error contains its path
   const path = await writtenLog(t);
   await rm(path, { recursive: true });
   await writeFile(path, 'not a folder');
-  assert.match((await loadError(path)).message, new RegExp(`the log in ${path} cannot be opened`));
+  assert.match((await loadError(path)).message, new RegExp(`cannot open the log in ${path}`));
 });
 
 test('a second process cannot open the log', async t => {
@@ -116,7 +116,7 @@ test('a second process cannot open the log', async t => {
   const stderr = await new Promise<string>(resolve =>
     execFile(process.execPath, ['--input-type=module', '-e', script], (_error, _out, err) => resolve(err)),
   );
-  assert.match(stderr, /cannot be opened.*Resource temporarily unavailable/);
+  assert.match(stderr, /cannot open the log.*Resource temporarily unavailable/);
 });
 
 test('a log is created again if the power failed before the first write', async t => {
@@ -124,7 +124,7 @@ test('a log is created again if the power failed before the first write', async 
   const manifest = (await readdir(path)).find(name => name.startsWith('MANIFEST'));
   assert.ok(manifest);
   await truncate(join(path, manifest));
-  assert.match((await loadError(path)).message, /cannot be opened/, 'not if the log was in use');
+  assert.match((await loadError(path)).message, /cannot open the log/, 'not if the log was in use');
   await rm(`${path}.begun`);
   const store = await openLogStore(path);
   assert.equal((await store.load()).clusterId, '');

@@ -92,7 +92,10 @@ test('a recovery keeps all log entries of the node, continues the term of the la
   const { state } = snapshotContent(save.compaction?.snapshot.text ?? '');
   assert.deepEqual(state, plan.state, 'the next start reads this state');
   assert.throws(() => planRecovery(nothingSaved, 'a', clusterId, 1), /does not belong to a cluster/);
-  assert.throws(() => planRecovery(saved, 'z', clusterId, 1), /does not list it as a member/);
+  assert.throws(
+    () => planRecovery(saved, 'z', clusterId, 1),
+    /not a cluster member according to its own log/,
+  );
 });
 
 test('a snapshot from an old version gets default values, and a snapshot from a newer version is refused', () => {

@@ -57,7 +57,7 @@ test('settings that cannot change now are kept, and the reason is reported', () 
   const present = { ...emptyState, settings: { k3s: { version: 3, settings: { b: 1 } } } };
   const { command, changes } = restoreOf(backup, present, sealer, [], { k3s: 'b cannot be changed' });
   assert.deepEqual(changes, [
-    'k3s settings: not restored, because b cannot be changed',
+    'k3s settings: not restored because b cannot be changed',
     'slurm settings: restored',
   ]);
   const after = applyCommand(present, command, 20).state;

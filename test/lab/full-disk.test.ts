@@ -122,7 +122,7 @@ test('a leader whose disk is suddenly full exits with an error, returns as a fol
     explain: words,
   });
   assert.equal(first?.exitCode, 1, words());
-  assert.match(words(), /error: .*(could not be written|is full)/);
+  assert.match(words(), /error: .*(cannot write to the log|is full)/);
   const ledBefore = elections();
   await trial.progress(20, 'writes to continue while the disk is full');
   assert.equal(elections(), ledBefore, `${small} became the leader with a full disk`);

@@ -123,7 +123,7 @@ test('change the Kubernetes settings before k3s is installed', async () => {
   await followWithExample('Change Kubernetes settings');
   assert.match(await control(a, 'service', 'settings', 'k3s'), /serviceCidr: 10.96.0.0\/16/);
   const plan = await control(a, 'restore', '/root/cluster.json', '--dry-run');
-  assert.match(plan, /^k3s settings: not restored, because the backup has no settings/m);
+  assert.match(plan, /^k3s settings: not restored because the backup has no settings/m);
 });
 
 test('move the SLURM controller', async () => {

@@ -88,7 +88,7 @@ test('`node-agent recover` fails while the agent is running, and a dry run chang
   }
   const dry = await recover(first, '--dry-run');
   assert.equal(dry.exitCode, 0, dry.stderr);
-  assert.match(dry.stdout, /Nodes: this node and node-b, node-c\./);
+  assert.match(dry.stdout, /Nodes: this node, node-b, node-c\./);
   assert.match(dry.stdout, /Nothing was changed\.\n$/);
   const unasked = await recover(first);
   assert.deepEqual(
@@ -126,7 +126,10 @@ test('a removed member cannot join again with its old disk, and its agent report
     env: { CLUSTERCTL_ENDPOINT: `unix:${first.paths.socket}` },
   });
   assert.equal(alive.exitCode, 2);
-  assert.match(alive.stderr, /node-b is alive: drain it first if its jobs must finish, then use --force/);
+  assert.match(
+    alive.stderr,
+    /cannot remove node-b while it is online: drain it first if its jobs must finish, then use --force/,
+  );
   const gone = async () =>
     (await membersOn(first)).some(({ name, state }) => name === 'node-c' && state === 'dead');
   await waitFor(gone, { timeoutMs: 60_000, what: 'node-c to be marked dead' });

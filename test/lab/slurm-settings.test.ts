@@ -153,12 +153,12 @@ test('a partition with a running job is only removed with --force', async () => 
   const refused = await configure({ partitions: [main] }, '--yes');
   assert.match(
     refused.stderr,
-    /this would end running work: 1 job in partition fast, which is being removed.*--force/,
+    /these settings would terminate running work: 1 job in partition fast, which is being removed.*--force/,
   );
   const dry = await configure({ partitions: [main] }, '--dry-run');
   assert.equal(
     dry.stdout,
-    'partition fast is removed\nthis ends 1 job in partition fast, which is being removed\n',
+    'partition fast is removed\nthis terminates 1 job in partition fast, which is being removed\n',
   );
   await done(holder, ['scancel', job]);
   await waitFor(async () => !/JobState=(RUNNING|COMPLETING)/.test(await jobText(holder, job)), {

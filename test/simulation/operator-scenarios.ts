@@ -77,7 +77,7 @@ inCluster('S48: the cluster version rises after the last node is upgraded', 3, 2
   old.level = clusterVersionMax;
   world.boot(old);
   await world.runUntil(() => old.fatal !== undefined, 20_000, 'the older program exits');
-  const why = `requires cluster version ${clusterVersionMax + 1}, but this program supports only versions up to ${clusterVersionMax}: upgrade`;
+  const why = `requires cluster version ${clusterVersionMax + 1}, but this agent supports only versions up to ${clusterVersionMax}: upgrade`;
   assert.ok(String(old.fatal).includes(why), String(old.fatal));
   old.level = clusterVersionMax + 1;
   world.boot(old);

@@ -190,7 +190,7 @@ test('a device without the tag is rejected, although it has the cluster key', as
     settings: { bind: `${await ipOf(stranger)}:7443`, name: 'phone', bootstrap: 'join' },
   });
   const [event] = await Promise.all(agents.slice(0, 1).map(each => each.untilEvent('peer.turned-away')));
-  assert.match(event?.text ?? '', /the device phone-0.* does not have tag:cluster/);
+  assert.match(event?.text ?? '', /the device phone-0.* is not tagged tag:cluster/);
   assert.equal(event?.fields.reason, 'device');
   await agent.stop();
   const [first] = members;

@@ -84,7 +84,7 @@ export function restoreOf(
       .map(([service, each]) => [service, each.settings]),
   );
   for (const [service, why] of Object.entries(refused))
-    changes.push(`${service} settings: not restored, because ${why}`);
+    changes.push(`${service} settings: not restored because ${why}`);
   for (const [service, backedUp] of Object.entries(settings))
     if (JSON.stringify(backedUp) !== JSON.stringify(present.settings[service]?.settings))
       changes.push(`${service} settings: restored`);
@@ -105,7 +105,7 @@ export const backup: Handler<'Backup'> = async admin => {
   if (refused !== undefined || applied < index)
     throw unavailable(
       'no-quorum',
-      `cannot create a backup, because a majority of the voters did not confirm that this node is up to date (${refused ?? 'timed-out'}): try again`,
+      `cannot create a backup: a majority of the voters did not confirm that this node is up to date (${refused ?? 'timed out'}). Try again`,
     );
   const text = backupText({ atMs: Math.round(agent.wallMs), index: applied, state: agent.state });
   return { content: Buffer.from(text), index: applied };

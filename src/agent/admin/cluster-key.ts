@@ -36,7 +36,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
   if (!isQuorum(agent.configuration, new Set(ids)))
     throw unavailable(
       'not-stored',
-      `${namesOf(present.filter(each => !holders.includes(each))).join(', ')} could not store the new key. Nothing was changed, because a majority of the voters must first store the key. Check these members with "clusterctl members", and try again`,
+      `${namesOf(present.filter(each => !holders.includes(each))).join(', ')} could not store the new key. The cluster key was not replaced because a majority of the voters must store the new key first. Run "clusterctl members" to check the voters, then try again`,
     );
   const former = Buffer.concat([keys.current, ...keys.former()].slice(0, formerKeysMax));
   await decide(admin, {
@@ -80,7 +80,7 @@ export async function expectKey(
 export const createTicket: Handler<'CreateTicket'> = async (admin, { lifeMs }) => {
   const { agent, keys } = admin;
   if (lifeMs < 1000 || lifeMs > ticketLifeMaxMs)
-    throw invalid('bad-life', 'invalid ticket lifetime: use a value from 1s to 7d');
+    throw invalid('bad-life', 'invalid ticket lifetime: must be between 1s and 7d');
   const secret = agent.secretBytes(clusterKeyBytes);
   const atMs = Math.round(agent.wallMs);
   const untilMs = atMs + Math.round(lifeMs);

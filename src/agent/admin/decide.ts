@@ -10,13 +10,13 @@ import type { AdminContext } from './handler.ts';
 import { invalid, notFound, type Refusal, rejected, unavailable } from './refusal.ts';
 
 export const refusalTexts = {
-  'unknown-node': 'the node is not admitted to the cluster',
+  'unknown-node': 'the node has not been admitted to the cluster',
   'older-members': 'some members run an older agent that does not support this command: upgrade them first',
   'too-large': 'the command is larger than 1 MiB',
   'last-node': 'cannot remove the last node of the cluster',
   'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
   'not-drained': 'the node is not drained',
-  'already-running': 'the same operation is already running: see "clusterctl operations"',
+  'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
   'settings-changed-meanwhile': 'the settings have changed in the meantime: check them and try again',
   'key-changed-meanwhile':
     'the cluster key has been replaced in the meantime: check "clusterctl events", and try again if necessary',

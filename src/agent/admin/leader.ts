@@ -53,7 +53,7 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
   if (refused !== '')
     throw unavailable(
       'not-transferred',
-      `${agent.nameOf(leader)} is still the leader (${refused}): try again`,
+      `cannot transfer leadership: ${agent.nameOf(leader)} is still the leader (${refused}). Try again`,
     );
   await agent.until(() => !['', leader].includes(agent.leadership.leader), handOverSeenMs);
   return showLeader(admin, {});

@@ -78,7 +78,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   if (isReachable(state) && !force)
     throw rejected(
       'still-alive',
-      `${name} is ${state}: drain it first if its jobs must finish, then use --force`,
+      `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
     );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
@@ -145,7 +145,9 @@ export const changeApproval: Handler<'Approval'> = async (admin, { mode, member 
     if (!machine || found.length > 1)
       throw rejected(
         'no-such-machine',
-        `${found.length} machines named ${member} are waiting for approval: see "clusterctl approval" for their IDs`,
+        machine
+          ? `${found.length} machines named ${member} are waiting for approval: run "clusterctl approval" to list their IDs, then approve one by ID`
+          : `no machine named ${member} is waiting for approval: run "clusterctl approval" to list the waiting machines`,
       );
     await decide(admin, { kind: 'approve', node: machine.id });
     await agent.until(() => agent.isAdmitted(machine.id), decisionSeenMs);

@@ -30,7 +30,7 @@ export const configure: Handler<'Configure'> = async (
     if (harms.length > 0 && !force)
       throw rejected(
         'jobs-would-end',
-        `this would end running work: ${harms.join('; ')}. To apply the settings anyway, use --force`,
+        `these settings would terminate running work: ${harms.join('; ')}. To apply them anyway, use --force`,
       );
     const summary = changes.join('; ').slice(0, historyMessageMax);
     await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });

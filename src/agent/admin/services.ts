@@ -103,7 +103,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   if (target === undefined || !standbys.includes(target))
     throw rejected(
       'no-copy',
-      `${member === '' ? 'no member is' : `${member} is not`} a standby with a current copy of the ${service} ${role} state: see "clusterctl service show ${service}"`,
+      `${member === '' ? 'no member is' : `${member} is not`} a standby with a current copy of the ${service} ${role} state: run "clusterctl service show ${service}"`,
     );
   await decide(admin, { kind: 'move', service, role, node: target, from: token });
   const report = () => {
@@ -115,7 +115,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   const detail = report()?.detail;
   throw unavailable(
     'not-ready',
-    `${agent.nameOf(target)} was assigned the role, but is not ready yet${detail ? ` (${detail})` : ''}: see "clusterctl operations"`,
+    `${agent.nameOf(target)} was assigned the role, but is not ready yet${detail ? ` (${detail})` : ''}: run "clusterctl operations" to see the progress`,
   );
 };
 
@@ -187,7 +187,7 @@ export const callService: Handler<'CallService'> = async (admin, { service, verb
   }
   const idle = integration.commands?.idleReason(agent.view());
   if (idle) throw rejected('no-role', `${service} is not running: ${idle}`);
-  throw unavailable('nobody-answers', `${problem}: see "clusterctl service show ${service}"`);
+  throw unavailable('nobody-answers', `${problem}: run "clusterctl service show ${service}"`);
 };
 
 /** Recovers a service from the data or a snapshot on one member. */
@@ -198,7 +198,7 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
   if (!found)
     throw rejected(
       'no-server',
-      `${agent.nameOf(node)} has no data to recover ${service} from: see "clusterctl service show ${service}"`,
+      `${agent.nameOf(node)} has no data to recover ${service} from: run "clusterctl service show ${service}"`,
     );
   const { role, token } = found.assignment;
   const former = agent.state.operations.at(-1)?.id ?? 0;

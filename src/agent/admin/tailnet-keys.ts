@@ -52,7 +52,7 @@ export const createTailnetKey: Handler<'CreateTailnetKey'> = async (
   { lifeS, tags, description },
 ) => {
   if (lifeS < 1 || lifeS > tailnetKeyLifeMaxS)
-    throw invalid('bad-life', `invalid key lifetime: use a value from 1s to ${tailnetKeyLifeMaxS / 86_400}d`);
+    throw invalid('bad-life', `invalid key lifetime: must be between 1s and ${tailnetKeyLifeMaxS / 86_400}d`);
   const { tags: own, apiUrl, ...client } = keptClient(agent);
   const given = tags.length === 0 ? own : tags;
   const wrong = given.find(each => !tag.safeParse(each).success);

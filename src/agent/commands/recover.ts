@@ -70,8 +70,8 @@ function textOf({ state, undecided, lastIndex }: RecoveryPlan, id: string): stri
     .join(', ');
   return [
     `Cluster ${state.clusterName} (${former}) in the log of ${state.nodes[id]?.name ?? id}:`,
-    `  ${lastIndex} log entries, ${undecided} of which may be uncommitted. The new cluster will keep all entries.`,
-    `  Nodes: this node${names === '' ? '' : ` and ${names}`}.`,
+    `  Log entries: ${lastIndex} (${undecided} possibly uncommitted). The new cluster will keep all entries.`,
+    `  Nodes: this node${names === '' ? '' : `, ${names}`}.`,
     `  Role assignments: ${state.assignments.length}. Running operations: ${running}. Secrets: ${Object.keys(state.secrets).length}.`,
     'This will create a new cluster from that log, with this node as the only voter. Changes missing from',
     'the log will be lost. Do this only if a majority of the voters is permanently lost, and only on one node.',

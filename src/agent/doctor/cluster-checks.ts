@@ -17,7 +17,7 @@ export function agentFinding(status: StatusReply__Output | AdminError): Finding 
   const { reason, detail } = status;
   if (reason === 'denied')
     return broken('agent', 'cannot connect to the agent: permission denied', 'run this command as root');
-  const log = 'see "journalctl -u node-agent -n 30"';
+  const log = 'check "journalctl -u node-agent -n 30"';
   return reason === 'no-agent'
     ? broken(
         'agent',
@@ -109,7 +109,7 @@ export function serviceFinding(stage: 'munge' | 'slurm' | 'k3s', own: Member__Ou
     const [, text, fix] = /^(.*?): ((?:(?!: ).)*?(?: \([^()]*\))?)$/s.exec(failing.detail) ?? [
       '',
       failing.detail,
-      `see "clusterctl service show ${service}" and "clusterctl operations"`,
+      `run "clusterctl service show ${service}" and "clusterctl operations"`,
     ];
     return broken(stage, `${failing.role}: ${text} (${failing.reason})`, fix);
   }

@@ -145,7 +145,7 @@ export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefine
     yield broken(
       'address',
       `bind is set to ${bind}, but no interface on this machine has the address ${ip}`,
-      'change or remove this setting in /etc/clusteros/node.yaml, then run "systemctl restart node-agent"',
+      'change or remove the bind setting in /etc/clusteros/node.yaml, then run "systemctl restart node-agent"',
     );
 }
 

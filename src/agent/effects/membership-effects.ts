@@ -80,7 +80,10 @@ export class MembershipEffects implements Performer<MembershipEffect> {
         break;
       case 'refuted': {
         const by = effect.accusers.map(nameOf).join(', ') || 'other members';
-        log.report('member.refuted', `this node was suspected by ${by} and refuted the suspicion`);
+        log.report(
+          'member.refuted',
+          `${by} suspected that this node had failed; this node refuted the suspicion`,
+        );
         break;
       }
       case 'tcp-probe':

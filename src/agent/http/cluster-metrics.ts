@@ -29,7 +29,11 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
     .map(({ service, role, token }) => [{ service, role }, token] as const);
   return [
     ['node_up', '1 if the node is reachable, 0 otherwise.', each(isUp)],
-    ['node_drained', '1 if an operator has drained the node.', each(({ drain }) => Number(drain !== ''))],
+    [
+      'node_drained',
+      '1 if an operator has drained the node, 0 otherwise.',
+      each(({ drain }) => Number(drain !== '')),
+    ],
     ['exclusive_role_token', 'Fencing token of an exclusive role. It increases with each failover.', tokens],
     ['node_cores', 'Number of cores on the node.', each(member => capabilityOf(member, 'cores'))],
     [

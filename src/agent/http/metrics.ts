@@ -72,7 +72,11 @@ export function agentMetrics({ agent, transport, copies }: Measured): readonly M
     ['log_index', 'Index of the last entry in the Raft log.', consensus.logIndexes.last],
     ['applied_index', 'Index of the last log entry applied to the state.', consensus.logIndexes.applied],
     ...copyMetrics(copies),
-    ['build_info', 'The value is always 1.', [[{ version, nodejs: process.version }, 1]]],
+    [
+      'build_info',
+      'Version information. The value is always 1.',
+      [[{ version, nodejs: process.version }, 1]],
+    ],
     ['members', 'Number of members by state, including this node.', memberCounts(agent)],
     ['records_rejected_total', 'Rejected member records by reason.', rejections(counters)],
     ['probe_duration_seconds', 'Round-trip time of answered probes in seconds.', probeTimes(counters)],

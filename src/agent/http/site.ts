@@ -57,7 +57,10 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     'POST /api/me': async caller => page('application/json', JSON.stringify(caller)),
     '/api/overview': async (_caller, request, response) => {
       if (feed.pages >= overviewPagesMax)
-        return linePage(503, 'too many open pages on this member: open the page on another member');
+        return linePage(
+          503,
+          'too many browser tabs are connected to this member: open the page on another member',
+        );
       request.socket.setTimeout(streamTimeoutMs);
       response.writeHead(200, { 'Content-Type': 'text/event-stream', 'Cache-Control': 'no-store' });
       const mayWatch = () =>

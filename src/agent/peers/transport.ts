@@ -293,7 +293,7 @@ export class GrpcPeerTransport implements PeerTransport {
       kind: 'unreachable',
       address,
       reason: isFalse ? 'protocol' : reason,
-      detail: isFalse ? `${detail}, but the peer did not prove this` : detail,
+      detail: isFalse ? `${detail}, but the peer provided no proof` : detail,
       id,
     });
   }

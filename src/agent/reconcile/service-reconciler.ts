@@ -140,7 +140,7 @@ export class ServiceReconciler {
     integration?.lapse?.(environment.host).then(ended => {
       if (!ended) return;
       const why =
-        'the role lease expired, because a majority of the voters is unreachable or the role has moved';
+        'the role lease expired because a majority of the voters is unreachable or the role has moved';
       log.report('service.lapsed', `stopped ${service}: ${why}`);
       this.poke();
     }, onFatal);

@@ -49,7 +49,7 @@ export const events = {
   'service.warned': ['warn', 'A service role is ready, but has a problem.'],
   'service.failed': ['warn', 'A service role is failing; the message contains the fix.'],
   'service.drained': ['info', 'A drained member has no remaining jobs (SLURM) or pods (Kubernetes).'],
-  'service.lapsed': ['warn', 'This node stopped an exclusive role, because the role lease expired.'],
+  'service.lapsed': ['warn', 'This node stopped an exclusive role because the role lease expired.'],
   'service.withdrawn': ['info', 'This node was removed from the cluster and stopped its services.'],
   'service.stop-failed': ['error', 'This node could not stop an exclusive role cleanly.'],
   'operation.started': ['info', 'The leader started an operation, such as setting up a service role.'],

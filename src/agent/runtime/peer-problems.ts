@@ -11,7 +11,7 @@ import type { EventName } from './event-log.ts';
  * lose these entries, so it must join again with a new identity.
  */
 const cloneFix =
-  "the disk was cloned or restored; move this node's data folder aside and start its agent again, so that it joins as a new member";
+  "the disk was cloned or restored; move this node's data folder aside and start its agent again so that it joins as a new member";
 
 export class PeerProblems {
   readonly #context: AgentContext;
@@ -40,7 +40,7 @@ export class PeerProblems {
         `${address} rejected this node: ${detail}. To rejoin as a new node, move this node's data folder aside, check that the node has the current cluster key or a ticket, and start the agent`,
       );
     else if (reason === 'superseded') {
-      const message = `${address} reports that ${detail}, and this is boot ${options.epoch}: ${cloneFix}`;
+      const message = `${address} reports that ${detail}, but this agent is boot ${options.epoch}: ${cloneFix}`;
       this.#report('identity.conflict', message);
       onFatal(new IdentityConflict(message));
     } else if (['clock', 'key-refused', 'old-key'].includes(reason)) {
@@ -104,7 +104,7 @@ export class PeerProblems {
     const reason =
       why ||
       'the cluster uses a different key: copy the cluster key file from a member to this node and start the agent again';
-    const message = `this node's cluster key was rejected by ${[...this.#refusedBy].sort().join(', ')}, because ${reason}`;
+    const message = `this node's cluster key was rejected by ${[...this.#refusedBy].sort().join(', ')} because ${reason}`;
     onFatal(new StartError(message, exitCode.denied));
   }
 

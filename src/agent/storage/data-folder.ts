@@ -57,7 +57,7 @@ export function openLogIn(dataDir: string): Promise<LogStore> {
 async function openTable(folder: string, onTable: (what: string) => void): Promise<TableStore> {
   const open = () =>
     openTableStore(folder, key =>
-      onTable(`the record of ${key} in the member table could not be read; other members will send it again`),
+      onTable(`cannot read the record for ${key} in the member table; other members will send it again`),
     );
   try {
     return await open();

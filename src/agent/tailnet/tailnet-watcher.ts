@@ -106,7 +106,7 @@ export class TailnetWatcher implements PeerGate {
     if (!found) return `${ip} is not a device in this tailnet`;
     const { tag, requireTag } = this.#options;
     return requireTag && !found.tags.includes(tag)
-      ? `the device ${found.name} at ${ip} does not have ${tag}`
+      ? `the device ${found.name} at ${ip} is not tagged ${tag}`
       : '';
   }
 

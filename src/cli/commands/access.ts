@@ -58,7 +58,7 @@ export function addAccess(program: Verb): void {
     .argument('<ROLE>', 'viewer, operator or administrator')
     .option(
       '--account <USER>',
-      "the person's account on the cluster machines, so that they can cancel their own jobs",
+      "the person's account on the cluster machines, which lets them cancel their own jobs",
     )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run((session, { account, dryRun }, who: string, role: string) => {

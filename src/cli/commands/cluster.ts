@@ -33,7 +33,7 @@ export function addCluster(program: Verb): void {
     .description('Manage the clusters that clusterctl can reach over the tailnet.')
     .addHelpText('before', examples);
   cluster
-    .verb('list', 'List the clusters that you have added on this computer.', formats)
+    .verb('list', 'List the clusters that are configured on this computer.', formats)
     .withoutCluster()
     .run(async session => {
       const { clusters, current } = readClusters(shell);

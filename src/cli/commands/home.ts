@@ -13,11 +13,11 @@ const examples = `Examples:
 export function addHome(program: Verb): void {
   program
     .command('home')
-    .description('Share home folders between all members.')
+    .description('Share home folders across all members.')
     .addHelpText('before', examples)
     .verb(
       'set',
-      'Choose where the home folders are stored. All members mount them at /home, which hides the files that are currently in /home.',
+      'Choose where the home folders are stored. All members mount them at /home, hiding any existing files there.',
       detailFormats,
       homeTimeoutMsDefault,
     )

@@ -41,7 +41,7 @@ export function addRecovery(k3s: Verb): void {
     )
     .requiredOption(
       '--snapshot <SNAPSHOT>',
-      'name of the snapshot. You can omit the node name and the time that k3s appends',
+      'name of the snapshot. You can omit the node name and timestamp that k3s appends',
     )
     .option('--server <NAME>', 'name or ID of the server that has the snapshot (default: any server)', '')
     .option('--dry-run', 'show what would happen, without changing anything', false)
@@ -193,6 +193,6 @@ async function snapshotNamed(session: Session, name: string, server: string): Pr
   throw new CliError(
     exitCode.notFound,
     `snapshot ${name} not found on ${server || 'any reachable server'}`,
-    'run "clusterctl k3s snapshot list" to list the snapshots',
+    'run "clusterctl k3s snapshot list" to see the available snapshots',
   );
 }

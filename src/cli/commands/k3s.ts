@@ -60,7 +60,7 @@ async function kubeconfig({ client, shell }: Session, { ttl, merge, server }: Fl
   if (replacesOther)
     note(
       shell,
-      `The file already contained a different cluster named ${context}, which was replaced. The previous file was saved as ${file.path}.before.`,
+      `Replaced an existing cluster named ${context}. Saved the previous file as ${file.path}.before.`,
     );
   hint(shell, `run "kubectl --context ${context} get nodes"`);
 }

@@ -82,7 +82,7 @@ async function createKey(shell: Shell, out: string): Promise<void> {
   const path = resolve(out);
   await writeNewFile(path, `${randomBytes(clusterKeyBytes).toString('base64')}\n`, {
     code: exitCode.failed,
-    hint: 'to add nodes to this cluster, copy the existing file to them. To create a key for a new cluster, choose another file name',
+    hint: 'to add nodes to this cluster, copy the existing key file to each new node. To create a key for a new cluster, choose another file name',
   });
   shell.stdout.write(`${path}\n`);
   note(

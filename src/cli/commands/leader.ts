@@ -32,5 +32,8 @@ export function addLeader(program: Verb): void {
 async function printLeader(session: Session, reply: LeaderReply__Output): Promise<void> {
   await printList(session, leaderNoun, [reply], reply);
   if (isTable(session) && !reply.confirmed)
-    note(session.shell, `${reply.name} did not confirm in time that it still has a majority.`);
+    note(
+      session.shell,
+      `${reply.name} did not confirm in time that a majority of the voters still supports it.`,
+    );
 }

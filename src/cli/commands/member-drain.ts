@@ -26,7 +26,7 @@ export function addDrain(member: Verb): void {
   member
     .verb(
       'drain',
-      'Drain a member before maintenance. Prevents new work from starting on it, and waits for running work to finish.',
+      'Drain a member before maintenance. Prevents new work from starting on the member and waits for running work to finish.',
       detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')
@@ -100,7 +100,7 @@ async function remaining(
   if (now.state === 'dead' || now.state === 'left') {
     note(
       shell,
-      `${name} is ${now.state} and cannot report its running work. It stays drained until you resume it.`,
+      `${name} is offline and cannot report its running work. It stays drained until you resume it.`,
     );
     return undefined;
   }

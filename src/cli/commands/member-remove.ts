@@ -29,7 +29,7 @@ export function addRemove(member: Verb): void {
       moveTimeoutMsDefault,
     )
     .argument('<NAME>', 'name or ID of the member')
-    .option('--force', 'remove the member even if it is alive', false)
+    .option('--force', 'remove the member even if it is online', false)
     .option('--dry-run', 'show what would happen, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .option(
@@ -59,13 +59,13 @@ async function remove(
     services.length > 0 &&
       `Roles of ${name}: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
     rotates &&
-      `The other members will get new keys, because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
+      `The other members will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]
     .filter(Boolean)
     .join(' ');
   if (dryRun) {
     shell.stdout.write(`${what}\n`);
-    if (!isOff && !force) note(shell, `${name} is ${state}. To remove it anyway, add --force.`);
+    if (!isOff && !force) note(shell, `${name} is still ${state}. To remove it anyway, add --force.`);
     return note(shell, 'Nothing was changed.');
   }
   await confirm(shell, what, name, yes);

@@ -56,7 +56,7 @@ function changeFrom(words: readonly string[]): { readonly set: Tags; readonly re
     // Reject `__proto__`, because a plain object silently ignores this key.
     if (key === '' || key === '__proto__')
       throw usageError(`invalid tag "${word}"`, 'use KEY=VALUE to set a tag, or KEY- to remove it');
-    if (seen.has(key)) throw usageError(`tag "${key}" is specified twice`, 'use each key once');
+    if (seen.has(key)) throw usageError(`tag "${key}" is specified more than once`, 'use each key once');
     seen.add(key);
     if (value === undefined) remove.push(key);
     else set[key] = value;

@@ -59,8 +59,5 @@ async function operations(session: Session, { watch }: { readonly watch: boolean
   note(shell, `${countText(operations.length, 'operation')}${outcomes && ` (${outcomes})`}.`);
   const [failure] = standingFailures(operations, ({ member }) => member);
   if (failure)
-    hint(
-      shell,
-      `${operationText(failure)}. For details about the failed operation, run "clusterctl events --member ${failure.member}"`,
-    );
+    hint(shell, `${operationText(failure)}. For details, run "clusterctl events --member ${failure.member}"`);
 }

@@ -33,5 +33,5 @@ async function recovered(session: Session): Promise<void> {
   if (!isTable(session)) return;
   const held = jobs.filter(({ id }) => id !== 0).length;
   note(shell, `Jobs resubmitted and held: ${held}. Jobs not recovered: ${jobs.length - held}.`);
-  if (held > 0) hint(shell, 'to start a held job, you or its owner can run "scontrol release NEW_ID"');
+  if (held > 0) hint(shell, 'to start a held job, run "scontrol release NEW_ID" as root or as the job owner');
 }

@@ -63,7 +63,7 @@ export function addService(program: Verb): void {
   service
     .verb(
       'move',
-      'Move the exclusive role of a service, such as the SLURM controller. Waits until the new member is ready.',
+      'Move the exclusive role of a service, such as the SLURM controller. Waits until the role is ready on the target member.',
       formats,
       moveTimeoutMsDefault,
     )
@@ -72,7 +72,7 @@ export function addService(program: Verb): void {
     .allowExcessArguments()
     .hook('preAction', ({ args: [, extra] }) => {
       if (extra !== undefined)
-        throw usageError(`unexpected argument "${extra}"`, `to choose the member, use --to ${extra}`);
+        throw usageError(`unexpected argument "${extra}"`, `to choose the target member, use --to ${extra}`);
     })
     .run(async (session, { to }, name: string) =>
       printService(session, await session.client.moveService({ service: name, member: to })),
@@ -167,7 +167,7 @@ async function valueIn(service: string, file: string): Promise<unknown> {
   } catch (error) {
     throw usageError(
       `invalid YAML in ${file}: ${(error as Error).message.split('\n')[0]}`,
-      `run "clusterctl service settings ${service}" to see the current settings in the right format`,
+      `run "clusterctl service settings ${service}" to see the current settings in the expected format`,
     );
   }
 }

@@ -14,7 +14,7 @@ export function addStatus(program: Verb): void {
       'Show the health of the cluster. Exits with code 6 if something needs attention.',
       detailFormats,
     )
-    .option('--short', 'show only two lines, as in the login message', false)
+    .option('--short', 'show only two lines, as shown at login', false)
     .run(async (session, { short }) => {
       const health = await askHealth(session.client);
       await (short ? printShort : printChecks)(session, health);
@@ -33,7 +33,10 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   const runs = (service: string) =>
     members.filter(member => activeReports(member).some(each => each.service === service)).length;
   if (runs('slurm') > 1 && runs('home') === 0)
-    note(shell, 'Each member has its own home folders. To share them, see "clusterctl home --help".');
+    note(
+      shell,
+      'Each member has its own home folders. To learn how to share them, run "clusterctl home --help".',
+    );
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
@@ -44,7 +47,7 @@ async function printShort({ client, shell }: Session, health: Health): Promise<v
   const up = members.filter(({ isUp }) => isUp).length;
   const lines = [
     `Cluster ${cluster}: ${verdict}. ${summary}`,
-    fix || `${up} of ${members.length} nodes are up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`,
+    fix || `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`,
   ];
   shell.stdout.write(`${lines.map(plain).join('\n')}\n`);
 }

@@ -49,7 +49,7 @@ export function addTailnetKey(program: Verb): void {
       );
       hint(
         shell,
-        'the machines no longer need the client secret. Remove it from /etc/clusteros/tailscale.env on each machine',
+        'members no longer need their own copy of the client secret. Remove it from /etc/clusteros/tailscale.env on each machine',
       );
     });
   keys
@@ -93,7 +93,7 @@ function addCreate(keys: Verb): void {
       );
       hint(
         shell,
-        'on the new machine, write TAILSCALE_AUTHKEY=KEY to /etc/clusteros/tailscale.env, mode 0600',
+        'on the new machine, write TAILSCALE_AUTHKEY=KEY to /etc/clusteros/tailscale.env and set the file mode to 0600',
       );
     });
 }

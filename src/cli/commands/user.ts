@@ -75,7 +75,7 @@ export function addUser(program: Verb): void {
   user
     .verb(
       'remove',
-      "Remove a user from all members. Terminates the user's processes, but keeps the home folder and waiting jobs.",
+      "Remove a user from all members. Terminates the user's processes, but keeps their home folder and queued jobs.",
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -124,7 +124,7 @@ function changeUser(
     const users = settings.users.flatMap(user => (user.name === name ? edit(user) : [user]));
     return { ...settings, users };
   };
-  const what = `This will remove ${name} from all members and terminate the user's processes. The home folder and waiting jobs will be kept.`;
+  const what = `This will remove ${name} from all members and terminate the user's processes. Their home folder and queued jobs will be kept.`;
   return changeSettings(session, 'users', replace, flags, what, name);
 }
 

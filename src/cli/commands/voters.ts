@@ -50,5 +50,5 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   if (voting !== wanted)
     note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
   if (wanted === 1 && nodes.length >= 3)
-    note(session.shell, 'warning: with one voter, the cluster has no leader while that machine is down');
+    note(session.shell, 'warning: with one voter, the cluster has no leader whenever that voter is down');
 }
