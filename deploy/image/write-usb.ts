@@ -73,7 +73,8 @@ async function main(): Promise<number> {
   const image = flags.image ?? names.map(name => join(dist, name)).find(existsSync) ?? join(dist, usbName);
   if (!existsSync(image))
     throw BootError.usage(`${image} does not exist`, 'run "make usb", or select an image with --image');
-  if (process.getuid?.() !== 0) throw BootError.refused('this command needs root', 'run it with sudo');
+  if (process.getuid?.() !== 0)
+    throw BootError.refused('this command must be run as root', 'run it with sudo');
   const machine = await inspectMachine(host);
   const wish = diskSelectorFrom(program.args[0], undefined, false);
   const device = chosenDisk(wish, await inspectDisks(host, machine), machine);

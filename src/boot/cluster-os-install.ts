@@ -43,7 +43,7 @@ interface Flags {
 
 const program = newProgram(
   'cluster-os-install',
-  'Install the system from this USB stick to a disk in this machine. The disk then boots without the stick, in UEFI or BIOS mode. The installation copies the settings and keys in /etc/clusteros, but no identities, so the installed system joins as a new node. Everything on the disk is erased.',
+  'Install the system from this USB stick to a disk in this machine. The disk then boots without the stick, in UEFI or BIOS mode. The installation copies the settings and keys in /etc/clusteros, but not the node identity, so the installed system joins as a new node. Everything on the disk is erased.',
   `
 Examples:
   cluster-os-install --list
@@ -67,7 +67,7 @@ Exit codes:
     '--auto',
     'select the disk automatically. Fails unless exactly one disk is blank, not removable, large enough and not in use',
   )
-  .option('--list', 'list the disks in this machine, and explain why any cannot be used')
+  .option('--list', 'list the disks in this machine, with the reason for each disk that cannot be used')
   .option('--check-only', 'check whether the disk can be used, and print every problem')
   .option('--dry-run', 'show what would be done, without changing anything')
   .option('--yes', 'do not ask for confirmation. If the disk is not blank, --yes works only with --disk');

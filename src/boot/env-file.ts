@@ -53,7 +53,7 @@ export function envLinesFrom(
     if (quoted === undefined && /^["']|\s#/.test(rest))
       throw refuse(
         `${name} has an opening quote but no closing quote, or contains " #"`,
-        'put the whole value in quotes, and comments on their own lines',
+        'quote the whole value, and put comments on separate lines',
       );
     found.set(name, { value: quoted ?? rest, line });
   }

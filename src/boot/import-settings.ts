@@ -9,7 +9,7 @@ import { mountTimeoutMs } from './import/limits.ts';
 
 const program = newProgram(
   'import-settings',
-  `Import keys and settings from the FAT partition ${partitionLabel} on the disk that this system runs from: ${importedFiles.join(', ')}. Checks each file, installs it with mode 0600, then overwrites and deletes the original. An invalid file stays on the partition, and ${problemsFile} explains the error. Never reads other disks.`,
+  `Import keys and settings from the FAT partition ${partitionLabel} on the system disk: ${importedFiles.join(', ')}. Checks each file, installs it with mode 0600, then overwrites and deletes the original. An invalid file stays on the partition, and ${problemsFile} explains the error. Never reads other disks.`,
   `
 Exit codes:
   0    success, or nothing to do
@@ -23,7 +23,8 @@ const host = realHost();
 async function main(): Promise<number> {
   program.parse();
   const { dryRun = false } = program.opts<{ dryRun?: boolean }>();
-  if (process.getuid?.() !== 0) throw BootError.refused('this command needs root', 'run it with sudo');
+  if (process.getuid?.() !== 0)
+    throw BootError.refused('this command must be run as root', 'run it with sudo');
   const device = await findPartition(host);
   if (device === undefined) {
     console.log(`nothing to do: the system disk has no partition called ${partitionLabel}`);

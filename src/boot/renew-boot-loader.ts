@@ -12,7 +12,7 @@ import { renewalFrom, stagingFolder } from './loader/reinstall-plan.ts';
 
 const program = newProgram(
   'renew-boot-loader',
-  'Reinstall the boot loaders on the disk that this system runs from: shim and GRUB for EFI (also at the removable media path), GRUB for BIOS, and the GRUB menu. Does nothing if a distribution package, such as grub-pc, maintains the boot loaders. Upgrades of GRUB and shim run this command automatically.',
+  'Reinstall the boot loaders on the system disk: shim and GRUB for EFI (also at the removable media path), GRUB for BIOS, and the GRUB menu. Does nothing if a distribution package, such as grub-pc, maintains the boot loaders. Upgrades of GRUB and shim run this command automatically.',
   `
 Exit codes:
   0    success, or nothing to do
@@ -26,7 +26,8 @@ const host = realHost();
 async function main(): Promise<number> {
   program.parse();
   const { dryRun = false } = program.opts<{ dryRun?: boolean }>();
-  if (process.getuid?.() !== 0) throw BootError.refused('this command needs root', 'run it with sudo');
+  if (process.getuid?.() !== 0)
+    throw BootError.refused('this command must be run as root', 'run it with sudo');
   const guest = await guestKind();
   if (guest !== undefined) {
     console.log(`nothing to do: this is ${guest}, and the disk belongs to the host`);

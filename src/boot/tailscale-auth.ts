@@ -29,7 +29,7 @@ Exit codes:
   0    this machine is on the tailnet, or node.yaml disables the tailnet
   1    temporary failure of the network, the API or tailscaled; try again
   2    invalid usage, or missing or invalid settings
-  4    a retry cannot help, for example because the key was rejected or this
+  4    retrying will not help, for example because the key was rejected or this
        disk is a copy; the hint says what to do`,
 )
   // Do not call this option --env-file: Node.js interprets an option with that name even after the script name, and would pass the secrets to

@@ -82,7 +82,7 @@ withPlaces(program.command('set'))
   .description(
     'Change the WiFi settings of a running machine. If the machine loses its tailnet connection, the old settings are restored.',
   )
-  .requiredOption('--file <FILE>', 'file that contains all new settings, or "-" for standard input')
+  .requiredOption('--file <FILE>', 'file with the complete new settings, or "-" for standard input')
   .option(
     '--timeout <DURATION>',
     'restore the old settings if the tailnet is not working after this time',

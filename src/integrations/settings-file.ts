@@ -3,11 +3,11 @@ import { z } from 'zod';
 
 /** A text setting that can also be written as a number or a boolean: `maxTime: 60` means the same as `maxTime: "60"`. */
 export const textual = z
-  .union([z.string(), z.number(), z.boolean()], { error: 'expected text' })
+  .union([z.string(), z.number(), z.boolean()], { error: 'expected a string' })
   .transform(value => String(value));
 
 /**
- * Describes the first problem in one line, such as `partitions.0.maxTime: expected text`.
+ * Describes the first problem in one line, such as `partitions.0.maxTime: expected a string`.
  * @param known valid setting names, used to suggest a correction for a misspelt name
  */
 export function settingsError({ issues }: z.ZodError, known: readonly string[]): string {

@@ -33,7 +33,7 @@ export const permanent: readonly Case[] = [
       keys: [complaint(403, 'calling actor does not have enough permissions')],
     }),
     4,
-    /\(HTTP 403: calling actor .*\)\nhint: .*auth_keys \(write\) scope.*it has devices:core/,
+    /\(HTTP 403: calling actor .*\)\nhint: .*auth_keys \(write\) scope.*this client has devices:core/,
   ],
   [
     'a tag that the OAuth client does not own',

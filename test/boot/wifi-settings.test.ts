@@ -110,23 +110,23 @@ const wrong: readonly [string, readonly string[], RegExp][] = [
   [
     'an SSID with a # after a quote',
     ['WIFI_SSID=cana"ry#', 'WIFI_KEY=canary12'],
-    /line 1: WIFI_SSID contains a # after a ", which wpa_supplicant cannot parse/,
+    /line 1: WIFI_SSID contains # after a double quote, which wpa_supplicant cannot parse/,
   ],
   [
     'an SSID with a backslash',
     ['WIFI_SSID=cana\\ry'],
     /line 1: WIFI_SSID contains a backslash, which netplan 1.1 does not support/,
   ],
-  ['an identity with a quote', ['WIFI_IDENTITY=cana"ry'], /line 1: WIFI_IDENTITY contains a "/],
+  ['an identity with a quote', ['WIFI_IDENTITY=cana"ry'], /line 1: WIFI_IDENTITY contains a double quote/],
   [
     'a WPA3 key with a # after a quote',
     ['WIFI_SSID=x', 'WIFI_SECURITY=wpa3', 'WIFI_KEY=cana"ry#12'],
-    /line 3: WIFI_KEY contains a # after a "/,
+    /line 3: WIFI_KEY contains # after a double quote/,
   ],
   [
     'a password with a # after a quote',
     [...enterprise, 'WIFI_PASSWORD=cana"ry#'],
-    /line 5: WIFI_PASSWORD contains a # after a "/,
+    /line 5: WIFI_PASSWORD contains # after a double quote/,
   ],
   [
     'a password that netplan would read as a hash',

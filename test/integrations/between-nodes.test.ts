@@ -83,7 +83,7 @@ test("the worker reports that the controller's munged uses the wrong key, and re
   assert.equal(worker().reason, 'munge-key-differs');
   assert.match(
     worker().detail,
-    /^munged on atlas is not using .*"kill \$\(cat \/run\/munge\/munged\.pid\)" there/,
+    /^munged on atlas is not using .*"kill \$\(cat \/run\/munge\/munged\.pid\)" on that machine/,
   );
   bench.isConnected = false;
   await bench.pass(borea);

@@ -193,7 +193,7 @@ test('a slurmd with an incompatible version is not started, and the report names
   assert.deepEqual([...failure(report), report.step], ['failing', 'version-mismatch', 'slurmd']);
   assert.match(
     report.detail,
-    /slurmd 20\.02\.7 is incompatible with slurmctld 22\.05\.8 on atlas: install SLURM 22\.05 here, then run "systemctl restart node-agent"$/,
+    /slurmd 20\.02\.7 is incompatible with slurmctld 22\.05\.8 on atlas: install SLURM 22\.05 on this machine, then run "systemctl restart node-agent"$/,
   );
   assert.ok(!b.host.runs('slurmd'));
   assert.deepEqual(states(a), controllerReady);

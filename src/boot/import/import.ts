@@ -47,7 +47,7 @@ export async function importSettings(host: Host, folder: string, act: Act): Prom
     const [name = ''] = names;
     const text =
       names.length > 1
-        ? { why: `exists ${names.length} times (${names.join(', ')})`, fix: 'keep one of these files' }
+        ? { why: `appears ${names.length} times (${names.join(', ')})`, fix: 'keep only one of these files' }
         : await newText(host, kind, join(folder, name));
     if (typeof text !== 'string') {
       for (const each of names) refused.push({ name: each, ...text });

@@ -117,7 +117,7 @@ export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine):
     if (await isFree(device.path)) return await inspectDisk(host, device);
     if (waitedMs % busyNoticeMs === busyPollMs)
       console.error(
-        `${device.path} is still in use; waiting up to ${Math.ceil((waitMs - waitedMs) / 1000)} s, in case an earlier installation is still exiting`,
+        `${device.path} is still in use; waiting up to ${Math.ceil((waitMs - waitedMs) / 1000)} s, in case an earlier installation is still shutting down`,
       );
     await host.pause(busyPollMs);
   }

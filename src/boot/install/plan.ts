@@ -38,7 +38,7 @@ export interface Disk {
 /** Returns the reasons why the running system cannot be installed to any disk. */
 export function machineRefusals({ isRoot, missing, apart }: Machine): readonly Problem[] {
   const refusals: Problem[] = [];
-  if (!isRoot) refusals.push({ why: 'this command needs root', fix: 'run it with sudo' });
+  if (!isRoot) refusals.push({ why: 'this command must be run as root', fix: 'run it with sudo' });
   if (missing.length > 0)
     refusals.push({
       why: `required packages are not installed: ${missing.join(', ')}`,
@@ -46,7 +46,7 @@ export function machineRefusals({ isRoot, missing, apart }: Machine): readonly P
     });
   if (apart.length > 0)
     refusals.push({
-      why: `the installation does not copy separate file systems (${apart.join(', ')})`,
+      why: `cannot install from a system with separate file systems (${apart.join(', ')})`,
       fix: 'install from a system with a single root file system, such as an image from "make image"',
     });
   return refusals;
@@ -243,7 +243,7 @@ export function installSteps(
       `erase ${disk} and create partitions: ${biosBootMib} MiB for BIOS, ${espMib} MiB for UEFI, the rest for the root file system`,
     ],
     ['format', 'create file systems: FAT32, ext4'],
-    ['copy', 'copy this system, except its identities and the files that belong to the stick'],
+    ['copy', 'copy this system, excluding its identity and the files specific to the stick'],
     ['settings', 'write fstab; the machine-id is created on first boot'],
     ['boot', `install ${loaders}, ${entry}`],
     ['verify', 'verify the boot loaders, file systems, file contents and key permissions'],

@@ -41,7 +41,7 @@ export interface Renewal {
 export function renewalFrom(facts: LoaderFacts): Renewal | string {
   const { devices, architecture, loader, modules, packages } = facts;
   const other = loaderPackages.find(name => packages.includes(name));
-  if (other !== undefined) return `the boot loader of this machine is updated by ${other}`;
+  if (other !== undefined) return `this machine's boot loader is managed by ${other}`;
   const system = systemDisks(devices);
   const disks = devices.filter(({ kname }) => ['/', '/boot'].includes(system.get(kname) ?? ''));
   if (disks.length === 0) return 'cannot determine which disk holds the root file system';

@@ -81,7 +81,7 @@ export function signInSettings(found: ReadonlyMap<string, string>, source: strin
   if ((id === undefined) !== (secret === undefined))
     throw BootError.usage(
       `${source} sets only one of TAILSCALE_OAUTH_CLIENT_ID and TAILSCALE_OAUTH_CLIENT_SECRET`,
-      'set both settings, or neither',
+      'set both or neither',
     );
   if (id !== undefined && tags.length === 0)
     throw BootError.usage(

@@ -108,7 +108,7 @@ export class SignIn {
     if (this.#isRenewal && !mayRenew)
       throw BootError.refused(
         why,
-        'run "tailscale-auth --renew" to sign in again (this interrupts the tailnet connection, permanently if the key is rejected), or add the tags in the admin console',
+        'run "tailscale-auth --renew" to sign in again (this briefly disconnects the machine, and it stays disconnected if the key is rejected), or add the tags in the admin console',
       );
     if (isDryRun) return this.#plan(why);
     say(`${why}: signing in`);
@@ -249,7 +249,7 @@ export class SignIn {
     } catch (error) {
       if (!(error instanceof Refused) || error.reason !== 'tag-not-owned' || !asked) throw error;
       // headscale applies the tags of a pre-auth key only if the node requests no tags.
-      say('the control server rejected the requested tags: trying again with the tags of the key');
+      say("the control server rejected the requested tags: trying again with the key's own tags");
       await this.#upAgain(key, []);
     }
   }
@@ -345,7 +345,7 @@ export class SignIn {
     if (missing.length > 0)
       throw BootError.refused(
         `this machine is on the tailnet, but is missing the tags ${missing.join(', ')}`,
-        "use a key that was created for these tags, or make the key's owner an owner of these tags (tagOwners in the tailnet policy). If the node had other tags before, first remove it in the admin console",
+        'use a key that was created for these tags, or add the user who created the key to tagOwners for these tags in the tailnet policy. If the node had other tags before, first remove it in the admin console',
       );
     const machine = await machineIdentity(host);
     const isRecorded =

@@ -20,7 +20,7 @@ const text: Check = value =>
  * quotes. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not escape the value.
  */
 export const isCutByWpaSupplicant = (value: string) => /".*#/.test(value);
-const cut = 'contains a # after a ", which wpa_supplicant cannot parse';
+const cut = 'contains # after a double quote, which wpa_supplicant cannot parse';
 /** netplan 1.1 escapes quotes but not backslashes, so wpa_supplicant would look for a network with a different name. */
 const ssid: Check = value => {
   if (value.includes('\\')) return 'contains a backslash, which netplan 1.1 does not support';
@@ -29,7 +29,7 @@ const ssid: Check = value => {
 };
 /** netplan 1.1 writes a backslash before a quote, and wpa_supplicant would send this backslash too. */
 const identity: Check = value =>
-  value.includes('"') ? 'contains a ", which netplan 1.1 does not support' : text(value);
+  value.includes('"') ? 'contains a double quote, which netplan 1.1 does not support' : text(value);
 const secret: Check = value => {
   if (!isPrintable(value)) return 'contains an invalid character';
   return isCutByWpaSupplicant(value) ? cut : undefined;

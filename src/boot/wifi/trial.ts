@@ -105,8 +105,8 @@ async function untilStable(
     if (atMs - startedAtMs >= timeoutMs)
       throw new BootError(
         exitCode.timedOut,
-        `timed out after ${Math.round(timeoutMs / 1000)} s: ${lost || 'the tailnet had only just come back'}`,
-        'check the WiFi name and key, and that the access point is in range; see "journalctl -u \'netplan-wpa-*\' -n 30"',
+        `timed out after ${Math.round(timeoutMs / 1000)} s: ${lost || 'the tailnet connection was not yet stable'}`,
+        'check the WiFi name and key, and that the access point is in range; for details, run "journalctl -u \'netplan-wpa-*\' -n 30"',
       );
     await machine.host.pause(wifiTrialPollMs);
   }

@@ -112,7 +112,7 @@ function missingCopies(view: ClusterView): string {
     .map(({ name }) => name)
     .sort()
     .join(' and ');
-  return `files in /home cannot be changed because ${names} and their copies are unavailable: start at least one of these machines`;
+  return `files in /home cannot be changed because the copies on ${names} are unavailable: start at least one of these machines`;
 }
 
 const settings: SettingsChecker = {
@@ -138,7 +138,7 @@ const settings: SettingsChecker = {
       );
     if (after.storage === 'replicated' && able < homeCopies)
       changes.push(
-        `there will be only one copy, because glusterfs-server is installed on only ${able} of the ${homeCopies} members required`,
+        `there will be only one copy because glusterfs-server is installed on only ${able} of the ${homeCopies} members required`,
       );
     return { settings: { ...after }, changes, harms: [] };
   },
@@ -165,7 +165,7 @@ function removalHarm(view: ClusterView, node: string): string {
     return `${own.name} has one of the last two copies of the home folders: wait until a third member has a copy`;
   const isCopying = isOn && others.every(each => storageReport(each)?.evidence?.includes(incompleteMark));
   return isCopying
-    ? `${own.name} may have the only copy of some files: wait until "clusterctl service show home" no longer shows that files are being copied`
+    ? `${own.name} may have the only copy of some files: wait until "clusterctl service show home" shows that copying has finished`
     : '';
 }
 

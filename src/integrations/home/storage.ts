@@ -191,5 +191,5 @@ function planVolume(
 
 function planCopy({ ip }: Desired, { volume }: Observed): readonly Step[] {
   if (volume?.isStarted && volume.copies.includes(ip)) return [];
-  return [waiting('volume', 'waiting for the managing member to add this member to the volume')];
+  return [waiting('volume', 'waiting to be added to the GlusterFS volume')];
 }

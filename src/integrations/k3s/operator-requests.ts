@@ -36,7 +36,7 @@ export async function operatorAnswer(
     case 'kubeconfig': {
       const lifeMs = Number(argument);
       if (!Number.isInteger(lifeMs) || lifeMs < 1000 || lifeMs > credentialLifeMaxMs)
-        throw new Error('invalid credential lifetime: use 1 second to 365 days');
+        throw new Error('invalid credential lifetime: must be between 1 second and 365 days');
       const access = { name: view.clusterName, server: urlOf(view.self.ip), lifeMs, nowMs: view.wallMs };
       return { kubeconfig: await kubeconfig(host, access) };
     }

@@ -35,7 +35,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   {
     code: 'munge-key-rejected',
     pattern: /Invalid credential|authentication error|Zero Bytes were transmitted/i,
-    fix: 'this node and the controller use different munge keys, or their clocks differ; to find out, run "munge -n" on this node, and pass its output to "unmunge" on the controller',
+    fix: 'this node and the controller use different munge keys, or their clocks differ; to find out which, run "munge -n" on this node and pipe its output to "unmunge" on the controller',
   },
   {
     code: 'wrong-cluster-name',
@@ -63,7 +63,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
     // SLURM's commands retry for a long time, so a timeout has the same cause.
     pattern:
       /Unable to contact slurm controller|failed to fetch remote configs|Connection refused|Unable to establish|(scontrol|squeue) did not finish/i,
-    fix: 'slurmctld is not responding; see "clusterctl operations", and /var/log/slurm/slurmctld.log on the controller',
+    fix: 'slurmctld is not responding; run "clusterctl operations", and check /var/log/slurm/slurmctld.log on the controller',
   },
 ];
 

@@ -115,15 +115,15 @@ export async function createAuthKey({
       const message = `${host} refused to create a key (${detail})`;
       if (/\btags?\b/i.test(detail)) {
         const has = token.tags === '' ? '' : `; this client has ${token.tags}`;
-        const fix = `in the admin console, give the OAuth client exactly the requested tags (${tags.join(', ')}) or a tag that owns them, and list them in tagOwners in the tailnet policy${has}`;
+        const fix = `in the admin console, give the OAuth client exactly the requested tags (${tags.join(', ')}) or a tag that owns them, and list the tags in tagOwners in the tailnet policy${has}`;
         return new AuthKeyError('tag-not-owned', message, fix);
       }
       if (status === 401 || status === 403) {
-        const has = token.scope === '' ? '' : `; it has ${token.scope}`;
+        const has = token.scope === '' ? '' : `; this client has ${token.scope}`;
         const fix = `in the admin console, give the OAuth client the auth_keys (write) scope${has}`;
         return new AuthKeyError('missing-scope', message, fix);
       }
-      const fix = 'see the error message for the reason; "tailscale-auth --dry-run" shows the requested tags';
+      const fix = 'run "tailscale-auth --dry-run" to check the requested tags';
       return new AuthKeyError('refused', message, fix);
     },
   });

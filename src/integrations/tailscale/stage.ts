@@ -38,7 +38,7 @@ const stagesBefore: Readonly<
   NeedsLogin: [
     'needs-login',
     'this machine is not signed in to a tailnet (NeedsLogin)',
-    'run "tailscale-auth"; if it has failed before, "journalctl -u tailscale-auth -n 20" shows why',
+    'run "tailscale-auth"; if it failed earlier, check "journalctl -u tailscale-auth -n 20"',
   ],
   NeedsMachineAuth: [
     'needs-approval',
@@ -79,7 +79,7 @@ export function stageOf(
       `tailscaled is running, but its address ${first} is not assigned to any interface on this machine`,
       TUN
         ? 'check "ip address show tailscale0" and "journalctl -u tailscaled -n 30"'
-        : 'remove --tun=userspace-networking from the tailscaled flags in /etc/default/tailscaled: it prevents programs from listening on the address',
+        : 'remove --tun=userspace-networking from the tailscaled flags in /etc/default/tailscaled: this flag prevents programs from listening on the address',
     );
   if (tag !== undefined && !Self.Tags.includes(tag))
     return stage(

@@ -68,7 +68,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'relay-only',
       severity: 'notice',
       text: `no direct connection to ${names.join(', ')}${more}: traffic goes through a relay, which is slower`,
-      fix: 'allow UDP port 41641 in both directions on both ends; "tailscale netcheck" and "tailscale ping NAME" show where traffic is blocked',
+      fix: 'allow UDP port 41641 in both directions on both machines; "tailscale netcheck" and "tailscale ping NAME" show where traffic is blocked',
     });
   }
   for (const text of Health)
@@ -91,7 +91,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
       {
         code: 'key-expired',
         severity: 'error',
-        text: `the tailnet key for ${nameOf(self)} has expired: no peer can reach it through the tailnet`,
+        text: `the tailnet key for ${nameOf(self)} has expired: no peer can reach this machine through the tailnet`,
         fix: 'run "tailscale-auth" on this machine, from its console if necessary; disabling key expiry now will not help',
       },
     ];

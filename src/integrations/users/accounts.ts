@@ -85,7 +85,7 @@ export async function matchAccounts(
     // Groups created by Debian packages, such as docker, have different IDs on each machine.
     else if (its !== gid && its >= 1000)
       problems.push(
-        `group ${name} already exists with GID ${its} instead of ${gid}: delete it on this member`,
+        `group ${name} already exists with GID ${its} instead of ${gid}: delete the group on this member`,
       );
   }
   const userIds = await idsOf(host, 'passwd', users);
@@ -107,7 +107,7 @@ export async function matchAccounts(
       });
     else if (its !== uid)
       problems.push(
-        `user ${name} already exists with UID ${its} instead of ${uid}: delete it here, or use UID ${its} on all members`,
+        `user ${name} already exists with UID ${its} instead of ${uid}: delete the user on this member, or use UID ${its} on all members`,
       );
     if (Object.hasOwn(created.users, name))
       await attempt(`update user ${name}`, () => updateUser(host, user));

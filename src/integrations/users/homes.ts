@@ -32,7 +32,7 @@ export async function createHomes(
     const owner = owners.get(home);
     if (owner !== undefined && owner !== uid)
       problems.push(
-        `${home} belongs to UID ${owner}: change its owner, or remove user ${name} and re-add it with "--uid ${owner}"`,
+        `${home} belongs to UID ${owner}: change its owner, or remove user ${name} and add the user again with "--uid ${owner}"`,
       );
     if (owner !== undefined) continue;
     const create = [name, umask];

@@ -12,7 +12,7 @@ const id = z
   .refine(value => !reservedIds.includes(value), 'must not be 65534 or 65535, which are reserved');
 const name = z.string().regex(/^[a-z_][a-z0-9_-]{0,31}$/, {
   error: ({ input }) =>
-    `invalid name "${input}": use 1 to 32 lower-case letters, digits, _ or -, and start with a letter or _`,
+    `invalid name "${input}": use 1 to 32 lowercase letters, digits, _ or -, starting with a letter or _`,
 });
 const absolutePath = z.string().regex(/^(\/[\w.@-]+)+$/, 'must be a path such as /home/ada');
 const sshKey = z

@@ -51,7 +51,7 @@ test('an ESP that is not mounted is an error', () => {
 test('nothing is reinstalled if a distribution package updates GRUB, or if the root is not on a disk', () => {
   assert.equal(
     renewal(stickAndDisks, { packages: ['grub-pc'] }),
-    'the boot loader of this machine is updated by grub-pc',
+    "this machine's boot loader is managed by grub-pc",
   );
   assert.equal(
     renewal(stickAndDisks.replace('["/"]', '[null]').replace('["/boot/efi"]', '[null]')),

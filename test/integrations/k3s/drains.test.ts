@@ -124,7 +124,7 @@ test('a server that leaves its role stays in etcd while another server is down, 
   await bench.rounds(60);
   assert.ok(etcd.of('ceres') && etcd.hasQuorum());
   assert.equal(kube.nodes.get('ceres')?.annotations['etcd.k3s.cattle.io/remove'], undefined);
-  const why = /^cannot remove ceres-\w+, because etcd would lose its majority: start the other servers$/;
+  const why = /^cannot remove ceres-\w+ because etcd would lose quorum: start the other servers$/;
   assert.equal(stepOf(bench, ceres)?.name, 'forget');
   assert.match(stepOf(bench, ceres)?.detail ?? '', why);
   assert.match(bench.report(bench.coordinator(), 'coordinator')?.detail ?? '', why);

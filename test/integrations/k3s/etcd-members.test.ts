@@ -33,7 +33,7 @@ test('a removed server without a node is removed from etcd after five minutes, a
   await bench.rounds(30);
   assert.match(
     coordinatorSays(bench),
-    /^ceres-0000000\d has no node: it will be removed from etcd after 5 minutes$/,
+    /^ceres-0000000\d has no Kubernetes node and will be removed from etcd after 5 minutes$/,
   );
   await bench.until(() => idOf(bench, 'ceres') === '', 'etcd to remove it', 400);
   assert.ok(bench.wallMs - sinceMs >= lostWaitMs);
@@ -63,7 +63,7 @@ test('a member without a node is not removed while etcd would lose its majority,
   borea.state = 'suspect';
   await bench.rounds(30);
   assert.notEqual(idOf(bench, 'ceres'), '');
-  assert.match(coordinatorSays(bench), /cannot remove ceres-\w+, because etcd would lose its majority/);
+  assert.match(coordinatorSays(bench), /cannot remove ceres-\w+ because etcd would lose quorum/);
   assert.ok(borea.machine.life);
   borea.state = 'alive';
   await bench.settle();

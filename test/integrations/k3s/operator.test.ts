@@ -75,7 +75,7 @@ const answer = (host: MemoryHost, verb: string, argument = '') =>
 test('a machine without the certificate authority creates no credential, and no credential is valid forever', async () => {
   await assert.rejects(answer(new MemoryHost(), 'kubeconfig', `${hourMs}`), /is not a Kubernetes server/);
   const { host } = await serverHost();
-  await assert.rejects(answer(host, 'kubeconfig', '1e15'), /use 1 second to 365 days/);
+  await assert.rejects(answer(host, 'kubeconfig', '1e15'), /must be between 1 second and 365 days/);
   assert.match(JSON.stringify(await answer(host, 'kubeconfig', `${hourMs}`)), /client-certificate-data/);
 });
 

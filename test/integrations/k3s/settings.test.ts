@@ -31,14 +31,14 @@ const refusals: readonly (readonly [unknown, RegExp])[] = [
   [{ taints: [{ key: 'a b' }] }, /^taints\.0\.key: expected a key such as/],
   [{ taints: [{ key: 'a', effect: 'Never' }] }, /^taints\.0\.effect: /],
   [{ taints: [{ key: 'a', colour: 'red' }] }, /^taints\.0: .*colour/],
-  [{ snapshots: { schedule: 'daily' } }, /^snapshots\.schedule: expected the five fields of crontab/],
+  [{ snapshots: { schedule: 'daily' } }, /^snapshots\.schedule: expected a five-field cron schedule/],
   [{ snapshots: { schedule: '0 77 * * *' } }, /^snapshots\.schedule: /],
   [{ snapshots: { keep: 0 } }, /^snapshots\.keep: /],
   [{ clusterCidr: '300.1.2.3/99' }, /^clusterCidr: expected an IPv4 address range/],
   [{ clusterCidr: '100.64.0.0/16' }, /^clusterCidr: 100\.64\.0\.0\/16 overlaps 100\.64\.0\.0\/10/],
   [
     { serviceCidr: '10.42.128.0/17' },
-    /^serviceCidr: 10\.42\.128\.0\/17 overlaps clusterCidr, 10\.42\.0\.0\/16/,
+    /^serviceCidr: 10\.42\.128\.0\/17 overlaps clusterCidr \(10\.42\.0\.0\/16\)/,
   ],
   [
     { serviceCidr: '10.96.0.0/16', clusterDns: '10.43.0.10' },
@@ -94,7 +94,7 @@ test('the check lists the changes, and what is lost when a node leaves Kubernete
   assert.ok(!('refused' in judgement));
   assert.deepEqual(judgement.changes, ['servers: "auto" becomes 3', 'roles: {} becomes {"doris":"none"}']);
   assert.deepEqual(judgement.harms, [
-    'pods on doris, which will leave Kubernetes (data on its disk will be kept)',
+    "pods on doris, which will leave Kubernetes (data on the node's disk will be kept)",
   ]);
 });
 

@@ -73,6 +73,6 @@ function harmsOf(
     ({ id, name }) => has(id) && after.roles[name] === 'none' && before.roles[name] !== 'none',
   );
   return leaving.map(
-    ({ name }) => `pods on ${name}, which will leave Kubernetes (data on its disk will be kept)`,
+    ({ name }) => `pods on ${name}, which will leave Kubernetes (data on the node's disk will be kept)`,
   );
 }

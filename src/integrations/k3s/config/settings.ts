@@ -63,7 +63,7 @@ const names = z.strictObject({
     .strictObject({
       schedule: z
         .string()
-        .refine(isSchedule, 'expected the five fields of crontab(5), such as "0 */12 * * *"')
+        .refine(isSchedule, 'expected a five-field cron schedule such as "0 */12 * * *"')
         .default('0 */12 * * *'),
       keep: z.int().min(1).max(100).default(5),
     })
@@ -127,9 +127,9 @@ const shape = names
       if (overlaps(range, tailnetRange))
         refuse(path, `${range} overlaps ${tailnetRange}, the members' address range`);
     if (overlaps(clusterCidr, serviceCidr))
-      refuse('serviceCidr', `${serviceCidr} overlaps clusterCidr, ${clusterCidr}`);
+      refuse('serviceCidr', `${serviceCidr} overlaps clusterCidr (${clusterCidr})`);
     if (!overlaps(serviceCidr, clusterDns))
-      refuse('clusterDns', `${clusterDns} is not in serviceCidr, ${serviceCidr}`);
+      refuse('clusterDns', `${clusterDns} is not in serviceCidr (${serviceCidr})`);
   });
 
 export type TaintRule = z.infer<typeof taint>;

@@ -158,7 +158,7 @@ export class Coordinator implements RoleGroup {
     const details = [
       ...problems.values(),
       ...waiting.map(
-        ({ name }) => `${name} has no node: it will be removed from etcd after ${minutes} minutes`,
+        ({ name }) => `${name} has no Kubernetes node and will be removed from etcd after ${minutes} minutes`,
       ),
     ];
     const isText = (word: string) => word.startsWith('held=');

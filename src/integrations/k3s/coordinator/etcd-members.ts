@@ -49,7 +49,7 @@ export async function removeNode(kube: Kube, view: ClusterView, node: KubeNode):
 /** @throws Waiting when etcd would lose its majority without `leaving` */
 export function assertMajorityWithout(view: ClusterView, etcd: Etcd, leaving: EtcdMember): void {
   if (holdsWithout(view, etcd, leaving)) return;
-  const why = `cannot remove ${leaving.name}, because etcd would lose its majority: start the other servers`;
+  const why = `cannot remove ${leaving.name} because etcd would lose quorum: start the other servers`;
   throw new Waiting('admission', why);
 }
 

@@ -219,7 +219,7 @@ export function removalHarm(view: ClusterView, id: string): string {
   if (isHere(own.member))
     return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl service configure k3s")`;
   if (!mayLose(view, own))
-    return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or see "clusterctl k3s recover"`;
+    return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or run "clusterctl k3s recover"`;
   return '';
 }
 
@@ -228,5 +228,5 @@ export function forgetHarm(view: ClusterView): string {
   const names = readyServers(view).map(({ name }) => name);
   return names.length === 0
     ? ''
-    : `Kubernetes is still running on ${names.join(', ')}: run "clusterctl k3s forget" only if Kubernetes is permanently lost`;
+    : `Kubernetes is still running on ${names.join(', ')}: run "clusterctl k3s forget" only if the Kubernetes cluster cannot be recovered`;
 }

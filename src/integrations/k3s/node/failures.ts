@@ -50,13 +50,13 @@ const failures: readonly Failure[] = [
     code: 'node-password-rejected',
     pattern: /Node password rejected/i,
     needs: 'admission',
-    fix: 'Kubernetes still has a previous node with this name: the coordinator will remove it once that node has stopped',
+    fix: 'Kubernetes still has a previous node with this name: the coordinator will remove that node once it has stopped',
   },
   {
     code: 'etcd-name-taken',
     pattern: /duplicate node name found/i,
     needs: 'admission',
-    fix: 'a previous server with this name is still an etcd member: the coordinator will remove it once that server has stopped',
+    fix: 'a previous server with this name is still an etcd member: the coordinator will remove that server once it has stopped',
   },
   {
     code: 'settings-differ',
@@ -84,7 +84,7 @@ const failures: readonly Failure[] = [
   {
     code: 'no-default-route',
     pattern: /no default routes found/i,
-    fix: 'k3s needs a default route: without internet access, add one to a dummy interface (docs.k3s.io, airgap)',
+    fix: 'k3s needs a default route: on an offline machine, add one through a dummy interface (see the air-gap guide at docs.k3s.io)',
   },
   {
     code: 'interface-missing',

@@ -26,7 +26,7 @@ export async function readMark(host: Host, file: string): Promise<Mark | undefin
   try {
     return shape.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    const detail = `the k3s installation record ${file} is damaged. To rejoin, stop k3s, move /var/lib/rancher/k3s aside, delete the file and run "systemctl restart node-agent"`;
+    const detail = `the k3s installation record ${file} is damaged. To rejoin, stop k3s, move /var/lib/rancher/k3s aside, delete the record and run "systemctl restart node-agent"`;
     throw new ServiceError('mark-damaged', true, detail);
   }
 }

@@ -45,7 +45,7 @@ async function prepareFolder(host: Host): Promise<string> {
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
   // The shared storage maps root on a member to the `nobody` user.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
-  return `cannot use ${volumesFolder} for Kubernetes, because it belongs to another user: remove it`;
+  return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
 }
 
 /** @param helper an image with a shell, which creates and deletes the folders */

@@ -61,7 +61,7 @@ export async function recover(
 ): Promise<Partial<ServiceReport> | undefined> {
   if (steps[0]?.state !== 'done') {
     await assertRecoverable(host, view, mark, snapshot);
-    const detail = 'this server can recover the cluster once the leader has stopped the other servers';
+    const detail = 'cannot recover the cluster until the leader has stopped the other servers';
     return { state: 'starting', step: 'check', detail, evidence: [evidence.able(id)] };
   }
   if (await isRunning(host, 'server')) await stopK3s(host, 'server');

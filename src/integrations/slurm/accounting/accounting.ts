@@ -136,7 +136,7 @@ export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: st
   // An earlier dump may still be running.
   const times = { timeoutMs: accountsLastWriteMs, pollMs: stopPollMs };
   if (!(await waitUntil(host, times, () => mutex.isFree)))
-    return 'accounting data from the last few minutes may be lost, because a dump was still running';
+    return 'accounting data from the last few minutes may be lost because a dump was still running';
   return mutex.run(async () => {
     try {
       // If this node has not loaded the dump from the state folder yet, that dump is still the latest.

@@ -91,7 +91,7 @@ async function harmsOf(
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;
-    const what = kept.has(name) ? 'whose machines will change' : 'which is being removed';
+    const what = kept.has(name) ? 'whose set of machines will change' : 'which is being removed';
     return count === 0 ? [] : [`${counted(count, 'job')} in partition ${name}, ${what}`];
   });
 }

@@ -37,13 +37,13 @@ const partition = z.strictObject({
         .string()
         .regex(
           /^(infinite|\d{1,6}|(\d{1,4}-)?\d{1,3}(:\d{1,2}){0,2})$/i,
-          'must be "infinite", minutes, or [DAYS-]HH:MM:SS',
+          'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
         ),
     )
     .default('infinite'),
   /** Additional keys for the PartitionName line of slurm.conf, such as `PriorityTier: "10"`. */
   options: z
-    .record(z.string().regex(/^[A-Za-z]{1,40}$/, 'a slurm.conf key must consist of letters'), optionValue)
+    .record(z.string().regex(/^[A-Za-z]{1,40}$/, 'a slurm.conf key must contain only letters'), optionValue)
     .refine(options => !Object.keys(options).some(key => ownOptions.test(key)), {
       error: ({ input }) =>
         `${Object.keys(Object(input)).find(key => ownOptions.test(key))} is managed by ClusterOS and cannot be set`,

@@ -230,7 +230,7 @@ async function takeOver(view: ClusterView, previous: ViewNode | undefined, copie
 const newerCopyText =
   'could not fetch the newer copy of the queue from another node: the agent is trying again';
 const noCopyText =
-  'no standby node has a copy of the previous controller\'s queue: start the previous controller again (see "clusterctl members")';
+  'no standby node has a copy of the previous controller\'s queue: start that controller again (check "clusterctl members")';
 
 /** Token of the role assignment that this machine's state folder belongs to; 0 if there is none. */
 export async function takenBy(host: Host, takenFile: string): Promise<number> {

@@ -49,7 +49,7 @@ async function causeIn(host: Host, credential: string, controller: string): Prom
   const { stdout, stderr } = await host.run('unmunge', [], options);
   const output = `${stdout}${stderr}`;
   if (/Invalid credential/i.test(output)) {
-    const fix = `run "kill $(cat ${munged.pidFile})" there, and the agent will restart munged with ${files.mungeKey}`;
+    const fix = `run "kill $(cat ${munged.pidFile})" on that machine, and the agent will restart munged with ${files.mungeKey}`;
     const detail = `munged on ${controller} is not using the cluster's munge key: ${fix}`;
     return { reason: 'munge-key-differs', detail };
   }

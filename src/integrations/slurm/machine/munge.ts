@@ -68,7 +68,7 @@ export function credentialFor(host: Host): Promise<string> {
 }
 
 function credentialFrom(host: Host, command: readonly [string, ...string[]]): Promise<string> {
-  return outputOf(host, 'asking munged for a credential', command, commandTimeoutMs);
+  return outputOf(host, 'requesting a credential from munged', command, commandTimeoutMs);
 }
 
 /** The request handled by `runningKeyHash`. */

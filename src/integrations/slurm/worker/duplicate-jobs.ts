@@ -16,7 +16,7 @@ export async function restartDuplicateJobs(host: Host, name: string): Promise<vo
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: registrationPollMs };
   const completing = () => squeue(host, '--states', 'completing', '--nodelist', name, '--format', '%A');
   if (!(await waitUntil(host, times, async () => (await completing()).trim() === ''))) {
-    const detail = `jobs on ${name} have not ended yet: see "squeue -w ${name}"`;
+    const detail = `jobs on ${name} have not ended yet: run "squeue -w ${name}"`;
     throw new ServiceError('jobs-completing', false, detail, true);
   }
   const waiting = await squeue(host, '--states', 'pending', '--format', '%A %r');

@@ -91,7 +91,7 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     if (!node) return false;
     const state = stateOf(node);
     if (usable.test(state) || isOurDrain(node)) return true;
-    const fix = `see "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
+    const fix = `check the reason with "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
     const detail = `the controller reports ${name} as ${state}: ${fix}`;
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
   });

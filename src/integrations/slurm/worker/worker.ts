@@ -77,7 +77,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   const [release, wanted] = [releaseOf(here), releaseOf(there)];
   if (release !== undefined && wanted !== undefined && !accepts(wanted, release)) {
     const what = `slurmd ${here} is incompatible with slurmctld ${there} on ${controller.name}`;
-    const fix = `install SLURM ${wanted} here, then run "systemctl restart node-agent"`;
+    const fix = `install SLURM ${wanted} on this machine, then run "systemctl restart node-agent"`;
     const mismatch = new ServiceError('version-mismatch', true, `${what}: ${fix}`);
     return failure('slurmd', 'the SLURM versions are incompatible', mismatch);
   }
