@@ -26,8 +26,8 @@ export function isLoopbackAddress(ip: string): boolean {
 }
 
 /**
- * Returns whether an agent bound to `boundIp` accepts peers at `ip`. An agent on a tailnet or loopback address accepts only peers from the
- * same network.
+ * Returns whether an agent bound to `boundIp` accepts connections from `ip`. An agent on a tailnet or loopback address accepts only peers
+ * from the same network.
  */
 export function mayConnect(boundIp: string, ip: string): boolean {
   for (const range of [tailnetRange, loopback]) if (isWithin(range, boundIp)) return isWithin(range, ip);

@@ -63,7 +63,7 @@ export class Agent {
     electionQueue.start(this.#electionEffects);
   }
 
-  /** Listens for peers and starts all parts. Rejects with a StartError if it cannot listen. */
+  /** Listens for peers and starts all components. Rejects with a StartError if listening fails. */
   static async start(options: AgentOptions, environment: Environment, cores: Cores): Promise<Agent> {
     const { epoch, boot, name, address } = cores.membership.self();
     const agent = new Agent(options, environment, cores);
@@ -164,7 +164,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns the number of changes that the leader has yet to propose for the integrations, as far as this node knows. */
+  /** Returns this node's count of the integration changes that the leader has yet to propose. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }
@@ -192,8 +192,8 @@ export class Agent {
   }
 
   /**
-   * Moves this node to `address` (HOST:PORT) and announces it to the members. If the node cannot listen on this address, keeps the old
-   * address and rejects with a StartError.
+   * Starts listening on `address` (HOST:PORT) and announces the new address to the members. If listening fails, keeps the old address and
+   * rejects with a StartError.
    */
   async relocate(address: string): Promise<void> {
     await this.#context.environment.transport.move(address);

@@ -130,14 +130,14 @@ export function variableOf(name: string): string {
 }
 
 export interface ConfigInputs {
-  /** Settings file specified on the command line. If omitted, the default file is used if it exists. */
+  /** Settings file specified on the command line. Defaults to the standard settings file, which is optional. */
   readonly file: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Settings from the command line: dotted name, value and flag. */
   readonly flags: readonly { readonly name: string; readonly value: unknown; readonly flag: string }[];
 }
 
-/** Reads and validates all settings. @throws StartError with the setting, its source and the fix */
+/** Reads and validates all settings. @throws StartError that names the invalid setting, its source and the fix */
 export async function loadConfig({ file, environment, flags }: ConfigInputs): Promise<Config> {
   const given = new Map<string, { readonly value: unknown; readonly source: string }>();
   const put = (name: string, value: unknown, source: string) => {

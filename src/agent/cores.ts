@@ -1,5 +1,5 @@
-// Loads the membership core and the election core from disk. This happens before the agent starts, because the cluster keys and the
-// transport are created from their state, and the agent needs both.
+// Loads the membership core and the election core from disk. The cores load before the agent starts, because the agent needs the cluster
+// keys and the transport, which are created from the cores' state.
 import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
 import { nodeNameFrom } from '../election/command.ts';
 import { Election } from '../election/election.ts';
@@ -72,7 +72,7 @@ export class Cores {
 
 /**
  * SLURM and Kubernetes identify a member by its name, so the name cannot change.
- * @throws StartError if an operator has set a name that the member does not have
+ * @throws StartError if the configured name differs from the member's existing name
  */
 function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: ClusterState): void {
   const present = nodes[id]?.name;

@@ -22,7 +22,7 @@ export const reconcileSoonMs = 2000;
 export const settleMs = 2500;
 /** How long a single node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
 export const aloneSettleMs = 60_000;
-/** Time limit for the TCP connection, the TLS handshake and both Hello messages. Even a relayed connection needs less than this. */
+/** Time limit for the TCP connection, the TLS handshake and both Hello messages. Even a relayed connection completes within this time. */
 export const handshakeTimeoutMs = 5000;
 /** Overall handshake timeout for a peer that accepts TCP connections but is too busy to respond promptly. */
 export const handshakeBusyTimeoutMs = 20_000;
@@ -34,7 +34,7 @@ export const streamsBufferBytesMax = 32 * 1024 * 1024;
 export const streamBufferBytesMin = 64 * 1024;
 /** How long to wait after a stream ends to see whether gRPC also cancels it. This distinguishes a broken connection from a clean close by the peer. */
 export const streamEndMs = 50;
-/** How long this node waits for a peer to close its side of a stream before it closes the connection. */
+/** How long this node waits for a peer to close its side of a stream before closing the connection. */
 export const streamCloseMs = 1000;
 /** Lifetime of a node certificate. Nodes renew their certificates automatically, so this only limits how long a leaked key is useful. Certificates are backdated by the same amount, so that peers accept them even if their clocks are behind after booting. */
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
@@ -56,7 +56,7 @@ export const diskSlowHoldMs = 30_000;
 export const diskReserveBytes = 16 * 1024 * 1024;
 /** If the log disk has less free space than this, the node cannot be the leader. */
 export const diskLowBytes = 16 * 1024 * 1024;
-/** Free log disk space required before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
+/** Free space required on the log disk before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
 export const diskRecoveredBytes = 64 * 1024 * 1024;
 /** Free space needed to open the log, because LevelDB first writes its journal to a new table. */
 export const diskNeededBytes = 8 * 1024 * 1024;
@@ -74,7 +74,7 @@ export const handshakeShare = 0.25;
 export const handshakeSourcesMax = 4096;
 /** Maximum number of unauthenticated connections per address. */
 export const strangerSocketsMax = 16;
-/** Maximum number of open connections per member. A member needs one for its stream, one for requests and one for each service whose state it replicates. */
+/** Maximum number of open connections per member. A member needs one connection for its stream, one for requests and one for each service whose state it replicates. */
 export const memberSocketsMax = 8;
 /** Maximum number of concurrent requests per connection. An agent needs only a few. */
 export const callsPerConnectionMax = 32;
@@ -82,7 +82,7 @@ export const callsPerConnectionMax = 32;
 export const peerCallIdleMs = 60_000;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
-/** Maximum time to wait for a moved role to start on its new node. The old node must first stop the service, and the new node must install the state copy. */
+/** Maximum time to wait for a moved role to start on its new node. The previous holder must first stop the service, and the new holder must install the state copy. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
@@ -106,7 +106,7 @@ export const whoisCacheMs = 2000;
 export const whoisRememberedMax = 4096;
 /** Retry interval when the agent cannot listen on the machine's new tailnet address. */
 export const moveRetryMs = 2000;
-/** Time reserved for sending the response before the client's deadline when the agent is waiting for a service to apply new settings. */
+/** How long before the client's deadline the agent stops waiting for a service to apply new settings. This leaves time to send the response. */
 export const responseMarginMs = 3000;
 /** Maximum time to wait for a service to apply new settings if the client has no timeout. */
 export const settingsFollowedMsMax = 600_000;
@@ -134,11 +134,11 @@ export const httpRequestTimeoutMs = 3000;
 export const httpHeaderBytesMax = 4 * 1024;
 /** Maximum number of open HTTP connections. This is enough for a few Prometheus servers and users. */
 export const httpConnectionsMax = 32;
-/** Time without a direct response after which a monitored member is shown as silent, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
+/** How long a monitored member can go without responding directly before it is shown as silent, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
 export const directSilenceMs = 6000;
 /** How long the holder of an exclusive role waits for a new state before telling a standby that nothing has changed. */
 export const stateLongPollMs = 1000;
-/** Idle timeout for the connection between a standby and the role holder. Without it, a connection to a crashed machine would stay open. */
+/** Idle timeout for the connection between a standby and the role holder. Without this timeout, a connection to a crashed machine would stay open. */
 export const stateSilenceMs = 4000;
 /** Initial delay before a standby reconnects to the role holder. The delay doubles with each attempt. */
 export const stateRetryMs = 100;
@@ -156,11 +156,11 @@ export const contentSilenceMs = 10_000;
 export const releaseAckMs = 1000;
 /** How long a removed node stays connected, so that it learns of its removal and shuts down cleanly. */
 export const removalNoticeMs = 500;
-/** Maximum number of pending cluster keys that a node stores. Multiple keys are pending only if several operators rotate the key at the same time. */
+/** Maximum number of pending cluster keys that a node stores. Multiple keys are pending only if several operators rotate the key concurrently. */
 export const nextKeysMax = 4;
 /** Timeout for fetching the cluster key from a peer. The cluster may first need to record that a ticket was used. */
 export const keyRequestTimeoutMs = 15_000;
-/** Maximum number of old cluster keys that the cluster remembers. A member that was offline during a key rotation can rejoin only if its old key is among them. */
+/** Maximum number of old cluster keys that the cluster remembers. A member that was offline during a key rotation can rejoin only if the cluster still remembers its key. */
 export const formerKeysMax = 256;
 /** Retry interval for fetching a missing cluster key. */
 export const keyRetryMs = 2000;
@@ -170,7 +170,7 @@ export const keyPollMs = 200;
 export const keyTrialMs = 60_000;
 /** Maximum time to wait for another member to replace the only voter. This takes one configuration change and an election. */
 export const voterReplacedMs = 10_000;
-/** How long a node tries to notify the other process before exiting because of a duplicate identity. This is enough for one handshake. */
+/** How long a node that detects a duplicate identity tries to notify the conflicting process before exiting. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
 /** Maximum number of open connections per address. A machine normally runs one agent, but tests run many. */
 export const addressSocketsMax = 256;

@@ -26,7 +26,7 @@ withSettings(program.command('start'))
   .action(async flags => {
     const { start } = await import('./commands/start.ts');
     process.exitCode = await start(await configOf(flags));
-    // Otherwise, a stream that a peer has not closed could keep the process running.
+    // Exit explicitly, because a stream that a peer has not closed could keep the process running.
     await endProcess();
   });
 

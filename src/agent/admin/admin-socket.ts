@@ -37,7 +37,7 @@ export async function clearAdminSocket(path: string): Promise<void> {
 
 /**
  * Listens on the unix socket `path`, which only its owner can open. Call `clearAdminSocket` first. Returns a function that stops the server.
- * @throws StartError if the agent cannot listen there
+ * @throws StartError if the agent cannot listen on `path`
  */
 export async function serveAdmin(admin: AdminContext, path: string): Promise<() => void> {
   const server = new Server();

@@ -59,7 +59,7 @@ export function restoreOf(
   bound: readonly string[] = [],
   refused: Readonly<Record<string, string>> = {},
 ): { readonly command: Extract<Command, { kind: 'restore' }>; readonly changes: readonly string[] } {
-  // Never overwrite a secret, because the secret in the backup is older and may have been replaced after a leak.
+  // Never overwrite an existing secret: the backed-up value is older and may have been rotated after a leak.
   const secrets = Object.entries(kept.secrets).filter(
     ([name]) => !bound.includes(name) && !Object.hasOwn(present.secrets, name),
   );
@@ -96,7 +96,7 @@ export function restoreOf(
   };
 }
 
-/** Returns a backup with all changes that were committed before the call. */
+/** Returns a backup that includes every change committed before the call. */
 export const backup: Handler<'Backup'> = async admin => {
   const { agent } = admin;
   const { index, refused } = await confirmed(admin);
@@ -129,7 +129,7 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
     const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
     if (!isChanged) continue;
     if (!backedUp) {
-      // Reverting to the defaults would, for example, delete all users.
+      // Keep the current settings, because reverting to the defaults could, for example, delete all users.
       refused[name] = 'the backup has no settings for this service';
       continue;
     }

@@ -12,7 +12,7 @@ export interface Caller {
   readonly account: string;
 }
 
-/** ClusterOS itself, when it changes the cluster state without an operator. */
+/** The caller for changes that ClusterOS makes automatically. */
 export const noCaller: Caller = { name: '', grantee: '', role: 'administrator', account: '' };
 
 /** @throws Refusal if the caller does not have at least the role `needed` */

@@ -44,7 +44,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
     id: keyIdOf(key),
     from: clusterKey?.id ?? '',
     former: sealerFrom(key, count => agent.secretBytes(count)).seal(former),
-    // Keep a secret unchanged if it cannot be decrypted.
+    // Leave a secret unchanged if it cannot be decrypted.
     secrets: Object.fromEntries(
       Object.values(secrets).map(sealed => [sealed, resealed(sealed, keys, key) ?? sealed] as const),
     ),
@@ -106,7 +106,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
       throw new KeyRefusal(
         'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
       );
-    // Reject an invalid ticket here, so that it does not cause a log entry.
+    // Reject an invalid ticket here, so that it does not create a log entry.
     if (ticket.untilMs <= agent.wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
     if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
     const command = { kind: 'use-ticket' as const, ticket: keyId, node, atMs: Math.round(agent.wallMs) };

@@ -1,5 +1,5 @@
-// Forwards operator commands to the leader. Any agent accepts these commands. Each command has a session, so that it takes effect only
-// once, even if it is retried with a new leader.
+// Forwards operator commands to the leader. Any agent accepts these commands. Each command carries a session, so it takes effect only once
+// even if it is retried with a new leader.
 import { randomUUID } from 'node:crypto';
 import { type OperatorCommand, operatorCommandFrom } from '../../election/command.ts';
 import type { MemberRecord } from '../../membership/member.ts';
@@ -28,11 +28,11 @@ export const refusalTexts = {
   removed: 'the node was removed from the cluster, and its ID cannot join again',
 } as const;
 
-/** Refusals after which the next leader may still commit the command. */
+/** Refusals that leave the outcome unknown, because the next leader may still commit the command. */
 const doubtful = ['leadership-lost', 'timed-out', 'unreachable'];
 
 /**
- * Sends a command to the leader, and resolves once it is committed and this node has applied it. Retries while leadership changes.
+ * Sends a command to the leader, and resolves once it is committed and this node has applied it. Retries during a leadership change.
  * @param client id of the operator's request. Together with `seq`, this id ensures that a retried command takes effect only once
  * @throws Refusal when the command is rejected, or not committed within `decisionTimeoutMs`
  */
@@ -92,7 +92,7 @@ export function peerNamed(agent: Agent, id: string): PeerAddress {
   return { id, address: agent.record(id)?.address ?? '' };
 }
 
-/** Returns the member with this name or id. @throws Refusal if there is none */
+/** Returns the member with this name or id. @throws Refusal if no member matches */
 export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string): MemberRecord {
   const named = agent.records().filter(({ id }) => id === name || agent.nameOf(id) === name);
   // Prefer a current member to a removed member with the same name.

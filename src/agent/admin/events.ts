@@ -46,7 +46,7 @@ export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
       ? agent.events.recent()
       : (agent.state.history ?? []);
     if (call.writableNeedDrain || stored.at(-1) === last) return;
-    // The last entry is missing if the state was replaced with a snapshot from another node.
+    // `last` is no longer in the list if a snapshot from another node has replaced the state.
     const at = last ? stored.lastIndexOf(last) : -1;
     for (const event of stored.slice(at + 1))
       if (at >= 0 || event.atMs >= fromMs) call.write(wireEvent(event));

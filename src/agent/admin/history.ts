@@ -1,5 +1,5 @@
-// Adds events to the cluster history, so that they survive restarts. Only the leader does this, because otherwise each event would be
-// recorded several times. Operator commands are not recorded here: the cluster state adds them itself (election/history.ts).
+// Adds events to the cluster history, so that they survive restarts. Only the leader records events, to avoid duplicates. Operator commands
+// are not recorded here: the cluster state adds them itself (election/history.ts).
 import { randomUUID } from 'node:crypto';
 import type { RecordedEvent } from '../../election/command.ts';
 import { recordedEventsMax } from '../../election/limits.ts';
@@ -37,7 +37,7 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
 ]);
 
 /**
- * Starts recording the events that this node reports while it is the leader. Waits briefly before each command, so that all events from one
+ * Starts recording the events that this node reports while it is the leader. Waits briefly before each write, so that all events from one
  * failure are batched together.
  */
 export function recordHistory(agent: Agent): void {

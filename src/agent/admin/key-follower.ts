@@ -33,7 +33,7 @@ export class KeyFollower {
     if (keys.isOnTrial) {
       // This node asks all its peers at once, so several of them may send the key.
       if (keys.id === keyIdOf(key)) return;
-      // This peer does not use the key that this node is trying, so return to this node's own key for the next attempt.
+      // This peer's key differs from the trial key, so revert to the stored key for the next attempt.
       this.#revert();
       throw new Error('two peers offered different cluster keys');
     }
@@ -88,7 +88,7 @@ export class KeyFollower {
       await this.#switchTo(next);
       agent.events.report('key.changed', 'this node now uses the new cluster key');
     }
-    // Do not ask while there is no leader, because this node's cluster state may be outdated and contain the ID of an old key.
+    // Do not request the key while there is no leader, because this node's cluster state may be stale and refer to an old key.
     else if (hasLeader) await this.#ask();
   }
 

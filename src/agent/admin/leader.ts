@@ -6,7 +6,7 @@ import { checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { rejected, unavailable } from './refusal.ts';
 
-/** Returns the leader, and whether a majority has just confirmed it. @throws Refusal when there is no leader */
+/** Returns the leader and whether a majority has just confirmed its leadership. @throws Refusal when there is no leader */
 export const showLeader: Handler<'Leader'> = async admin => {
   const { agent } = admin;
   const { leader, role } = agent.leadership;

@@ -13,7 +13,7 @@ import { invalid, Refusal, rejected, unavailable } from './refusal.ts';
 import { memberOf } from './replies.ts';
 
 /**
- * Returns a member and its links to the peers that monitor it. Queries the member and these peers in parallel, and waits at most
+ * Returns a member and its links to the peers that monitor it. Queries the member and its peers in parallel, waiting at most
  * `linkTimeoutMs`.
  */
 export const showMember: Handler<'ShowMember'> = async (admin, request) => {
@@ -110,7 +110,7 @@ async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> 
   );
 }
 
-/** Prevents services from starting new work on a member. With `requeue`, its running work restarts on other members after a delay. */
+/** Prevents services from starting new work on a member. With `requeue`, running work restarts on other members after a delay. */
 export const drainMember: Handler<'DrainMember'> = async (
   admin,
   { member, reason, requeue, requeueAfterMs },
@@ -133,7 +133,7 @@ export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) =
   return { id, name: agent.nameOf(id) };
 };
 
-/** Turns approval on or off if `mode` is set, and approves `member` if it is set. */
+/** Turns approval on or off (`mode`), approves a machine (`member`), or both. */
 export const changeApproval: Handler<'Approval'> = async (admin, { mode, member }) => {
   const { agent } = admin;
   if (!['', 'on', 'off'].includes(mode)) throw invalid('bad-request', 'invalid mode: use on or off');

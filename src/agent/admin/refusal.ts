@@ -23,5 +23,5 @@ export const denied = (text: string) => new Refusal(status.PERMISSION_DENIED, 'n
 /** The request is not allowed in the current cluster state. */
 export const rejected = (reason: string, text: string) =>
   new Refusal(status.FAILED_PRECONDITION, reason, text);
-/** A retry may succeed. */
+/** The request failed temporarily, so a retry may succeed. */
 export const unavailable = (reason: string, text: string) => new Refusal(status.UNAVAILABLE, reason, text);

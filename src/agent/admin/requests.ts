@@ -32,7 +32,7 @@ import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 import { cancelJob } from './workload.ts';
 
 /**
- * The required role and the handler for each request. A viewer can only read, and cancel their own jobs. An operator can also move work
+ * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
  * between machines. Requests that change members, settings or keys, or that return a secret, require an administrator.
  */
 export const requests: {
@@ -110,7 +110,7 @@ export function adminHandlers(
   const handlerOf = (method: string) => async (call: AdminCall, answer?: sendUnaryData<unknown>) => {
     try {
       const all = { ...admin, caller: await callerOf(call) };
-      // The caller has disconnected, so nothing would end a watch that starts now.
+      // The caller has already disconnected, so a watch started now would never end.
       if (call.cancelled) return;
       const request = answer ? [call.request, Number(call.getDeadline())] : [call];
       const reply = await answerTo(all, method as AdminMethod, ...request);

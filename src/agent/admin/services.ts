@@ -60,7 +60,7 @@ export const showService: Handler<'ShowService'> = async (admin, { service }) =>
   };
   const parts = agent
     .records()
-    // A removed member's record still contains its last report.
+    // Skip removed members, whose records still contain their last reports.
     .filter(({ id }) => !agent.isRemoved(id))
     .flatMap(record =>
       record.services
@@ -230,7 +230,7 @@ export const forgetService: Handler<'ForgetService'> = async (admin, { service }
   return {};
 };
 
-/** Saves a service's records in the cluster state. Resolves with false if the leader did not commit them. It is safe to retry. */
+/** Saves a service's records in the cluster state. Resolves with false if the records were not committed. Safe to retry. */
 export async function saveRecords(
   admin: AdminContext,
   service: string,

@@ -27,7 +27,7 @@ const shape = z.strictObject({
     .refine(isPrivateWay, 'must use https, because plain http exposes the secret'),
 });
 
-/** Stores the OAuth client, or removes it when `id` is empty. @throws Refusal with the reason, but never with the secret */
+/** Stores the OAuth client, or removes it when `id` is empty. @throws Refusal, whose message never contains the secret */
 export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
   admin,
   { id, secret, tags, apiUrl },
@@ -46,7 +46,7 @@ export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
   return {};
 };
 
-/** Creates an auth key with the stored OAuth client. @throws Refusal with the fix */
+/** Creates an auth key with the stored OAuth client. @throws Refusal that explains the fix */
 export const createTailnetKey: Handler<'CreateTailnetKey'> = async (
   { agent },
   { lifeS, tags, description },

@@ -21,8 +21,8 @@ export async function foundingMarker(dataDir: string): Promise<string | undefine
 }
 
 /**
- * Prepares the data folder. With `found`, the next start creates a new cluster, unless a peer already belongs to one. Returns the output
- * text.
+ * Prepares the data folder. With `found`, the next start creates a new cluster, unless a peer already belongs to one. Returns the text to
+ * print.
  */
 export async function init({ values }: Config, found: boolean): Promise<string> {
   const { dataDir, name } = values;

@@ -59,7 +59,7 @@ function allIntegrations({ values }: Config, { copies, wallMs, admin }: AgentPar
   ];
 }
 
-/** Returns the integrations that are not disabled. @throws StartError if a required one is not installed */
+/** Returns the integrations that are not disabled. @throws StartError if a required integration is not installed */
 export async function enabledIntegrations(config: Config, parts: AgentParts): Promise<Integration[]> {
   const integrations: Integration[] = [];
   for (const integration of allIntegrations(config, parts)) {

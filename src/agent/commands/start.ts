@@ -50,7 +50,7 @@ const clocks = { nowMs, wallMs, setTimer } as const;
 const secretBytes = (count: number) => new Uint8Array(randomBytes(count));
 const random = () => randomBytes(6).readUIntBE(0, 6) / 2 ** 48;
 
-/** The parts of an agent that has started. */
+/** The components of a running agent. */
 interface Started {
   readonly admin: AdminContext;
   readonly transport: GrpcPeerTransport;
@@ -70,7 +70,7 @@ export async function start(config: Config): Promise<number> {
   const signal = new Promise<NodeJS.Signals>(resolve => {
     for (const each of ['SIGTERM', 'SIGINT'] as const) process.once(each, resolve);
   });
-  // The agent is built from the integrations and the transport, and both of them send requests to the agent. They wait for this promise.
+  // The integrations and the transport are created before the agent but send requests to it, so they wait for this promise.
   const { promise: started, resolve: onStarted } = Promise.withResolvers<Started>();
   const whenAdmin = started.then(({ admin }) => admin);
   const copies = await openCopies(values.dataDir, { admin: whenAdmin, log, clocks });
@@ -114,7 +114,7 @@ export async function start(config: Config): Promise<number> {
   await agent.stop();
   await copies.close();
   admin.peers.close();
-  // Close the admin API after the agent, so that `clusterctl events --watch` still shows the stop.
+  // Close the admin API after the agent, so that `clusterctl events --watch` still shows the shutdown event.
   for (const close of [closeAdmin, closePages, closeHttp]) close();
   clearTimeout(limit);
   return exitCode.done;
@@ -126,7 +126,7 @@ interface AgentInputs {
   readonly started: Promise<Started>;
 }
 
-/** Creates the cores, the keys, the transport and the agent, in this order, and starts listening for peers. @throws StartError */
+/** Creates the cores, the keys, the transport and the agent, in that order, then starts listening for peers. @throws StartError */
 async function startAgent(
   config: Config,
   { identity, keyFiles, tagStore, logStore, logDisk, tableStore, host }: Node,
@@ -186,7 +186,7 @@ async function closeAfter(error: unknown, dataDir: string, transport: GrpcPeerTr
   if (error instanceof IdentityConflict) {
     // systemd restarts the agent, so write a marker that makes the next start fail. Otherwise, the conflict would recur.
     await writeDurably(conflictMarker(dataDir), `${error.message}\n`);
-    // Notify the other process that uses this node's identity. Otherwise, it could mistake this process for an earlier boot of the same node.
+    // Notify the other process with this identity. Otherwise, it could mistake this process for an earlier boot of the same node.
     if (error.address !== '') {
       transport.dial(error.address);
       await new Promise(resolve => setTimeout(resolve, duplicateNoticeMs));
@@ -223,14 +223,14 @@ async function findAddress(config: Config, { log, host }: Node, onStage: (text: 
   const { values, sources } = config;
   const tailnet = await detectTailnet(config, host, clocks);
   tailnet?.start();
-  /** Whether this node listens on its tailnet address, even after that address changes. */
+  /** Whether this node listens on its tailnet address and rebinds when that address changes. */
   const follows = sources.bind === 'default';
   const bind =
     tailnet && follows ? addressOf(await waitForAddress(tailnet, log, onStage), peerPort) : values.bind;
   return { bind, follows, tailnet };
 }
 
-/** Creates a logger that writes one line of JSON for each event to stdout. */
+/** Creates a logger that writes each event to stdout as one line of JSON. */
 function openLog(node: string): Logger {
   return pino({
     base: { node },
@@ -265,7 +265,7 @@ function setTimer(delayMs: number, run: () => void): () => void {
 const conflictMarker = (dataDir: string) => join(dataDir, 'identity-conflict');
 
 /**
- * Fails if the previous run stopped because of a duplicate identity, and the operator has not removed the marker since then.
+ * Fails if the previous run stopped because of a duplicate identity and the operator has not removed the marker file.
  * @throws StartError
  */
 async function refuseAfterConflict(dataDir: string): Promise<void> {

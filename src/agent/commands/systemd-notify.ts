@@ -18,7 +18,7 @@ export function systemdNotifierFrom(
 ): SystemdNotifier {
   let hasProblem = false;
   let isClosed = false;
-  /** @param again retry until systemd has received the message */
+  /** @param again whether to retry until systemd has received the message */
   const notify = (word: string, again = false) => {
     // systemd did not start this process.
     if (!NOTIFY_SOCKET) return;

@@ -10,7 +10,7 @@ import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
 export type AgentInputs = Pick<AdminClient, 'status' | 'members' | 'leader'>;
 
-/** @param status the agent's response, or the error */
+/** @param status the agent's response, or the error if the request failed */
 export function agentFinding(status: StatusReply__Output | AdminError): Finding {
   if (!(status instanceof AdminError))
     return ok('agent', `${status.name} is running version ${status.version}`);

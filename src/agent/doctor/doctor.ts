@@ -52,8 +52,8 @@ async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator
     yield await kubernetesFinding(machine.host, own);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;
-    // Another program on the agent's port prevents the agent from starting, so report it first. Skip this check if the agent hangs, because
-    // the agent itself then occupies the port.
+    // Another program on the agent's port prevents the agent from starting, so check the port first. Skip this check if the agent is hung,
+    // because the agent itself then holds the port.
     const ip = machine.bindIsSet ? undefined : stage?.addresses[0];
     if (error.reason === 'no-agent')
       yield await portFinding(machine.host, ip ? addressOf(ip, peerPort) : machine.bind, false);

@@ -119,7 +119,7 @@ function failedCheck({ name }: Stage): string {
   return ['no-address', 'ready'].includes(name) ? '' : 'login';
 }
 
-/** Checks whether tailscaled is running, whether this machine is signed in, and whether it has the agent's address. */
+/** Checks that tailscaled is running, that this machine is signed in, and that the agent's address belongs to this machine. */
 export function* tailnetFindings(machine: MachineInputs, stage: Stage | undefined): Generator<Finding> {
   for (const [check, text] of [
     ['tailscaled', 'tailscaled is running'],

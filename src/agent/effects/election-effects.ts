@@ -47,7 +47,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
     this.#diskWatch.close();
   }
 
-  /** Tells the membership core which streams Raft needs, and which members must stay in the member table. */
+  /** Tells the membership core which streams Raft needs and which members must stay in the member table. */
   hold(): void {
     const { options, consensus, membershipQueue } = this.#context;
     const self = options.id;
@@ -87,7 +87,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
       case 'expelled':
         log.report('agent.expelled', effect.text, { fields: { reason: effect.reason } });
         if (effect.reason === 'removed') await this.#reconciler.withdraw();
-        // A restart does not help.
+        // Exit with `denied`, so that systemd does not restart the agent. A restart would not help.
         onFatal(new StartError(effect.text, exitCode.denied));
         break;
       case 'send':
@@ -173,7 +173,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
     this.#describe(clusterDescription(this.#context.consensus.state));
   }
 
-  /** Reports the new voters. A joint configuration is only a transition and is not reported. */
+  /** Reports the new voters. Joint configurations are transitional and are not reported. */
   #reportVoters({ voters, outgoing }: Configuration): void {
     const { log, nameOf } = this.#context;
     const names = voters.map(nameOf).sort().join(', ');
@@ -183,7 +183,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
   }
 
   /**
-   * Disconnects a removed node after a delay. During the delay, the node receives the log entry about its removal and shuts down cleanly.
+   * Disconnects a removed node after a delay. During the delay, the node receives the log entry for its removal and shuts down cleanly.
    */
   #disconnect(id: string): void {
     const { environment, membership, membershipQueue } = this.#context;

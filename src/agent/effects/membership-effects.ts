@@ -1,5 +1,5 @@
-// Performs the effects of the membership core on the network and the saved member table. Forwards changes to the election, the services and
-// the event log.
+// Performs the effects of the membership core on the network and the saved member table. Forwards changes to the election core, the
+// services and the event log.
 import type { MemberAdvice } from '../../election/messages.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
@@ -37,7 +37,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     this.#context.changes.notify();
   }
 
-  /** Sends the current members to the election if they have changed. */
+  /** Sends the member list to the election core if the list has changed. */
   advise(): void {
     const { membership, electionQueue } = this.#context;
     const { awaitsStrangers } = membership;
@@ -121,14 +121,14 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     // Reconcilers may be waiting for this change.
     if (isDead !== wasDead || this.#hasHolderReportChanged(before, after)) this.#reconciler.poke();
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
-    // For this node itself, report only changes to its services.
+    // For the local node, report only service changes.
     else if (before)
       reportMember(log, { ...before, state: after.state, epoch: after.epoch }, after, consensus.state);
   }
 
   /**
-   * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because they come from its
-   * reconcilers and reacting to them would cause a loop.
+   * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because its reconcilers
+   * produce those reports and would trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;
@@ -159,7 +159,7 @@ const handicaps: Readonly<Record<string, string>> = {
   'link=relayed': 'relayed',
 };
 
-/** Converts a member record into the advice that the election uses to admit nodes and choose voters. */
+/** Converts a member record into the advice that the election core uses to admit nodes and choose voters. */
 function adviceFrom(record: MemberRecord): MemberAdvice {
   const { id, name, address, state, clusterId, clusterSize, tags, level, formerClusters, capabilities } =
     record;

@@ -1,11 +1,11 @@
 // Writes changed member records to the table store in batches. The table is only a cache. A failed write is retried later. If the agent
-// stops before the retry, the only cost is a slower next start.
+// stops before the retry, the only cost is that the next start is slower.
 import type { MemberRecord } from '../../membership/member.ts';
 import { tableRetryMs, tableWriteDelayMs } from '../limits.ts';
 import type { Environment } from '../runtime/environment.ts';
 
 export interface TableWriter {
-  /** Schedules a record for writing; undefined deletes the member. */
+  /** Schedules a record for writing. Passing undefined deletes the member's record. */
   put(id: string, record: MemberRecord | undefined): void;
   close(): Promise<void>;
 }

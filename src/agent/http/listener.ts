@@ -19,7 +19,7 @@ export interface Page {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Handles a request. Resolves with undefined if the function itself sends the response, for example as a stream. */
+/** Handles a request. Resolves with undefined if the handler sends the response itself, for example as a stream. */
 export type Answer = (request: IncomingMessage, response: ServerResponse) => Promise<Page | undefined>;
 
 /**
@@ -41,7 +41,7 @@ export function httpServer(routes: Routes | Promise<Routes>): Server {
       connectionsCheckingInterval: httpRequestTimeoutMs,
     },
     async (request, response) => {
-      // The request has arrived. Allow more time for the response, because some responses depend on other members.
+      // Extend the timeout now that the request has arrived, because some responses depend on other members.
       request.socket.setTimeout(httpAnswerTimeoutMs);
       try {
         const page = await answerTo(request, response, await routes);

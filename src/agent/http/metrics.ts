@@ -8,10 +8,10 @@ import type { Agent } from '../agent.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
 import type { StateCopies } from '../replication/state-copies.ts';
 
-/** @param suffix part of the sample's name in a histogram */
+/** @param suffix appended to the metric name for histogram samples */
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number, suffix?: string];
 
-/** Names that end with `_total` are counters. A metric has one value, or one for each combination of labels. */
+/** Names that end with `_total` are counters. A metric has one value, or one per label combination. */
 export type Metric = readonly [name: string, help: string, value: number | readonly Sample[]];
 
 /** Formats metrics for Prometheus (text format 0.0.4). */

@@ -1,4 +1,4 @@
-// Sends the cluster state to open web pages. Collects it once for all pages, and only while a page is open.
+// Sends the cluster state to open web pages. Collects the state once for all pages, and only while a page is open.
 import type { ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
@@ -19,7 +19,7 @@ export class OverviewFeed {
     this.#message = reused(overviewIntervalMs, () =>
       this.#collect().then(
         overview => `data: ${JSON.stringify(overview)}\n\n`,
-        // The browser ignores comments. The page then reports that its data is out of date.
+        // Send an event stream comment, which the browser ignores. The page then reports that its data is out of date.
         () => ': the agent could not collect the data\n\n',
       ),
     );

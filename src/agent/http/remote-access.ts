@@ -28,7 +28,7 @@ import { httpServer, type Routes } from './listener.ts';
 export interface RemoteAccessOptions {
   readonly admin: AdminContext;
   readonly tailnet: Pick<TailnetWatcher, 'ip' | 'ownerOf'>;
-  /** Returns the pages for callers that `callerOf` identifies. */
+  /** Returns the page routes, which use `callerOf` to identify each caller. */
   readonly routes: (callerOf: (request: IncomingMessage) => Promise<Caller>) => Routes;
 }
 
@@ -54,7 +54,7 @@ export class RemoteAccess {
     this.#open?.close();
   }
 
-  /** Identifies the caller at a tailnet address. @throws Refusal if they have no access */
+  /** Identifies the caller at a tailnet address. @throws Refusal if the caller has no access */
   async callerAt(ip: string): Promise<Caller> {
     const { tailnet, admin } = this.#options;
     const { agent } = admin;
@@ -111,7 +111,7 @@ export class RemoteAccess {
 
   async #listen(ip: string): Promise<Open> {
     const callerOf = (remote = '') => this.callerAt(remote);
-    /** The position of the caller's role in `accessRoles`; -1 without access. */
+    /** The position of the caller's role in `accessRoles`; -1 if the caller has no access. */
     const rankOf = (remote: string | undefined) =>
       callerOf(remote).then(
         ({ role }) => accessRoles.indexOf(role),
@@ -120,7 +120,7 @@ export class RemoteAccess {
     const http = httpServer(this.#options.routes(({ socket }) => callerOf(socket.remoteAddress)));
     const handlers = adminHandlers(this.#options.admin, call => callerOf(hostOf(call.getPeer())));
     const allowed = new Server();
-    // gRPC buffers a request before the agent checks the caller, so callers without access can send only small requests.
+    // gRPC buffers a request before the agent checks the caller, so limit the request size for callers without access.
     const refused = new Server({
       'grpc.max_receive_message_length': refusedMessageBytesMax,
       'grpc.max_concurrent_streams': 1,

@@ -1,5 +1,5 @@
-// The agent's HTTP routes. Another site can make a browser send requests, so the agent checks the host name of each request (against DNS
-// rebinding), and the content type of each change (against cross-site request forgery).
+// The agent's HTTP routes. Another site can make a browser send requests, so the agent checks the host name of each request to prevent DNS
+// rebinding, and the content type of each write to prevent cross-site request forgery.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
@@ -18,7 +18,7 @@ export interface Site {
   readonly admin: AdminContext;
   readonly feed: OverviewFeed;
   readonly metrics: () => Promise<readonly Metric[]>;
-  /** Identifies the sender of the request. Rejects with a Refusal if they have no access. */
+  /** Identifies the sender of the request. Rejects with a Refusal if the sender has no access. */
   readonly callerOf: (request: IncomingMessage) => Promise<Caller>;
 }
 
@@ -100,7 +100,7 @@ const httpStatuses: Readonly<Record<number, number>> = {
   [status.UNAVAILABLE]: 503,
 };
 
-/** Another site can make its own name resolve to this machine, but it cannot use an IP address, a name without a domain, or ts.net. */
+/** Another site can make its own name resolve to this machine, but it cannot use an IP address, an unqualified name or a ts.net name. */
 function isOwnName(host: string): boolean {
   const name = host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
   return isIP(name) !== 0 || /^[\w-]+$/.test(name) || /\.ts\.net$/.test(name);

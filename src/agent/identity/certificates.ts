@@ -14,7 +14,7 @@ import { type Identity, privateKeyFrom } from './identity.ts';
 
 const algorithm = { name: 'Ed25519' };
 // The CA certificate never expires, because it must last as long as the cluster key. It is valid from 1970, because a machine's clock may
-// start at that date.
+// be reset to that year at boot.
 const authorityFrom = new Date('1970-01-01T00:00:00Z');
 const authorityUntil = new Date('9999-12-31T23:59:59Z');
 

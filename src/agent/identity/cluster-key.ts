@@ -15,7 +15,7 @@ export interface KeyFile {
 
 /**
  * Reads the cluster key or the ticket from `path`.
- * @throws StartError with the file and the fix if the file is missing, readable by others, or not 32 bytes in base64
+ * @throws StartError if the file is missing, readable by others, or not 32 bytes in base64
  */
 export async function readClusterKey(path: string): Promise<KeyFile> {
   let mode: number;

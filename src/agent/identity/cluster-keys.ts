@@ -1,5 +1,5 @@
-// Manages the cluster keys that this node knows. A peer with the current key may use the whole protocol. A peer with an old key or a ticket
-// can only fetch the current key.
+// Manages the cluster keys that this node knows. A peer with the current key has full access. A peer with an old key or a ticket can only
+// fetch the current key.
 import { createHmac, hkdfSync } from 'node:crypto';
 import type { ClusterState } from '../../election/cluster-state.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
@@ -24,7 +24,7 @@ export interface StoredKeys {
   readonly current: Uint8Array;
   /** The old keys, newest first. */
   readonly former: readonly Uint8Array[];
-  /** New keys that the cluster may switch to. */
+  /** Pending keys that the cluster may switch to. */
   readonly next: readonly Uint8Array[];
 }
 
@@ -42,11 +42,11 @@ export class ClusterKeys implements Sealer {
   #stored: StoredKeys;
   #isTicket: boolean;
   #isConfirmed: boolean;
-  /** A key that a peer gave to this node. This node saves the key only after the cluster state confirms it. */
+  /** A trial key received from a peer. It is saved only after the cluster state confirms it. */
   #trial: Uint8Array | undefined;
   readonly #cluster: { readonly state: KeyState };
 
-  /** @param cluster has the replicated state, which contains the old keys and the tickets */
+  /** @param cluster provides the replicated state, which contains the old keys and the tickets */
   constructor(options: KeysOptions, cluster: { readonly state: KeyState }) {
     const { current, former = [], next = [], isTicket = false, isConfirmed = false, save } = options;
     this.#cluster = cluster;
@@ -70,7 +70,7 @@ export class ClusterKeys implements Sealer {
   get hasTicket(): boolean {
     return this.#isTicket;
   }
-  /** True while this node has only a ticket, and can do nothing but fetch the cluster key. */
+  /** True while this node has only a ticket and can do nothing but fetch the cluster key. */
   get isTicket(): boolean {
     return this.#isTicket && !this.isOnTrial;
   }
@@ -110,12 +110,12 @@ export class ClusterKeys implements Sealer {
   }
 
   /**
-   * Returns the key `id` with which a peer wants to connect, and whether the key allows the whole protocol. Undefined if this node does not
-   * accept the key.
+   * Looks up the key `id` that a connecting peer requested. Returns the key and whether it grants full access, or undefined if this node
+   * does not accept it.
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;
-    // While a key is on trial, also accept the stored key, because other members that were offline at the same time still use it.
+    // While a key is on trial, also accept the stored key, because other members that missed the key rotation still use it.
     const { current, next } = this.#stored;
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);
@@ -138,7 +138,7 @@ export class ClusterKeys implements Sealer {
     });
   }
 
-  /** Returns the key `id` if it is the current key or a new key; otherwise undefined. */
+  /** Returns the key `id` if it is the current key or a pending key; otherwise undefined. */
   expected(id: string): Uint8Array | undefined {
     return [this.current, ...this.#stored.next].find(each => keyIdOf(each) === id);
   }
@@ -148,7 +148,7 @@ export class ClusterKeys implements Sealer {
       const id = keyIdOf(checked(key));
       const { current, former } = this.#stored;
       const others = [current, ...former].filter(each => keyIdOf(each) !== id);
-      // Forget the new keys, because a key that was never used must not become valid later.
+      // Discard the pending keys, because a key that was never used must not become valid later.
       await this.#store({ current: key, former: others.slice(0, formerKeysMax), next: [] });
       this.#isTicket = false;
       this.#isConfirmed = true;
@@ -166,7 +166,7 @@ export class ClusterKeys implements Sealer {
     this.#trial = checked(key);
   }
 
-  /** Ends the trial, because the cluster does not use the key. */
+  /** Ends the trial and reverts to the stored key. Call this if the cluster does not use the trial key. */
   revert(): void {
     this.#trial = undefined;
   }

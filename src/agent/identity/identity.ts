@@ -40,8 +40,8 @@ function idOf(raw: Uint8Array): string {
 }
 
 /**
- * Returns the node id that a certificate proves; empty if its key is not Ed25519, because an attacker could choose the last bytes of such a
- * key.
+ * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because an attacker could choose
+ * their last bytes.
  */
 export function idIn({ publicKey }: X509Certificate): string {
   return publicKey.asymmetricKeyType === 'ed25519' ? idOf(rawPublicKey(publicKey)) : '';
@@ -56,7 +56,7 @@ export function identityFrom(seed: Uint8Array): Identity {
 // An Ed25519 public key in SPKI is this prefix followed by the 32 raw bytes (RFC 8410).
 const spkiPrefix = Buffer.from('302a300506032b6570032100', 'hex');
 
-/** Signs member records with the node's key, and verifies them (Ed25519, RFC 8032). node:crypto is 50 times faster than tweetnacl. */
+/** Signs and verifies member records (Ed25519, RFC 8032). Uses node:crypto, which is 50 times faster than tweetnacl. */
 export function recordSignerOf({ privateKey, publicKey: own }: Identity): Seal {
   return {
     publicKey: rawPublicKey(own).toString('base64'),

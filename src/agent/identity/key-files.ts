@@ -20,7 +20,7 @@ export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataD
 /**
  * Opens the keys of this node. A key or ticket in `path` takes precedence if this node has never used it, because an operator put it there.
  * If `path` contains an old key, for example from a configuration tool, the current key replaces it.
- * @param onCopy called after an attempt to replace `path`, and if `path` is invalid
+ * @param onCopy called after an attempt to replace `path`, or when the file is invalid
  * @throws StartError if there is no valid key
  */
 export async function openKeyFiles(
@@ -36,7 +36,7 @@ export async function openKeyFiles(
   const save = async ({ current, former, next }: StoredKeys) => {
     const texts = { current: textOf(current), former: former.map(textOf), next: next.map(textOf) };
     await writeDurably(own, JSON.stringify(texts));
-    // While new keys are pending, the current key has not changed.
+    // Skip the copy while keys are pending, because the current key has not changed yet.
     if (next.length === 0) await copy(current);
   };
   const stored = await readJson(own, storedShape, 'start the agent again');

@@ -12,7 +12,7 @@ export class AcceptedSockets {
     const certificate = socket.getPeerX509Certificate();
     const id = certificate ? idIn(certificate) : '';
     const ofMember = this.ids().filter(each => each === id);
-    // One machine could use many identities.
+    // Also limit connections per address, because one machine could use many identities.
     const ofAddress = [...this.#ids.keys()].filter(each => each.remoteAddress === socket.remoteAddress);
     if (id === '' || ofMember.length >= memberSocketsMax || ofAddress.length >= addressSocketsMax) {
       socket.destroy();

@@ -64,7 +64,7 @@ export class PeerCalls {
     return (await this.#ask(peer, service.Tag, change)).tags;
   }
 
-  /** Asks whether a majority confirms `peer` as the leader, and from which log index a read is up to date. */
+  /** Asks whether a majority confirms `peer` as the leader, and returns the read index. */
   async confirm(peer: PeerAddress): Promise<Answer> {
     const { refused, index } = await this.#ask(peer, service.Confirm, {});
     return refused === '' ? { index } : { index: 0, refused };
@@ -99,7 +99,7 @@ export class PeerCalls {
     return this.ask(peer, name, question).catch(() => undefined);
   }
 
-  /** Like `ask`, for an operator's request. The response may take a long time. */
+  /** Like `ask`, but with a longer timeout for an operator's request. */
   callService(peer: PeerAddress, name: string, question: string): Promise<string> {
     return this.ask(peer, name, question, serviceCallTimeoutMs);
   }
@@ -128,9 +128,9 @@ export class PeerCalls {
           resolve(reply);
           return;
         }
-        // The connection may be broken, so open a new one for the next request. An earlier failure may already have done so.
+        // The connection may be broken, so discard it, unless an earlier failure already has. The next request reconnects.
         if (this.#connections.get(key)?.client === client) this.#end(key);
-        // gRPC's error message begins with the code.
+        // Use `details`, because gRPC prefixes `message` with the status code.
         reject(error && Object.assign(error, { message: error.details }));
       });
     });

@@ -1,4 +1,4 @@
-// Creates gRPC clients that connect to peers over mTLS, and reports the id that each peer proves in the handshake.
+// Creates gRPC clients that connect to peers over mTLS, and reports each peer's authenticated id.
 import { X509Certificate } from 'node:crypto';
 import { type ChannelCredentials, type ClientOptions, credentials } from '@grpc/grpc-js';
 import { v1 } from '../../api/proto.ts';

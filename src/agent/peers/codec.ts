@@ -28,7 +28,7 @@ export class FrameError extends Error {
 const textLengthMax = 512;
 const listLengthMax = 256;
 
-/** Returns `value`. @throws FrameError with `problem` if it is not valid */
+/** Returns `value` if `isValid` is true. @throws FrameError with `problem` otherwise */
 function checked<Value>(value: Value, isValid: boolean, problem: string): Value {
   if (!isValid) throw new FrameError(problem);
   return value;
@@ -111,7 +111,7 @@ export function decodeFrame(frame: Frame__Output): PeerMessage {
   const fields = Object.entries(content).map(([name, value]) => [name, fieldIn(name, value)]);
   const message = { kind, ...Object.fromEntries(fields) };
   checkOrder(message);
-  // Only election messages carry a cluster id, and they always do.
+  // Every election message carries a cluster id, and no membership message does.
   return { layer: 'clusterId' in content ? 'election' : 'membership', message } as PeerMessage;
 }
 

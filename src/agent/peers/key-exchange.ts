@@ -11,12 +11,12 @@ import { channelFor } from './client.ts';
 import type { KnownMembers } from './known-members.ts';
 import type { NodeCredentials } from './node-credentials.ts';
 
-/** Why a machine is denied the cluster key. */
+/** Thrown when a machine is denied the cluster key. */
 export class KeyRefusal extends Error {
   override readonly name = 'KeyRefusal';
   readonly code: status;
 
-  /** @param message for the operator of that machine, with the fix */
+  /** @param message tells the operator of the rejected machine what is wrong and how to fix it */
   constructor(message: string, isRemoved = false) {
     super(message);
     this.code = isRemoved ? status.PERMISSION_DENIED : status.UNAUTHENTICATED;
@@ -35,7 +35,7 @@ export interface KeyHandlers {
 export interface KeyExchange {
   /** Serves requests on an accepted connection. @param keyId ID of the old key or ticket that the peer has */
   accept(socket: TLSSocket, keyId: string): void;
-  /** Fetches the current cluster key from the agent at `address`. Rejects with the reason. */
+  /** Fetches the current cluster key from the agent at `address`. Rejects if the exchange fails. */
   renewFrom(address: string): Promise<void>;
   close(): void;
 }

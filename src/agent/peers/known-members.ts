@@ -10,7 +10,7 @@ import { type Caller, callerOf } from './caller.ts';
 
 /** Checks peers against the tailnet, in addition to the TLS handshake. */
 export interface PeerGate {
-  /** This node's device on the tailnet, which it sends to each peer; empty if it is unknown or if there is no tailnet. */
+  /** This node's device on the tailnet, sent to each peer; empty if it is unknown or if there is no tailnet. */
   readonly device: string;
   /**
    * Returns why the device at `ip` is not allowed to be a peer, as a message for the operator; empty if it is allowed. Call this before
@@ -18,7 +18,7 @@ export interface PeerGate {
    */
   refusalOf(ip: string): Promise<string>;
   /**
-   * Returns why `ip` does not belong to `device`, the device of a member. Empty if `ip` belongs to `device`, or if `device` is empty. Call
+   * Checks that `ip` belongs to a member's `device`. Returns a description of the mismatch; empty if they match or `device` is empty. Call
    * `refusalOf` first.
    */
   mismatchOf(ip: string, device: string): string;
@@ -89,9 +89,9 @@ export class KnownMembers {
   }
 
   /**
-   * Returns the device (stable id) of the member `id`; empty if unknown. The newest record counts, because a member becomes a new device
-   * when it logs in to the tailnet again. A record without a device, which a member may send shortly after it boots, does not clear the
-   * known device.
+   * Returns the device (stable id) of the member `id`; empty if unknown. The newest record wins, because a member gets a new device id when
+   * it logs in to the tailnet again. A record without a device, which a member may send shortly after it boots, does not clear the known
+   * device.
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
@@ -103,7 +103,7 @@ export class KnownMembers {
 
   /**
    * Call this before dialling `address` (HOST:PORT).
-   * @throws ForeignDevice if the device there is not allowed to be a peer, or is not the device of the member `id`
+   * @throws ForeignDevice if the device at `address` is not allowed to be a peer, or is not the device of the member `id`
    */
   async beforeDial(address: string, id = ''): Promise<void> {
     const host = hostOf(address);
@@ -119,14 +119,14 @@ export class KnownMembers {
     return refusal || this.mismatchOf(call.getPeer(), callerOf(call));
   }
 
-  /** Returns why this node rejects any other request; empty if it accepts the request. */
+  /** Returns why this node rejects a request other than a key request; empty if it accepts the request. */
   async refusalOfRequest(call: Caller): Promise<string> {
     if (!this.isAdmitted(callerOf(call))) return 'only members of the cluster may send requests';
     return this.refusalOfCaller(call);
   }
 
   /**
-   * Returns why the device at `address` is not the device of the node `id`; empty if it is.
+   * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or an empty string.
    * @param address the IP address that responded, with its port, even if a host name was dialled
    * @param hello what the node sent in its Hello
    */

@@ -25,8 +25,8 @@ interface ListenOptions {
   /** Returns why the device at an IP address is not allowed to connect; empty if it is allowed. */
   readonly refusalOf: (ip: string) => Promise<string>;
   /**
-   * `limitedTo`: ID of the old cluster key or ticket that the peer used, with which it may only fetch the current key; empty if the peer
-   * has the current key.
+   * `limitedTo`: ID of the old cluster key or ticket that the peer used; empty if the peer has the current key. An old key or a ticket only
+   * allows fetching the current key.
    */
   readonly onConnection: (socket: TLSSocket, limitedTo: string) => void;
   readonly onTurnedAway: (address: string, reason: UnreachableReason, detail: string) => void;
@@ -98,8 +98,8 @@ export async function listen(address: string, options: ListenOptions): Promise<L
 }
 
 /**
- * Runs the handshake on one connection. Each connection has its own TLS server. This costs about a millisecond, but shows which connection
- * failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
+ * Runs the handshake on one connection. Each connection has its own TLS server. This costs about a millisecond, but identifies the
+ * connection that failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
  */
 async function shakeHands(
   socket: Socket,

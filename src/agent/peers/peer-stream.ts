@@ -63,8 +63,8 @@ export class PeerStream {
 
   /**
    * Returns whether this stream replaces `former`, the open stream between the same two nodes. The stream from the peer's later boot wins.
-   * If the boots are equal and the same node dialled both streams, the newer stream wins. Otherwise, the stream dialled by the node with
-   * the lower id wins. Both nodes therefore keep the same stream.
+   * If the boot epochs are equal and the same node dialled both streams, the newer stream wins. Otherwise, the stream dialled by the node
+   * with the lower id wins. Both nodes therefore keep the same stream.
    * @param own id of this node
    */
   replaces(former: PeerStream, own: string): boolean {

@@ -1,4 +1,4 @@
-// Rejects a stream from a peer with a reason, and reads the reason when a peer rejects a connection from this node.
+// Sends the reason when this node rejects a peer's stream, and decodes the reason when a peer rejects this node.
 import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import type { SignedClaim } from '../../membership/member.ts';
 import type { UnreachableReason } from '../runtime/environment.ts';

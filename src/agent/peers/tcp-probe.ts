@@ -1,5 +1,5 @@
-// Probes a machine with a bare TCP connection, which is closed immediately. The kernel accepts the connection even if the agent hangs, and
-// refuses it if no agent is running. A powered-off machine does not respond.
+// Probes a machine with a bare TCP connection, which is closed immediately. The kernel accepts the connection even if the agent is hung,
+// and refuses it if no agent is running. A powered-off machine does not respond.
 import { connect } from 'node:net';
 import { tcpProbeTimeoutMs } from '../../membership/limits.ts';
 import type { TcpProbeOutcome } from '../../membership/prober.ts';

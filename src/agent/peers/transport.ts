@@ -41,7 +41,7 @@ export interface PeerTransportOptions {
   readonly identity: Identity;
   readonly keys: ClusterKeys;
   readonly members: KnownMembers;
-  /** These promises resolve once the agent has started. Requests that arrive earlier wait for them. */
+  /** These promises resolve once the agent has started. Requests that arrive earlier are held until then. */
   readonly handlers: Promise<PeerHandlers>;
   readonly keyHandlers: Promise<KeyHandlers>;
   readonly wallMs: () => number;
@@ -53,7 +53,7 @@ export class GrpcPeerTransport implements PeerTransport {
   readonly #streams = new Map<string, PeerStream>();
   /** Functions that cancel the dials in progress. */
   readonly #dialling = new Set<() => void>();
-  /** Counts the bytes that all streams have not sent yet. */
+  /** Total number of unsent bytes across all streams. */
   readonly #unsent = { bytes: 0 };
   readonly #credentials: NodeCredentials;
   readonly keyExchange: KeyExchange;
@@ -354,7 +354,7 @@ export class GrpcPeerTransport implements PeerTransport {
     const stream = new PeerStream(side, epoch, this.#unsent);
     const former = this.#streams.get(id);
     if (former && epoch < former.epoch) {
-      // If this node has dialled, the earlier boot is the peer.
+      // The peer is the outdated boot. If this node dialled, `superseded` would wrongly refer to this node.
       const reason = dialledByUs ? 'protocol' : 'superseded';
       fail(reason, `a later boot of the same node (${former.epoch}) is also running`);
       this.#onEvent({ kind: 'outdated', id, address: listens, epoch });

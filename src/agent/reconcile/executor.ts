@@ -8,7 +8,7 @@ import type { AgentContext } from '../runtime/context.ts';
 export interface Executor {
   /** Starts a pass now, or right after the current one. */
   poke(): void;
-  /** Prevents further passes. Daemons keep running without the agent. Resolves when the current pass has ended. */
+  /** Prevents further passes. Daemons keep running. Resolves when the current pass has ended. */
   close(): Promise<void>;
 }
 

@@ -20,7 +20,7 @@ export interface RoleLeaseOptions {
 export interface RoleLease extends RoleLeaseView {
   /** Extends the lease. At `baseMs`, this node had applied all committed entries. */
   renew(baseMs: number): void;
-  /** @param isOnlyMember whether this node is the only member of the cluster, so no other node can have been assigned its roles */
+  /** @param isOnlyMember whether this node is the only member, in which case no other node can have been assigned its roles */
   decided(assignments: readonly Assignment[], isOnlyMember?: boolean): void;
   close(): void;
 }
@@ -82,8 +82,8 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
       const before = held;
       held = new Set(exclusive.filter(({ node }) => node === self).map(({ service }) => service));
       // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader. Otherwise,
-      // two nodes could run the service, because the new node waits only one lease period. Count at least one lease period from the start of
-      // this process, because an earlier process on this node may have renewed the lease just before.
+      // two nodes could run the service, because the new holder waits only one lease period. Count at least one lease period from the start
+      // of this process, because an earlier process on this node may have just renewed the lease.
       for (const service of before.symmetricDifference(held))
         watch(service, Math.max(untilMs, startedAtMs + lifeMs()));
     },

@@ -197,8 +197,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Returns when the first role may be assigned. A single node without assignments can still join another cluster, so it waits longer if
-   * another cluster may exist.
+   * Returns the earliest time at which the first role may be assigned. A single node without assignments can still join another cluster, so
+   * it waits longer if another cluster may exist.
    */
   #firstAssignmentAtMs(): number {
     const { nodes, assignments } = this.#context.consensus.state;

@@ -6,7 +6,7 @@ import { checkManifest, type Manifest, type StateFile } from '../../integrations
 import { inPieces } from '../../integrations/state-copy/time-slices.ts';
 import { manifestEntriesPerMessage } from '../limits.ts';
 
-/** Yields at least one part. @param base the manifest that the peer has, if only the changes should be listed */
+/** Yields at least one part. @param base the peer's manifest; if set, the parts list only the changes since `base` */
 export async function* partsOf(
   { token, generation, atMs, files }: Manifest,
   base: Manifest | undefined,

@@ -87,7 +87,7 @@ export class StateCopies implements Copies {
     return newest?.token === this.#source?.token ? newest : undefined;
   }
 
-  /** The copies of the connected standbys. */
+  /** The versions of the copies that the connected standbys hold. */
   standbys(): readonly CopyName[] {
     for (const [id, { heardAtMs }] of this.#standbys)
       if (this.#options.nowMs() - heardAtMs > stateSilenceMs) this.#standbys.delete(id);
@@ -95,7 +95,7 @@ export class StateCopies implements Copies {
   }
 
   /**
-   * Yields the newest manifest for the standby `id`, whose copy is `held`. Waits up to `stateLongPollMs` if there is no newer one.
+   * Yields the newest manifest for the standby `id`, whose copy is `held`. Waits up to `stateLongPollMs` for a manifest newer than `held`.
    */
   async *partsFor(id: string, held: CopyName): AsyncGenerator<ManifestPart> {
     const token = this.served?.token ?? held.token;
@@ -131,7 +131,7 @@ export class StateCopies implements Copies {
     cancel();
   }
 
-  /** First repairs the folder if a crash interrupted `materialise`. Resolves after the first scan. */
+  /** Starts serving `folder`, after repairing it if a crash interrupted `materialise`. Resolves after the first scan. */
   hold(token: number, folder: string): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;

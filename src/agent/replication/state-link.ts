@@ -20,7 +20,7 @@ export class StateLink {
     this.#setTimer = setTimer;
   }
 
-  /** Returns the peer's manifest; undefined if the peer has had nothing newer than `held` for about a second. */
+  /** Waits about a second for the peer to have a manifest newer than `held`, and returns that manifest. Returns undefined on timeout. */
   newerThan(held: Manifest | undefined): Promise<Manifest | undefined> {
     const { token = 0, generation = 0 } = held ?? {};
     const parts = this.#read<ManifestPart__Output>(
@@ -30,7 +30,7 @@ export class StateLink {
     return manifestFrom(parts, held);
   }
 
-  /** Fetches the contents of `files` and passes them to `take`, which must verify them. Rejects if the peer no longer has all of them. */
+  /** Fetches the contents of `files` and passes them to `take` to verify. Rejects if the peer no longer has one of the files. */
   async contents(
     files: readonly StateFile[],
     take: (file: StateFile, content: Uint8Array) => Promise<void>,

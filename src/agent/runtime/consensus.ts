@@ -1,4 +1,4 @@
-// This node's view of the leader, the voters and the cluster state, and requests to change them.
+// Holds this node's view of the leader, the voters and the cluster state, and submits requests to change them.
 import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import type { Election } from '../../election/election.ts';
@@ -79,7 +79,7 @@ export class Consensus {
   }
 
   /**
-   * Proposes `command`, which only the leader can do. With a session, the command takes effect at most once. Resolves with undefined once
+   * Proposes `command`. Only the leader can propose. With a session, the command takes effect at most once. Resolves with undefined once
    * the command is committed, or with the reason if it was rejected.
    */
   async decide(command: Command, session?: Session): Promise<string | undefined> {
@@ -93,7 +93,7 @@ export class Consensus {
     this.#waiting.delete(request);
   }
 
-  /** Submits a request. Resolves with the response, or with `timed-out`; the outcome is then unknown. */
+  /** Submits a request. Resolves with the response, or with `timed-out` if the outcome is unknown. */
   async #ask(input: (request: number) => ElectionInput): Promise<Answer> {
     this.#requests += 1;
     const request = this.#requests;

@@ -29,7 +29,7 @@ export type UnreachableReason =
   | 'duplicate'
   /** The peer has proved that a later boot of this node is also running. */
   | 'superseded'
-  /** According to the peer, an operator has removed this node from the cluster. */
+  /** The peer reports that an operator has removed this node from the cluster. */
   | 'removed';
 
 /** A failed connection. */
@@ -81,9 +81,9 @@ export interface PeerTransport {
   disconnect(id: string): void;
   /** Like {@link disconnect}, but also closes all other connections from `id`. */
   expel(id: string): void;
-  /** Sends a message. Drops the message if there is no stream or the send buffer is full. Other messages arrive in order. */
+  /** Sends a message. Drops the message if there is no stream or the send buffer is full. Delivered messages arrive in order. */
   send(to: string, message: PeerMessage): void;
-  /** Replaces the listen address with `address` (HOST:PORT). If this fails, keeps the old address and rejects with a StartError. */
+  /** Replaces the listen address with `address` (HOST:PORT). On failure, keeps the old address and rejects with a StartError. */
   move(address: string): Promise<void>;
   close(): Promise<void>;
 }
@@ -91,7 +91,7 @@ export interface PeerTransport {
 export interface Environment {
   /** Monotonic clock, milliseconds from an arbitrary start. */
   nowMs(): number;
-  /** Wall clock, milliseconds since 1970. Only for display, and for deadlines that several nodes or people must know. */
+  /** Wall clock, milliseconds since 1970. Use only for display and for deadlines shared with other nodes or users. */
   wallMs(): number;
   random(): number;
   secretBytes(count: number): Uint8Array;

@@ -8,7 +8,7 @@ import type { EventName } from './event-log.ts';
 
 /**
  * The other process may have acknowledged log entries on behalf of this node. If this node continued with its older log, the cluster could
- * lose these entries, so it must join again with a new identity.
+ * lose those entries. This node must therefore rejoin with a new identity.
  */
 const cloneFix =
   "the disk was cloned or restored; move this node's data folder aside and start its agent again so that it joins as a new member";
@@ -87,8 +87,8 @@ export class PeerProblems {
   }
 
   /**
-   * Stops a node that has not joined a cluster yet, if its key is wrong. All known addresses must have rejected the key, because some of
-   * them may be other new machines, or belong to another cluster.
+   * Stops this node if its key is wrong and it has not joined a cluster yet. All known addresses must have rejected the key, because some
+   * addresses may belong to other new machines or to another cluster.
    * @param found number of discovered peers
    * @param why the reason and the fix that the peer sent; empty if the keys are merely different
    */
@@ -98,7 +98,7 @@ export class PeerProblems {
     this.#keyRefusals += 1;
     const { size } = this.#refusedBy.add(address);
     const listed = options.peers.length;
-    // A single discovered peer may have the wrong key itself, but the operator has chosen the configured peers.
+    // One configured peer is enough, because the operator chose it. A single discovered peer may have the wrong key itself.
     const isEnough = size >= Math.max(listed, found) && (listed > 0 || size > 1);
     if (this.#keyRefusals < keyRefusalsMax || !isEnough) return;
     const reason =
@@ -112,7 +112,7 @@ export class PeerProblems {
   #report(event: EventName, message: string, fields: Record<string, string | number> = {}, about = ''): void {
     const { log, environment, nameOf } = this.#context;
     const nowMs = environment.nowMs();
-    // The caller's source port changes with each attempt.
+    // Ignore port numbers, because the caller's source port changes with each attempt.
     const key = `${event} ${message.replace(/:\d+\b/g, '')}`;
     if (nowMs - (this.#reportedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < problemRepeatMs) return;
     if (this.#reportedAtMs.size >= problemsRememberedMax) this.#reportedAtMs.clear();

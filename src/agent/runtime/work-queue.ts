@@ -61,7 +61,7 @@ export class WorkQueue<Input, Effect = unknown> {
     if (this.#performer && !this.#isRunning) void this.#run(this.#performer);
   }
 
-  /** Stops accepting input. The effect in progress still completes. */
+  /** Stops accepting inputs. The effect in progress still completes. */
   close(): void {
     this.#isClosed = true;
     this.#queue.length = 0;

@@ -21,7 +21,7 @@ export async function ensureDataFolder(dataDir: string): Promise<void> {
   }
 }
 
-/** Creates a folder and its parents. In Node.js 26, recursive mkdir hangs under /proc. */
+/** Creates a folder and its parents. Avoids recursive mkdir, which hangs under /proc in Node.js 26. */
 async function makeFolders(path: string): Promise<void> {
   if (existsSync(path)) return;
   await makeFolders(dirname(path));

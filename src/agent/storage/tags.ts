@@ -1,4 +1,4 @@
-// Combines this node's configured tags with the changes that operators have made with clusterctl. Saves these changes in the data folder.
+// Combines this node's configured tags with the changes that operators have made with clusterctl. Saves the changes in the data folder.
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';

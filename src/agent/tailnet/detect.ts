@@ -16,7 +16,7 @@ import { usageError } from '../start-error.ts';
 import { TailnetWatcher } from './tailnet-watcher.ts';
 
 /**
- * Returns whether the agent uses a tailnet. With `auto`, the agent uses it if Tailscale is installed, unless `bind` is set to an address
+ * Returns whether the agent uses a tailnet. With `auto`, a tailnet is used if Tailscale is installed, unless `bind` is set to an address
  * outside the tailnet.
  */
 export async function usesTailnet({ values, sources }: Config, host: Host): Promise<boolean> {

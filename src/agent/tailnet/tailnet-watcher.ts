@@ -53,7 +53,7 @@ export class TailnetWatcher implements PeerGate {
   #isClosed = false;
   #state = unknown;
   #listener: TailnetListener = () => {};
-  /** Start of the period in which at least one connection has been relayed; undefined if no connection is relayed. */
+  /** Time since which at least one connection has always been relayed; undefined if no connection is relayed. */
   #relayedSinceMs: number | undefined;
   #cancelPoll: () => void = () => {};
 
@@ -126,7 +126,7 @@ export class TailnetWatcher implements PeerGate {
     if (!known) return `tailscaled has not identified ${ip} yet`;
     const { found } = known;
     if (device === '' || !found || found.stableId === device) return '';
-    // The address may have moved to another device since tailscaled identified it.
+    // Drop the cached lookup, because the address may have moved to another device.
     this.#whois.delete(ip);
     return `the member uses the tailnet device ${device}, but ${ip} belongs to ${found.stableId} (${found.name})`;
   }
@@ -147,7 +147,7 @@ export class TailnetWatcher implements PeerGate {
     const stage = stageOf(status, boundIps(), requireTag ? tag : undefined);
     return {
       stage,
-      // The address may come back, so keep using it.
+      // If the address disappears, keep the previous one, because it may come back.
       ip: stage.addresses[0] ?? this.ip,
       device: status.Self?.ID ?? '',
       peers: membersIn(status, tag).flatMap(({ Expired, TailscaleIPs: [address] }) =>
@@ -161,7 +161,7 @@ export class TailnetWatcher implements PeerGate {
     const { tag, nowMs, wallMs } = this.#options;
     const enrolment = await this.#options.enrolment(status.Self?.ID);
     const all = tailnetWarnings({ status, tag, nowMs: wallMs(), enrolment });
-    // Tailscale relays every new connection at first, so warn only if it stays relayed.
+    // Tailscale relays every new connection at first, so warn only if a connection stays relayed.
     const isRelayed = all.some(({ code }) => code === 'relay-only');
     this.#relayedSinceMs = isRelayed ? (this.#relayedSinceMs ?? nowMs()) : undefined;
     const isLasting = nowMs() - (this.#relayedSinceMs ?? nowMs()) >= relayedNoticeMs;
