@@ -115,8 +115,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
 }
 
 /**
- * Admits a node under its requested name, or under a similar name if that one is taken. If the new node replaces an old
- * one, it can take the old node's name.
+ * Admits a node under its requested name, or under a similar name if that name is taken. If the new node replaces an old one, it can take
+ * the old node's name.
  */
 function admitNode(
   state: ClusterState,
@@ -291,7 +291,7 @@ function advanceOperation(state: ClusterState, command: CommandOf<'advance-opera
   return { operations: state.operations.map(each => (each === operation ? advanced : each)) };
 }
 
-/** Adds records to the saved ones. A record replaces an earlier record of the same service with the same key. */
+/** Saves service records. A new record replaces any earlier record with the same service and key. */
 function withRecords(
   saved: readonly SavedRecord[],
   { service, records, atMs }: CommandOf<'save-records'>,

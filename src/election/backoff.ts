@@ -14,7 +14,7 @@ export class ElectionBackoff {
   }
 
   /**
-   * Multiplier for the election timeouts. It stays at 1 after two consecutive leader losses, because two machines may really have failed.
+   * Multiplier for the election timeouts. Stays at 1 until the third consecutive leader loss, because two machines may really have failed.
    */
   factor(nowMs: number): number {
     return 2 ** Math.max(0, this.#stepsAt(nowMs) - 1);

@@ -36,11 +36,11 @@ export class Discovery {
   /** IDs of the members without a cluster, and when that set last changed. */
   #newMembers = '';
   #stableSinceMs: number;
-  /** Time at which this node started without a cluster or left its last one. */
+  /** When this node started up without a cluster, or when it last left a cluster. */
   #withoutClusterSinceMs: number;
-  /** Infinity while this node has a leader or belongs to no cluster. */
+  /** When this node became leaderless; infinity while it has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
-  /** When to next check whether another cluster has replaced this one. */
+  /** Time of the next check for a cluster that has replaced this node's cluster. */
   #yieldAtMs: number;
   /** Clusters that this node has left. It never rejoins them, because it no longer knows how it voted there. */
   readonly #abandoned = new Set<string>();
@@ -75,8 +75,8 @@ export class Discovery {
   }
 
   /**
-   * True if messages from `clusterId` do not indicate a conflict: either one cluster was recovered from the other, or this node has left
-   * that cluster.
+   * True if messages from `clusterId` do not indicate a conflict: either this node has left that cluster, or one of the two clusters was
+   * recovered from the other.
    */
   isRelated(own: string, recoveries: readonly Recovery[], sender: string, clusterId: string): boolean {
     return (
@@ -113,7 +113,7 @@ export class Discovery {
   /** Returns what this node is waiting for, or undefined if it should create a cluster now. Called only while this node has no cluster. */
   waitsFor(nowMs: number): string | undefined {
     const reason = this.#reasonToWait(nowMs);
-    // Check again after another `discoveryWindowMs`, or when the members change.
+    // Check again after the next discovery window, or when the members change.
     if (reason !== undefined && this.nextWakeMs('') <= nowMs) this.#stableSinceMs = nowMs;
     return reason;
   }
@@ -155,8 +155,8 @@ export class Discovery {
     const successor = others.find(
       ({ id, formerClusters }) => Object.hasOwn(nodes, id) && formerClusters.includes(own),
     );
-    // Without voters, this cluster can never elect a leader again. The voters may have left while admitting this node. Nodes never leave a
-    // cluster that has role assignments, though.
+    // Without voters, this cluster can never elect a leader again. The voters may have left while admitting this node. Even so, a node
+    // stays if the cluster has role assignments.
     const hasLeft = (voter: string) =>
       this.#members.some(({ id, alive, clusterId }) => id === voter && alive && clusterId !== own);
     if (successor || (assignments.length === 0 && voters.length > 0 && voters.every(hasLeft))) {
@@ -173,8 +173,8 @@ export class Discovery {
       .toSorted((a, b) => (this.#isPreferred(a.clusterId, b.clusterId) ? -1 : 1));
     if (!rival) return { kind: 'stay' };
     const { name, clusterId: other } = rival;
-    // True if all log entries are committed, and every other node of this cluster already belongs to the other one. This also applies to a
-    // node that has just been admitted, if all known members have moved to the other cluster.
+    // True if all log entries are committed, and every other node of this cluster already belongs to the rival cluster. Also true for a
+    // newly admitted node if all known members have moved to the rival cluster.
     const isIdle =
       raft.commitIndex === raft.lastIndex &&
       [...voters, ...Object.keys(nodes)].every(
@@ -197,9 +197,9 @@ export class Discovery {
   }
 
   /**
-   * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. The order of preference is:
-   * running services (its nodes never leave), large, lower ID. A cluster is large if two members report it, or if one member reports more
-   * than two nodes. One report of two nodes is not enough, because the second node may have moved to another cluster.
+   * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. Prefers a cluster that runs
+   * services (its nodes never leave), then a large one, then the lower ID. A cluster is large if two members report it or one member
+   * reports more than two nodes. One report of two nodes is not enough: the second node may have switched clusters.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

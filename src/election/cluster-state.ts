@@ -86,7 +86,7 @@ export interface Ticket {
 }
 
 /**
- * Describes the current cluster key, if an operator has replaced the first one. A node whose key has a different ID is using an old key.
+ * Describes the current cluster key, if an operator has replaced the original key. A node whose key has a different ID is using an old key.
  */
 export interface ClusterKeyChange {
   readonly id: string;
@@ -135,8 +135,8 @@ export interface ClusterState {
   /** Settings, keyed by service. A service without an entry uses the defaults. */
   readonly settings: Readonly<Record<string, ServiceSettings>>;
   /**
-   * Maps each service to the log index of its latest `forget-service` entry. Data that the service stored before that entry is no longer
-   * valid.
+   * Maps each service to the log index of its latest `forget-service` entry. That entry invalidates all data that the service stored
+   * earlier.
    */
   readonly forgotten: Readonly<Record<string, number>>;
   /** Encrypted secrets, keyed by name. Each value contains a nonce and the ciphertext, in base64. */

@@ -13,7 +13,7 @@ const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
 const settings = z.record(text, z.unknown());
 const outcome = z.enum(['running', 'done', 'failed']);
 const step = z.object({ name: text, state: z.enum(['pending', 'running', 'done', 'failed']), detail: text });
-/** Something that a service wants every member to know. Only the service interprets the fields. */
+/** A record that a service shares with all members. Only the service interprets the fields. */
 const serviceRecord = z.object({
   /** A later record with the same key replaces this one. */
   key: text,
@@ -43,7 +43,7 @@ const commands = {
    * `replaces`: the ID that this machine had before it was reinstalled. The old node is removed, and the new node takes its name.
    */
   admit: z.object({ node: text, name: text, replaces: text.optional() }),
-  /** An operator sets a node to always vote or never vote, or leaves the choice to the leader. */
+  /** An operator forces a node to be a voter or a non-voter, or leaves the choice to the leader. */
   'override-voter': z.object({ node: text, override: z.enum(['always', 'never', 'none']) }),
   /** An operator sets the number of voters: 1, 3 or 5. */
   'want-voters': z.object({ count: voterCount }),
@@ -86,8 +86,8 @@ const commands = {
    */
   configure: z.object({ service: text, from: count, settings, summary: text.optional() }),
   /**
-   * An operator replaces the cluster key. `id`: ID of the new key. `from`: ID of the current key, empty for the first one. `former`: the old
-   * keys, encrypted with the new key. `secrets`: maps each old ciphertext to the same secret, encrypted with the new key. `having`: the
+   * An operator replaces the cluster key. `id`: ID of the new key. `from`: ID of the current key, empty for the original key. `former`: the
+   * old keys, encrypted with the new key. `secrets`: maps each old ciphertext to the same secret, encrypted with the new key. `having`: the
    * nodes that already have the new key.
    */
   'replace-cluster-key': z.object({
@@ -108,15 +108,15 @@ const commands = {
   assign: z.object({ service: text, role: text, node: text }),
   /** Removes a non-exclusive role from a node, if the assignment's fencing token is still `token`. */
   revoke: z.object({ service: text, role: text, node: text, token: count }),
-  /** An operator discards all of a service's data. Its role assignments and secrets are removed, and the service starts from scratch. */
+  /** An operator discards all of a service's data. The service loses its role assignments and secrets and starts from scratch. */
   'forget-service': z.object({ service: text, atMs: count }),
   /** Moves an exclusive role to a node, if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
     /**
-     * `join`: gives a node a role. `leave`: removes a role from a node, after other nodes have finished the steps that must come first.
-     * `recover`: rebuilds a service from a snapshot or from one node's data; all other nodes with the role start over.
+     * `join`: gives a node a role. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps. `recover`:
+     * rebuilds a service from a snapshot or from one node's data; all other nodes with the role start over.
      */
     operation: z.enum(['join', 'leave', 'recover']),
     argument: text.optional(),

@@ -24,7 +24,7 @@ export interface ElectionOptions {
   /** Name of the cluster, if this node creates one. */
   readonly clusterName: string;
   readonly bootstrap: FoundingPolicy;
-  /** Cluster version that this program supports. Only the simulator sets this option. */
+  /** Highest cluster version that this program supports. Only the simulator sets this option. */
   readonly level?: number;
   /** Contents of the log store; `nothingSaved` only if nothing was ever written. */
   readonly saved: Saved;
@@ -56,7 +56,7 @@ export class Election {
   readonly #notices = new Notices(this.#effects);
   #restored = false;
   #isExpelled = false;
-  /** Nodes that refuse connections from this node because it was removed. */
+  /** Peers that refuse this node's connections because an operator has removed it. */
   readonly #refusedBy = new Set<string>();
   #reported: Extract<ElectionEffect, { kind: 'role' }> | undefined;
   #leaseNoticeMs = Number.NEGATIVE_INFINITY;
@@ -178,10 +178,10 @@ export class Election {
     }
     // The log entry that admitted the sender may not have reached this node yet, so ask known members for newer entries.
     if ('commitIndex' in message) this.#observers.catchUp(raft, state);
-    // A malicious member may have inflated some voters' terms. Catch up in steps, because voters whose terms are too far apart can never
-    // agree.
+    // A malicious member may have inflated some voters' terms. Catch up in steps, because voters whose terms are too far apart reject each
+    // other's messages.
     if (isTermTooFarAhead(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);
-    // Do not report these messages, because legitimate new nodes send them too.
+    // Do not report rejected messages of these kinds, because legitimate new nodes send them too.
     if (['commit-notice', 'fetch-request', 'snapshot-request'].includes(message.kind)) return;
     this.#notices.conflict(
       'false-message',
@@ -259,7 +259,7 @@ export class Election {
     this.#notices.news('founded', `created cluster ${clusterName} (${clusterId})`);
   }
 
-  /** Leaves this node's cluster, so that another cluster can admit the node. */
+  /** Leaves the current cluster so that another cluster can admit this node. */
   #abandon(inFavourOf: string, nowMs: number): void {
     const { id, random } = this.#options;
     const { clusterId } = this.raft;
@@ -275,7 +275,7 @@ export class Election {
   #runLeaderTask(nowMs: number): boolean {
     const { leading, commitIndex } = this.raft;
     if (!leading?.ready) this.#taskIndex = 0;
-    // During a leadership transfer, proposals are refused, but each attempt to admit a node would count towards the admission limits.
+    // Skip tasks during a leadership transfer: proposals would be refused, but would still count towards the admission limits.
     if (!leading?.ready || leading.isTransferring || commitIndex < this.#taskIndex) return false;
     for (const { reason, id, text } of this.#leaderTasks.notAdmitted(this.raft, this.state))
       this.#notices.conflict(reason, id, text);

@@ -10,9 +10,8 @@ const again =
 /**
  * Returns the reason this node must stop, or undefined if it may continue.
  * @param name this node's name
- * @param level cluster version that this program supports
- * @param refusedBy nodes that refuse connections from this node because it was removed. Only a quorum counts, because a single node may be
- * faulty or malicious
+ * @param level highest cluster version that this program supports
+ * @param refusedBy peers that report this node as removed. They must form a quorum, because a single node may be faulty or malicious
  */
 export function expulsionOf(
   name: string,

@@ -31,12 +31,12 @@ export class LeaderTasks {
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
   /** Maps each neighbour to the time at which the stream to it was opened. */
   #connectedAtMs: ReadonlyMap<string, number> = new Map();
-  /** Remaining admission allowance as of `atMs`. */
+  /** Token bucket for the admission rate limit: `left` tokens remained at `atMs`. */
   #admissions = { left: admissionBurst, atMs: 0 };
-  /** When a node was last admitted after waiting for `admissionProofMs`. */
+  /** When the leader last admitted a node that had stayed connected for `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param level cluster version that this program supports */
+  /** @param level highest cluster version that this program supports */
   constructor(own: string, level: number) {
     this.#own = own;
     this.#level = level;
@@ -68,8 +68,8 @@ export class LeaderTasks {
       if (level < state.level || !isApproved(state, node)) continue;
       const former = this.#previousIdentity(newcomer, state.nodes);
       if (former && !former.gone) {
-        // Wait until the previous identity is dead and can be replaced. If it stays alive, the newcomer is a different machine with a copied
-        // disk or without a unique serial number.
+        // Wait until the previous identity is dead and can be replaced. If that identity stays alive, the newcomer is a different machine
+        // that has a cloned disk or lacks a unique serial number.
         const hereForMs = nowMs - (this.#conditions.get(node)?.sinceMs ?? nowMs);
         if (!former.alive || hereForMs < formerSelfWaitMs) continue;
       }
@@ -122,7 +122,7 @@ export class LeaderTasks {
     });
   }
 
-  /** Nodes to admit: alive, in no other cluster, and neither admitted nor removed before. */
+  /** Candidates for admission: live nodes that belong to no other cluster and have never been admitted or removed. */
   #newcomers({ clusterId: own }: Raft, { nodes, removed }: ClusterState): readonly MemberAdvice[] {
     return this.#members.filter(
       ({ id, alive, clusterId }) =>

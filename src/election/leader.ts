@@ -250,7 +250,7 @@ export class Leader {
     else if (!this.isRemoved) this.#replicate(nowMs);
   }
 
-  /** The last round acknowledged by a quorum. */
+  /** The last heartbeat round acknowledged by a quorum. */
   #answeredRound(): number {
     const { id: own, configuration } = this.#replica;
     return quorumIndex(configuration, id =>

@@ -4,7 +4,7 @@ import { leaseRoundsMax } from './limits.ts';
 
 /**
  * If a quorum acknowledges a heartbeat round, the sender was still the leader at the start of that round. Followers do not know that start
- * time. However, each heartbeat carries the last round (`echo`) for which the leader has received the follower's reply. The follower sent
+ * time. However, each heartbeat carries `echo`, the last round for which the leader has received the follower's reply. The follower sent
  * that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound.
  */
 export class Lease {
@@ -28,7 +28,7 @@ export class Lease {
     for (const { round, atMs } of this.#rounds) if (echoes.includes(round)) this.extendTo(atMs);
   }
 
-  /** Has no effect if `atMs` is earlier than `baseMs`. */
+  /** Advances `baseMs` to `atMs`, but never moves it backwards. */
   extendTo(atMs: number): void {
     this.baseMs = Math.max(this.baseMs, atMs);
   }

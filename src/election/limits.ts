@@ -6,7 +6,7 @@ export const heartbeatMs = 300;
 export const electionTimeoutMinMs = 1000;
 /** Maximum election timeout. Timeouts are randomised over a range of about ten pre-vote rounds, so two followers rarely campaign at the same time (Raft, section 5.2). */
 export const electionTimeoutMaxMs = 1700;
-/** If a leader stops responding within this time of the previous one, the loss counts towards the election backoff, because the machines may be overloaded (see `backoffStepsMax`). */
+/** Maximum time between two leader losses for them to count as consecutive. Consecutive losses suggest that the machines are overloaded, so they increase the election backoff (see `backoffStepsMax`). */
 export const silentInARowMs = 60_000;
 /** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts, up to four times their normal value. The cap ensures that a failed leader is still replaced within seconds. */
 export const backoffStepsMax = 3;
@@ -16,7 +16,7 @@ export const backoffResetMs = 300_000;
 export const campaignTimeoutMs = 700;
 /** How long a voter waits before requesting pre-votes after its stream to the leader is reset. This gives the other voters time to notice the failure. */
 export const lostLeaderMs = 50;
-/** Additional delay per voter with a lower ID, which staggers campaigns after the leader is lost. It allows for several round trips, even through a relay. */
+/** Additional time a voter waits for each voter with a lower ID. This staggers campaigns after the leader is lost and allows for several round trips, even through a relay. */
 export const lostLeaderTurnMs = 100;
 /** Leadership transfer timeout. When it expires, the leader cancels the transfer and remains leader (Raft dissertation, section 3.10). */
 export const transferTimeoutMs = 1000;
@@ -58,7 +58,7 @@ export const aloneMaxMs = 10_000;
 export const votersWanted = 3;
 /** How long a voter must be unresponsive or degraded before a standby replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
 export const replaceVoterAfterMs = 60_000;
-/** How long both nodes must have been healthy before a voter is replaced by a more suitable node, such as one at another site. */
+/** How long a voter and a more suitable node, such as one at another site, must both be healthy before that node replaces the voter. */
 export const spreadVotersAfterMs = 300_000;
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */
 export const steadyAfterMs = 30_000;
@@ -70,13 +70,13 @@ export const noticeWindowMs = 20;
 export const noticeRepeatMs = 5000;
 /** Timeout for fetching committed entries from a neighbour. When it expires, the node tries another neighbour. */
 export const fetchTimeoutMs = 1000;
-/** How long a node must be without a leader before it joins a cluster that an operator has recovered from another node. This is enough time for several elections. */
+/** How long a node must be without a leader before it joins a cluster that an operator has recovered from another node's log. This is enough time for several elections. */
 export const leaderlessBeforeYieldMs = 10_000;
 /** Maximum number of conflicts a node tracks to suppress duplicate reports. This allows for one conflict per member in the largest supported cluster. */
 export const conflictsRememberedMax = 5000;
 /** Maximum number of entries by which a learner can lag behind the leader and still be considered up to date. */
 export const caughtUpLagMax = 16;
-/** Maximum number of clients whose last request is kept in the cluster state. Clients retry a request for only a few seconds, so older requests are not needed. */
+/** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so older requests are not needed. */
 export const sessionsMax = 256;
 /** Number of log indexes to skip when an operator recovers a cluster from one node. The gap ensures that new role assignments get higher fencing tokens than any old ones missing from that node's log. */
 export const recoveryIndexGap = 1_000_000;
@@ -84,7 +84,7 @@ export const recoveryIndexGap = 1_000_000;
 export const endedOperationsMax = 200;
 /** Maximum number of service records, such as recovered SLURM jobs, in the cluster state and in one command. The oldest are dropped first. */
 export const serviceRecordsMax = 500;
-/** Maximum length of a drain reason, in characters. This fits on one terminal line. */
+/** Maximum length of a drain reason, in characters. A reason of this length fits on one terminal line. */
 export const drainReasonLengthMax = 120;
 /** Maximum length of a node name, in characters. SLURM and Kubernetes use the name as a host name, so it must be a DNS label (RFC 1035, section 2.3.4). */
 export const nodeNameLengthMax = 63;
@@ -96,9 +96,9 @@ export const termJumpMax = 2 ** 20;
 export const admissionBurst = 100;
 /** Refill interval for the admission rate limit. Each interval allows one more node to be admitted, up to `admissionBurst`. */
 export const admissionRefillMs = 60_000;
-/** How long a new node must stay connected to the leader to be admitted once `admissionBurst` is exhausted. This prevents a machine with the cluster key from flooding the log with fake nodes. */
+/** How long a new node must stay connected to the leader to be admitted once the burst allowance (`admissionBurst`) is used up. This prevents a machine with the cluster key from flooding the log with fake nodes. */
 export const admissionProofMs = 10_000;
-/** Minimum interval between admissions of nodes that have waited for `admissionProofMs`. */
+/** Minimum interval between admissions of nodes that have stayed connected for `admissionProofMs`. */
 export const provenAdmissionMs = 500;
 /** Time without a leader after which a node assumes that its cluster state is outdated and starts accepting messages from unknown nodes. */
 export const strangerTrustMs = 30_000;

@@ -48,8 +48,8 @@ const fix =
   'this node must not vote with an incomplete log. Stop the agent, move the data folder aside, and start the agent again. The machine then joins as a new node';
 
 /**
- * Opens the log in `folder`. Only one process can open it at a time. A marker file outside the folder records that a log was created. This
- * makes it possible to detect a missing or emptied folder.
+ * Opens the log in `folder`. Only one process can open it at a time. A marker file outside the folder records that a log was created, so
+ * that a deleted or emptied folder can be detected.
  * @throws LogStoreError if the log is missing, damaged or written by a newer version
  */
 export async function openLogStore(folder: string): Promise<LogStore> {

@@ -34,7 +34,7 @@ export function rejectionReason(
     return isStranger && state.approval.required ? 'the sender is not a member' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';
   // The cluster state may be missing current members if this node has not yet applied its own admission, or has been without a leader for a
-  // long time. A sole voter is exempt from the latter, because it has every committed entry.
+  // long time. The second case does not apply to a sole voter, which has every committed entry.
   const isOutdated =
     !Object.hasOwn(state.nodes, raft.id) ||
     (leaderlessForMs >= strangerTrustMs && !isQuorum(raft.configuration, new Set([raft.id])));

@@ -8,7 +8,7 @@ import type { Snapshot } from './snapshot.ts';
 
 /** The fields that most messages share. */
 export interface Envelope {
-  /** The receiver ignores and reports messages from other clusters. */
+  /** The sender's cluster. The receiver drops messages from other clusters and reports them. */
   readonly clusterId: string;
   readonly term: number;
 }
@@ -24,7 +24,7 @@ export type ElectionMessage =
   | (Envelope & {
       readonly kind: 'vote-request';
       readonly preVote: boolean;
-      /** True if the leader asked for this election. Voters then reply even if the leader is still alive. */
+      /** True if the leader asked for this election. If so, voters reply even though the leader is still alive. */
       readonly transfer: boolean;
       readonly lastLogIndex: number;
       readonly lastLogTerm: number;
@@ -139,7 +139,7 @@ export type ElectionInput =
   | { readonly kind: 'advice'; readonly members: readonly MemberAdvice[]; readonly awaitsStrangers: boolean }
   /** Members with an open stream. Replaces the previous list. */
   | { readonly kind: 'neighbours'; readonly ids: ReadonlySet<string> }
-  /** The node `by` refuses connections from this node, because an operator has removed this node. */
+  /** The peer `by` reports that an operator has removed this node, and refuses its connections. */
   | { readonly kind: 'refused-as-removed'; readonly by: string }
   /** Asks the leader to commit `command`. */
   | {
@@ -183,8 +183,8 @@ export interface Save {
 export type ElectionEffect =
   | { readonly kind: 'save'; readonly save: Save }
   /**
-   * This node leaves its cluster, because the cluster has been superseded or all its voters have left. The agent copies the log to a file,
-   * then clears it. `inFavourOf`: ID of the other cluster; empty if there is none.
+   * This node is leaving a cluster that has been superseded or whose voters have all left. The agent copies the log to a file, then clears
+   * it. `inFavourOf`: ID of the other cluster; empty if there is none.
    */
   | { readonly kind: 'abandon'; readonly clusterId: string; readonly inFavourOf: string }
   | (Send & { readonly kind: 'send' })
@@ -201,8 +201,8 @@ export type ElectionEffect =
       readonly configuration: Configuration;
     }
   /**
-   * This node has applied every entry that was committed by `baseMs`. The holder of an exclusive role needs this to know that it still
-   * holds the role.
+   * This node has applied every entry that was committed by `baseMs`. The holder of an exclusive role uses `baseMs` to confirm that it
+   * still holds the role.
    */
   | { readonly kind: 'lease'; readonly baseMs: number }
   | (Answer & { readonly kind: 'answer' })

@@ -76,7 +76,7 @@ export class ObserverSync {
       if (isKnown(id, raft, state)) this.#ahead.set(id, Math.max(this.#ahead.get(id) ?? 0, next));
   }
 
-  /** Sends the committed entries that a neighbour requests, or offers a snapshot if they have been compacted. */
+  /** Sends the committed entries that a neighbour requests, or offers a snapshot if those entries have been compacted. */
   requested(from: string, nextIndex: number, { clusterId, commitIndex, replica }: Raft): void {
     const { log, snapshot } = replica;
     if (nextIndex > log.base.index && nextIndex <= commitIndex) {
@@ -133,7 +133,7 @@ export class ObserverSync {
       this.#notify(observers, raft);
     }
     if (this.#repeatAtMs > nowMs) return;
-    // Repeat the notice to one observer at a time, because an earlier one may have been lost and the next change may be hours away.
+    // An earlier notice may have been lost and the next change may be hours away, so resend the notice, to one observer at a time.
     this.#repeatAtMs = nowMs + noticeRepeatMs;
     this.#repeatCount += 1;
     this.#notify(observers.slice(this.#repeatCount % observers.length).slice(0, 1), raft);
@@ -148,7 +148,7 @@ export class ObserverSync {
   }
 
   #fetch(clusterId: string, raft: Raft, nowMs: number): void {
-    // Followers must not fetch from neighbours, or the leader could not detect that they have lost acknowledged entries.
+    // Followers must not fetch from neighbours, because that would hide the loss of acknowledged entries from the leader.
     const isFollower = isMember(raft.configuration, raft.id) && raft.hearsLeader(electionTimeoutMaxMs, nowMs);
     if (this.#asked || isFollower) return;
     const [id] = [...this.#ahead].find(([, commitIndex]) => commitIndex > raft.commitIndex) ?? [];

@@ -68,8 +68,8 @@ export class Progress {
 
   /**
    * Handles a conflict: the follower lacks the entry that precedes an append from `round`. The next append starts earlier, at
-   * `conflictIndex` if possible. Returns true if the leader should send it now, and false if an earlier reply has already reported this
-   * conflict.
+   * `conflictIndex` if possible. Returns true if the leader should send that append now, or false if an earlier reply has already reported
+   * this conflict.
    */
   conflicted(conflictIndex: number, round: number): boolean {
     const nextIndex = Math.max(this.matchIndex + 1, Math.min(conflictIndex, this.nextIndex - 1));

@@ -100,7 +100,7 @@ export class RaftLog {
     this.#base = base;
   }
 
-  /** Replaces the whole log with a snapshot from another node that ends at `base`. */
+  /** Replaces the whole log with another node's snapshot, which ends at `base`. */
   restart(base: LogBase): void {
     this.#truncatedFrom = this.#base.index + 1;
     this.#base = base;

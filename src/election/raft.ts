@@ -156,8 +156,8 @@ export class Raft {
   }
 
   /**
-   * Sets whether this machine is healthy enough to lead. An unhealthy leader transfers its leadership. An unhealthy voter campaigns later
-   * than the others, so it becomes leader only if none of them does.
+   * Sets whether this machine is healthy enough to lead. An unhealthy leader transfers its leadership. An unhealthy voter delays its
+   * campaign, so it becomes leader only if no healthy voter wins first.
    */
   setFit(fit: boolean, nowMs: number): void {
     if (fit === this.#fit) return;
@@ -167,7 +167,7 @@ export class Raft {
 
   /**
    * Called when the stream to a member is reset. If that member is the leader, this node asks for pre-votes after a short delay. Other
-   * voters grant them only if they have lost the leader too, so a single broken connection does not depose the leader.
+   * voters grant a pre-vote only if they have lost the leader too, so a single broken connection does not depose the leader.
    */
   lost(id: string, nowMs: number): void {
     if (id !== this.leader || this.role !== 'follower' || !this.#isVoter) return;
@@ -266,7 +266,7 @@ export class Raft {
       return;
     }
     if (message.term > this.term) {
-      // A node that votes has lost the leader too. Count this loss, so that the backoff grows at the same rate on all nodes.
+      // Granting a vote means that this node has lost the leader too. Count the loss so that backoff grows at the same rate on all nodes.
       if (!message.transfer) this.#loseLeader(nowMs);
       this.#stepDown(message.term, nowMs);
     }

@@ -139,8 +139,8 @@ export class Replica {
   }
 
   /**
-   * Appends committed entries from a neighbour. They replace conflicting entries in this log, which cannot have been committed. Does
-   * nothing if this log lacks the preceding entry.
+   * Appends committed entries from a neighbour. Overwrites any conflicting local entries, which cannot have been committed. Does nothing if
+   * this log lacks the preceding entry.
    */
   adopt({ clusterId, prevLogIndex, prevLogTerm, entries }: MessageOf<'fetch-reply'>): void {
     if (this.log.termAt(prevLogIndex) !== prevLogTerm) return;
@@ -157,7 +157,7 @@ export class Replica {
     this.#hasAcknowledged = true;
   }
 
-  /** Checks that the log still contains the entries up to `index`, which the leader reports this node has acknowledged. */
+  /** Called when the leader reports that this node acknowledged the entries up to `index`. Checks that the log still contains them. */
   hadAcknowledged(index: number): void {
     if (index > this.log.lastIndex()) this.lostFrom = this.log.lastIndex() + 1;
   }

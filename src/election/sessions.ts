@@ -25,8 +25,8 @@ export interface LastRequest extends Session {
 export type Sessions = readonly LastRequest[];
 
 /**
- * Returns the original outcome of a repeated request, `stale-request` if the client has already sent a later one, and undefined for a new
- * request.
+ * Returns the original outcome of a retried request, `stale-request` if the client has already sent a later request, or undefined if the
+ * request is new.
  */
 export function earlierOutcome(sessions: Sessions, { client, seq }: Session): string | undefined {
   const last = sessions.find(each => each.client === client);

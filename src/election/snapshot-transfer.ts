@@ -24,7 +24,7 @@ function encodingOf(snapshot: Snapshot) {
 
 /**
  * Offers the latest snapshot to the node `to`.
- * @param round the leader's heartbeat round, because its offer is also a heartbeat; 0 if this node is not the leader
+ * @param round the current heartbeat round (a leader's offer doubles as a heartbeat); 0 if this node is not the leader
  */
 export function offerSnapshot(outbox: Outbox, to: string, replica: Replica, round: number): void {
   const { clusterId, term, snapshot } = replica;

@@ -30,8 +30,8 @@ export interface VoterChoice {
 
 /**
  * Returns the configuration that the leader should propose next, or undefined if no change is needed. The cluster goes from one voter to
- * three in a single joint configuration change, so it never has two. The number of voters decreases only if an operator lowers it or
- * removes nodes.
+ * three in a single joint configuration change, so it never has exactly two voters. The number of voters decreases only if an operator
+ * lowers the target or removes nodes.
  * @param wanted target number of voters: 1, 3 or 5
  * @param self the leader, which is replaced last
  */
@@ -69,7 +69,7 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   const lacking = wanted - voters.length;
   if (lacking > 0 && ready.length >= lacking) return [...voters, ...ready.slice(0, lacking)];
   if (lacking > 0) {
-    // In a two-node cluster, an operator can still replace the only voter by setting it to `never`.
+    // In a two-node cluster, an operator can still replace the only voter by setting its override to `never`.
     const unwanted = voters.find(id => known.get(id)?.override === 'never');
     const [replacement] = ready;
     return unwanted !== undefined && replacement !== undefined

@@ -30,7 +30,7 @@ export function tagProblem(tags: Readonly<Record<string, string>>): string | und
     : undefined;
 }
 
-/** Text that is safe to show in a terminal or a log. */
+/** True for text that is safe to show in a terminal or a log. */
 const isText = (value: unknown): boolean =>
   typeof value === 'string' && value.length <= textLengthMax && !controlCharacters.test(value);
 const isId = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value);

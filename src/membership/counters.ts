@@ -6,7 +6,7 @@ import type { MembershipEffect, Rejection } from './messages.ts';
 export const probeTimeBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000] as const;
 
 export class Counters {
-  /** Number of suspicions and deaths that this node has recorded, and the number of those that turned out to be false. */
+  /** Number of suspicions and deaths that this node has recorded, and how many of them were false positives. */
   suspicions = 0;
   deaths = 0;
   falseSuspicions = 0;

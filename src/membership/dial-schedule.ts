@@ -24,7 +24,7 @@ export class DialSchedule {
     }
   }
 
-  /** Dials an address immediately and resets its backoff, because its machine may have come back. */
+  /** Dials an address immediately and resets its backoff. Called when the machine may be back online. */
   hurry(address: string, nowMs: number): void {
     const attempt = this.#attempts.get(address);
     if (attempt && !attempt.inFlight) {
@@ -60,7 +60,7 @@ export class DialSchedule {
   }
 
   /**
-   * Returns the time of the next dial. While the maximum number of dials is in progress, returns the time at which the first of them times
+   * Returns the time of the next dial. If the limit on concurrent dials has been reached, returns the time at which the oldest dial times
    * out.
    */
   nextMs(nowMs: number): number {

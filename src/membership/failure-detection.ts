@@ -17,7 +17,7 @@ export function heard(node: LocalNode, from: string, nowMs: number): void {
   node.heardAtMs.set(from, nowMs);
   node.heardAnyoneAtMs = nowMs;
   node.streams.used(from, nowMs);
-  // The suspect is still sending messages but has not refuted the accusations. It may never have received them, so vouch for it.
+  // Vouch for a suspect that is still sending messages. It may have failed to refute the accusations only because they never arrived.
   if ((node.table.suspectedForMs(from, nowMs) ?? 0) > vouchAfterMs) accuse(node, from, 'heard', nowMs);
   for (const action of node.prober.heard(from, nowMs)) perform(node, action, nowMs);
 }

@@ -95,7 +95,7 @@ export class Gossip {
   }
 
   /**
-   * Compares a neighbour's digest with this node's digest. Returns true if they have differed for longer than an update takes to propagate.
+   * Compares a neighbour's digest with this node's digest. Returns true if a mismatch has lasted longer than an update takes to propagate.
    */
   compare(neighbour: string, digest: number): boolean {
     const state = this.#neighbours.get(neighbour);
@@ -124,8 +124,8 @@ export class Gossip {
   }
 
   /**
-   * Called when a neighbour has sent all its records in some buckets. If this node had asked for these buckets, it sends back the records
-   * that the neighbour lacks.
+   * Called when a neighbour has sent all its records in some buckets. If this node requested those buckets, it sends back the records that
+   * the neighbour lacks.
    */
   complete(neighbour: string, buckets: readonly number[], sent: readonly CarriedRecord[]): void {
     const asked = this.#neighbours.get(neighbour)?.asked;

@@ -1,4 +1,4 @@
-// Limits and timeouts for the membership protocol. `make limits` copies the reasons to docs/limits.md.
+// Limits and timeouts for the membership protocol. `make limits` copies these comments to docs/limits.md.
 
 // --- links and streams ---
 
@@ -31,7 +31,7 @@ export const probeJitter = 0.2;
 export const probeYield = 1.3;
 /** Delay before the first probe of a new neighbour. By then, the stream to the neighbour is normally open. */
 export const firstProbeDelayMs = 1500;
-/** Minimum ping timeout, which prevents a garbage collection pause from being mistaken for a failure. Above this minimum, the timeout is srtt + 4·rttvar (RFC 6298). */
+/** Minimum ping timeout, which prevents a garbage collection pause from being mistaken for a failure. The timeout is normally srtt + 4·rttvar (RFC 6298). */
 export const probeTimeoutMinMs = 200;
 /** Maximum ping timeout. This ensures that a probe finishes within its interval. */
 export const probeTimeoutMaxMs = 1000;
@@ -55,7 +55,7 @@ export const silentAfterMs = 1500;
 export const stalledAfterMs = 5000;
 /** Number of consecutive successful TCP probes after which a stream with no incoming traffic is considered dead. The node then closes the stream and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
-/** Replaces `stallsPerStream` on a node that is not receiving traffic reliably (see `deafAfterMs`). Under heavy packet loss, it is rare for this many TCP probes to succeed in a row. */
+/** Higher threshold used instead of `stallsPerStream` on a node that is not receiving traffic reliably (see `deafAfterMs`). Under heavy packet loss, it is rare for this many TCP probes to succeed in a row. */
 export const stallsPerStreamDeaf = 6;
 
 // --- link quality ---
@@ -66,7 +66,7 @@ export const lossWeight = 1 / 8;
 export const brokenAfterMs = 5_000;
 /** Number of consecutive successful probes needed to reset a link's loss rate after an interruption. A link with 80% packet loss almost never reaches this number. */
 export const lossResetProbes = 4;
-/** Number of failed probes tolerated before `lossResetProbes` is reached. This allows for probes that were sent during the interruption. */
+/** Number of failed probes tolerated while a link's loss rate is waiting to be reset (see `lossResetProbes`). This allows for probes that were sent during the interruption. */
 export const lossResetMissesMax = 3;
 /** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, one in four TCP segments is lost six times in a row, which delays it by 12.8 s (RFC 6298). */
 export const silenceJudgedMs = 15_000;
@@ -74,17 +74,17 @@ export const silenceJudgedMs = 15_000;
 export const doubtfulLoss = 0.1;
 /** Smoothed loss rate above which an unresponsive member is reported as `stalled` rather than `silent`. On a healthy path, it takes three consecutive lost probes to exceed this value. */
 export const weakSilenceLoss = 0.3;
-/** Smoothed loss rate above which a link is marked as lossy, after `lossyAfterMs`. */
+/** Smoothed loss rate above which a link is marked as lossy. The rate must stay above this value for `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. In tests with 20% packet loss, two observers both measured such a rate for 6 s in only one of 1282 two-minute runs. */
+/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. In tests with 20% packet loss, only one of 1282 two-minute runs had two observers above that threshold for 6 s. */
 export const lossyAfterMs = 10_000;
-/** Smoothed loss rate below which a lossy link is marked as healthy again, after `lossyQuarantineMs`. */
+/** Smoothed loss rate below which a lossy link is marked as healthy again. The rate must stay below this value for `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
 /** How long a lossy link's loss rate must stay below `lossyUntil` before the link is marked as healthy again. To prevent flapping, this period doubles each time the link becomes lossy again. */
 export const lossyQuarantineMs = 30_000;
-/** Upper limit for `lossyQuarantineMs` on a link that repeatedly becomes lossy. */
+/** Maximum quarantine period (see `lossyQuarantineMs`) for a link that repeatedly becomes lossy. */
 export const lossyQuarantineMaxMs = 16 * 60_000;
-/** The quarantine period returns to `lossyQuarantineMs` if this much time has passed since the link last became lossy. */
+/** Time after which a link's quarantine period is reset to `lossyQuarantineMs`, measured from when the link last became lossy. */
 export const lossyForgetMs = 60 * 60_000;
 
 // --- suspicion ---
@@ -107,7 +107,7 @@ export const verdictBatchMs = 2000;
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
-/** How long a member must have been suspected before a node that is still receiving its messages vouches for it. A refutation takes only a few round trips, so by then the accusation has probably been lost. */
+/** How long a node waits before vouching for a suspect from which it is still receiving messages. A refutation takes only a few round trips, so by then the accusation has probably been lost. */
 export const vouchAfterMs = 1000;
 /** A node considers itself deaf (unable to receive traffic reliably) if more than half of its neighbours have been silent for this long. */
 export const deafAfterMs = 4000;
@@ -131,7 +131,7 @@ export const gossipWindowMs = 50;
 export const digestMissesMax = 2;
 /** Number of buckets in the table digest. If one record differs, only 1/32 of the table is transferred. */
 export const digestBuckets = 32;
-/** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour waits longer, because it requests one only after two digest mismatches. */
+/** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour waits longer, because it requests a comparison only after two digest mismatches. */
 export const comparisonIntervalMs = 500;
 /** Maximum number of records in one message: 256 records of about 500 bytes stay far below gRPC's limit of 4 MiB. */
 export const recordsPerMessageMax = 256;
@@ -148,9 +148,9 @@ export const dialRetryMaxMs = 3000;
 export const dialGiveUpMs = 25_000;
 /** Delay before connecting to a new ring neighbour. This avoids needless connections when many members join at once and the neighbours keep changing. */
 export const edgeSettleMs = 500;
-/** How long the member with the higher ID waits for the other member to connect before opening the stream itself. */
+/** When two members need a stream, the member with the higher ID waits this long for its peer to connect before dialling. */
 export const higherIdDialDelayMs = 400;
-/** Maximum number of handshakes a node starts per second, after a burst of `dialBurst`. */
+/** Maximum number of handshakes a node starts per second, after an initial burst (see `dialBurst`). */
 export const dialsPerSecond = 5;
 /** Maximum number of handshakes a node starts in a burst. This lets a small cluster form immediately but prevents a handshake storm when a network switch reboots. */
 export const dialBurst = 10;
@@ -196,7 +196,7 @@ export const problemsMax = 8;
 export const formerClustersMax = 8;
 /** Maximum accepted value for an epoch, incarnation or size. At one change per millisecond, a counter would take three centuries to reach this value. */
 export const absurdCount = 10 ** 13;
-/** Maximum increase over the last known incarnation within an epoch. This allows for one change per second for a year. */
+/** Maximum accepted increase in a member's incarnation number within an epoch. This allows for one change per second for a year. */
 export const incarnationJumpMax = 40_000_000;
 /** Maximum number of duplicate identities a node tracks to avoid reporting them twice. */
 export const duplicatesRememberedMax = 1000;

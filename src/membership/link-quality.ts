@@ -55,7 +55,7 @@ export class LinkQuality {
     this.#measure(rttMs);
     this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
-    // While this end is probing, the peer probably is not, so decay the loss rate it last reported.
+    // Decay the peer's last reported loss rate, because the peer rarely sends probes while this end is probing.
     this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 
@@ -108,7 +108,7 @@ export class LinkQuality {
     if (this.#successesNeeded === 0) this.resetLoss();
   }
 
-  /** Resets the loss rate and the `lossy` state, because the member or the path was down and the losses say nothing about the link. */
+  /** Resets the loss rate and the `lossy` state. Probes lost while the member or the path was down say nothing about link quality. */
   resetLoss(): void {
     if (this.#lossy) this.#relapses = Math.max(0, this.#relapses - 1);
     this.#lossy = false;

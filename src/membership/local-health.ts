@@ -1,5 +1,5 @@
 // Detects when this node stalls (blocked event loop, SIGSTOP, suspend) and maintains its local health score. During a stall, messages from
-// other members remain unread, so this time must not count against those members. A poor score lengthens all timeouts (Lifeguard, section
+// other members remain unread, so the stall must not count against those members. A poor score lengthens all timeouts (Lifeguard, section
 // IV-A).
 import { awarenessMax, lateToleranceMs } from './limits.ts';
 

@@ -14,7 +14,7 @@ export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
 export function isEnded(state: MemberState): boolean {
   return state === 'dead' || state === 'left';
 }
-/** True for members that respond, even over lossy links. */
+/** True for members that respond, even if only over lossy links. */
 export function isReachable(state: MemberState): boolean {
   return state === 'alive' || state === 'degraded';
 }
@@ -66,7 +66,7 @@ export interface MemberDescription {
 export interface Claim extends MemberDescription {
   /** Hash of the member's public key. */
   readonly id: string;
-  /** Boot counter. The agent saves it before it sends the first packet. */
+  /** Boot counter, which the agent saves before sending its first packet. */
   readonly epoch: number;
   /** Random per-boot string that distinguishes two machines with the same identity. */
   readonly boot: string;
@@ -113,7 +113,7 @@ export interface MemberRecord extends Omit<Claim, 'state'>, CarriedRecord {
   readonly state: MemberState;
 }
 
-/** The text that an observer signs to accuse the owner of `claim`. */
+/** The text that an observer signs to accuse the given incarnation of a member. */
 export function accusationText({ id, epoch, incarnation }: Claim | MemberRecord, evidence: Evidence): string {
   return `clusteros accusation v1 ${id} ${epoch} ${incarnation} ${evidence}`;
 }

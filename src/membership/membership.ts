@@ -231,7 +231,7 @@ export class Membership {
       gossip.remind(id, this.id);
       if (record) gossip.remind(id, id);
       gossip.flushTo(id);
-      // Only one side needs to start anti-entropy, because it works in both directions.
+      // Anti-entropy syncs in both directions, so only one side needs to start it.
       if (this.id < id) gossip.ask(id);
       for (const action of prober.met(id)) perform(node, action, nowMs);
     }

@@ -49,7 +49,7 @@ export type MembershipInput =
   | { readonly kind: 'up'; readonly id: string; readonly address: string; readonly epoch: number }
   /** The stream to `id` has ended. `reset`: it failed. `closed`: either side closed it deliberately. */
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
-  /** A process with the identity `id` and an earlier boot epoch is running, although a stream to a later boot is open. */
+  /** A second process is using the identity `id`, with an earlier boot epoch than the process that is already connected. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
   /** A dial failed. `refused` means that the machine is up but nothing is listening on the port. */
   | { readonly kind: 'unreachable'; readonly address: string; readonly refused: boolean }
@@ -86,7 +86,7 @@ export type MembershipEffect =
   /** This node was stalled for `durationMs`. The silence of other members during that time does not count against them. */
   | { readonly kind: 'lapsed'; readonly durationMs: number }
   /**
-   * Two processes are running with the same identity, because a disk was cloned or restored from a backup. `yields`: true if this node must
+   * Two processes are running with the same identity because a disk was cloned or restored from a backup. `yields`: true if this node must
    * stop.
    */
   | {

@@ -29,7 +29,7 @@ interface Probe {
   /** Sequence number of the current probe; 0 if there is none. */
   seq: number;
   sentAtMs: number;
-  /** The last direct ping. Even a late reply to it is used to measure the round-trip time. */
+  /** The last direct ping. Its reply is used to measure the round-trip time, even if it arrives late. */
   last: { readonly seq: number; readonly sentAtMs: number };
   deadlineMs: number;
   helpersAsked: number;
@@ -191,7 +191,7 @@ export class Prober {
     return late ? undefined : rttMs;
   }
 
-  /** Called when a helper reports its result. Returns true if this ended a probe because the helper reached the member. */
+  /** Called when a helper reports its result. Returns true if the helper reached the member and thereby ended a pending probe. */
   reported(subject: string, seq: number, reached: boolean, nowMs: number): boolean {
     const probe = this.#probes.get(subject);
     if (!probe || probe.seq !== seq) return false;
@@ -215,7 +215,7 @@ export class Prober {
     return probe.stalls;
   }
 
-  /** Starts an indirect probe of `subject` for the member `origin`. */
+  /** Starts an indirect probe of `subject` on behalf of the member `origin`. */
   relay(origin: string, originSeq: number, subject: string, connected: boolean, nowMs: number): ProbeAction {
     if (this.#relays.size >= relaysMax)
       return { kind: 'report', to: origin, seq: originSeq, subject, reached: false };
@@ -332,8 +332,8 @@ export class Prober {
   }
 
   /**
-   * Returns the interval between two probes of a member. It grows with the number of links, so that the total rate stays the same, but a
-   * link with recent losses or stalls is always probed at the minimum interval.
+   * Returns the interval between two probes of a member. The interval grows with the number of links to keep the total probe rate constant.
+   * A link with recent losses or stalls is always probed at the minimum interval.
    */
   #intervalMs(probe: Probe): number {
     const doubtful = probe.stalls > 0 || probe.quality.loss > doubtfulLoss;

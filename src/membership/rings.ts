@@ -2,12 +2,12 @@
 // neighbours are the members before and after it on each ring. All members compute the same result.
 import { fullMeshMembersMax, ringsByMembers } from './limits.ts';
 
-/** Number of rings for a cluster of `members`. */
+/** Number of rings for a cluster of the given size. */
 function ringsFor(members: number): number {
   return ringsByMembers.find(({ membersMax }) => members <= membersMax)?.rings ?? 1;
 }
 
-/** Maximum number of neighbours per member in a cluster of `members`. */
+/** Maximum number of neighbours per member in a cluster of the given size. */
 export function neighboursFor(members: number): number {
   return members <= fullMeshMembersMax
     ? Math.max(0, members - 1)
@@ -29,7 +29,7 @@ function placeOf(seed: number, ring: number): number {
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** The members known to a node, and its neighbours among them. */
+/** Tracks the members that a node knows and which of them are its neighbours. */
 export class Neighbourhood {
   readonly #id: string;
   /** Hash seeds of the members, keyed by ID. */

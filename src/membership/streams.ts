@@ -161,8 +161,8 @@ export class Streams {
   }
 
   /**
-   * Delay before a neighbour is dialled. Neighbours from the saved table are dialled without `edgeSettleMs`, because they are not expected
-   * to change.
+   * Delay before a neighbour is dialled. Neighbours from the saved table skip the `edgeSettleMs` delay because they are not expected to
+   * change.
    */
   #delayMs(id: string): number {
     const { present } = this.#table;

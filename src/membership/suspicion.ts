@@ -25,7 +25,7 @@ export function observersNeeded(watchers: number, others: number): number {
  * @param evidence each observer's evidence; more observers accuse the suspect than vouch for it
  * @param needed result of `observersNeeded`
  * @param members number of members in the table
- * @param degraded whether the suspect has lossy links, so that silence is normal
+ * @param degraded whether the suspect has lossy links, in which case silence is normal
  */
 export function suspicionLifeMs(
   evidence: readonly Evidence[],

@@ -64,7 +64,7 @@ export class Table {
   /** Members that may be alive: `alive`, `degraded` or `suspect`. */
   readonly present: Neighbourhood;
   /**
-   * All members, including those that are dead or have left. Its neighbours are those that this node would have if all members were
+   * All members, including those that are dead or have left. Used to find the neighbours that this node would have if every member were
    * present.
    */
   readonly known: Neighbourhood;
@@ -153,7 +153,7 @@ export class Table {
     return isDuplicate ? { ...hearing, duplicate: claim } : hearing;
   }
 
-  /** Adds this node's own evidence about a member, unless it has already reported the same or stronger evidence. */
+  /** Adds this node's own evidence about a member, unless this node has already reported the same or stronger evidence. */
   accuse(id: string, evidence: Evidence, nowMs: number): readonly Change[] {
     const record = this.#records.get(id);
     const unneeded = evidence === 'heard' && record?.accusations.length === 0;
@@ -214,14 +214,14 @@ export class Table {
     if (record && isAccused(record)) this.#put({ ...record, state: 'dead' }, nowMs);
   }
 
-  /** Sets the members that are never forgotten, because the cluster has admitted them. */
+  /** Sets the list of admitted members, whose records are never deleted. */
   hold(members: readonly string[]): void {
     this.#held = new Set(members);
   }
 
   /**
-   * If the table is full, forgets a member that has died or left and was never admitted. Otherwise, a malicious node could fill the table
-   * with fake members and keep new ones out. Returns false if the table remains full.
+   * If the table is full, forgets a member that has died or left and was never admitted. This stops a malicious node from filling the table
+   * with fake members to keep new ones out. Returns false if the table remains full.
    */
   #makeRoom(): boolean {
     if (this.#records.size < membersMax) return true;

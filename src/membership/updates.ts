@@ -27,7 +27,7 @@ export function hearRecords(
   }
 }
 
-/** Refutes accusations against this node, and claims that are newer than its own record. */
+/** Handles a received record about this node. Refutes any accusations, and supersedes any claim newer than this node's own. */
 function hearOfSelf(
   node: LocalNode,
   { claim, accusers }: NonNullable<Hearing['ofSelf']>,
@@ -48,8 +48,8 @@ function hearOfSelf(
 }
 
 /**
- * Reports that the process at `address` has the same identity as another process, but only once. If this node has a stream to one of the
- * two processes, it also warns that process.
+ * Reports that the process at `address` shares its identity with another process. Each duplicate is reported only once. If this node has a
+ * stream to either process, it also warns that process.
  */
 export function reportDuplicate(
   node: LocalNode,
