@@ -17,7 +17,7 @@ export const accessIntegration: Integration = {
       const after = settingsFrom(wanted);
       if ('refused' in after) return after;
       const before = settingsOf(view.settings[service]);
-      // An unknown account is not an error: after a restore, this member may not have created it yet.
+      // An unknown account is not an error: after a restore, this member may not have created the account yet.
       const accounts = after.entries.flatMap(({ account }) => account ?? []);
       const known = new Set((await entriesOf(host, 'passwd', accounts)).map(([name = '']) => name));
       return { settings: { ...after }, changes: changesBetween(before, after, known), harms: [] };

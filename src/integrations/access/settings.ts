@@ -37,7 +37,7 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
   const { data, error } = shape.safeParse(value);
   if (!data) {
     const why = settingsError(error, ['entries', ...Object.keys(entry.shape)]);
-    // Operators do not see the positions of the entries.
+    // Omit the entry's index from the message, because operators never see these indexes.
     return { refused: why.replace(/^entries\.\d+\.(\w+): /, 'the $1 ') };
   }
   const names = data.entries.map(({ who }) => who);

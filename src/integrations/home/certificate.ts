@@ -11,10 +11,10 @@ import { SerialQueue } from '../serial.ts';
 import { certificateKey, files } from './names.ts';
 import { systemctl } from './systemctl.ts';
 
-/** The start of an Ed25519 private key in PKCS #8 (RFC 8410, section 7). The 32 bytes of the key follow. */
+/** The PKCS #8 prefix of an Ed25519 private key (RFC 8410, section 7). The 32-byte key follows it. */
 const keyStart = Buffer.from('302e020100300506032b657004220420', 'hex');
 const algorithm = { name: 'Ed25519' };
-/** The `storage` and `mount` roles run in parallel, and both create the certificate if it is missing. */
+/** Serialises certificate creation, because the `storage` and `mount` roles run in parallel and both create the certificate. */
 const queue = new SerialQueue();
 
 /** @throws Waiting until the leader has created the key */
@@ -26,7 +26,7 @@ export function ensureCertificate(host: Host, view: ClusterView): Promise<void> 
     await host.writeFile(files.secureAccess, '', { mode: 0o600 });
     await host.writeFile(files.key, key, { mode: 0o600 });
     await host.writeFile(files.certificate, certificate, { mode: 0o644 });
-    // Write this file last, so that an interrupted attempt starts again.
+    // Write this file last, so that an interrupted attempt is retried.
     await host.writeFile(files.authority, certificate, { mode: 0o644 });
     // glusterd reads its certificate only when it starts. The processes that serve files keep running during the restart.
     await systemctl(host, 'try-restart', 'glusterd');

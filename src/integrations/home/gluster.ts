@@ -61,7 +61,7 @@ export async function filesToHeal(host: Host): Promise<number> {
   );
 }
 
-/** The name of the copy on the machine `ip`, as GlusterFS commands expect it. */
+/** The GlusterFS brick name for the copy on the machine at `ip`. */
 export const placeOn = (ip: string) => `${ip}:${files.copy}`;
 
 /** Resolves with the output. @param command arguments without spaces @throws ServiceError with gluster's error message */
@@ -74,7 +74,7 @@ export async function gluster(host: Host, command: string): Promise<string> {
 const run = (host: Host, command: string) =>
   host.run('gluster', ['--mode=script', ...command.split(' ')], { timeoutMs: glusterTimeoutMs });
 
-/** GlusterFS allows one change at a time, so an error often only means that another change is still running. The next pass tries again. */
+/** GlusterFS allows one change at a time, so an error often just means that another change is still running. The next pass retries. */
 function failed(command: string, why: string): ServiceError {
   return new ServiceError('gluster-failed', false, `"gluster ${command}" failed: ${why}`, true);
 }

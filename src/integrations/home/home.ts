@@ -90,7 +90,7 @@ async function capabilities(host: Host): Promise<string[]> {
   return ['home-storage', `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
 }
 
-/** Marks the report if files are still being copied, or if the copy status is unknown. */
+/** Marks the report as incomplete if files are still being copied, or if the copy status is unknown. */
 async function withCopying(host: Host, report: ServiceReport): Promise<ServiceReport> {
   if (report.state !== 'ready') return report;
   const count = await filesToHeal(host).catch(() => undefined);
@@ -101,8 +101,8 @@ async function withCopying(host: Host, report: ServiceReport): Promise<ServiceRe
 }
 
 /**
- * Describes the problem if most copies are unavailable; otherwise empty. Without a quorum, GlusterFS rejects changes to the files and to
- * the volume.
+ * Describes the problem if a majority of the copies are unavailable; otherwise empty. Without a quorum, GlusterFS rejects changes to the
+ * files and to the volume.
  */
 function missingCopies(view: ClusterView): string {
   const members = storageMembers(view);
@@ -157,7 +157,7 @@ function removalHarm(view: ClusterView, node: string): string {
   if (!own) return '';
   if (members.length === 1) return `${own.name} has the only copy of the home folders, in ${files.copy}`;
   const isOn = own.state === 'alive';
-  // If this member is down, the others may report problems until it is removed and replaced.
+  // If this member is down, the other storage members may report problems until it is removed and replaced.
   const others = members.filter(
     each => each.id !== node && each.state === 'alive' && (!isOn || storageReport(each)?.state === 'ready'),
   );

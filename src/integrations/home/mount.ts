@@ -1,4 +1,4 @@
-// Mounts the shared home folders on every member, with a systemd unit, so that they are also mounted at boot.
+// Mounts the shared home folders on every member. Uses a systemd unit so that they are also mounted at boot.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { confMark, isGenerated, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host, Outcome } from '../host.ts';
@@ -111,17 +111,17 @@ async function mount(host: Host, text: string): Promise<void> {
     );
   }
   if (former !== text) await host.writeFile(files.mountUnit, text, { mode: 0o644 });
-  // This also makes systemd read the changed file.
+  // Enabling the unit also makes systemd reload the unit file.
   if (former !== text || !(await isEnabled(host))) await systemctl(host, 'enable', unit);
   if (!present) {
-    // The mount hides this file. While the folders are not mounted, it prevents pods from storing their files on this machine only.
+    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. The mount hides it.
     const hint = 'The shared home folders are not mounted.\n';
     await host.writeFile(volumesFolder, hint, { mode: 0o600 });
     return systemctl(host, 'start', unit);
   }
   // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted.
   const isBroken = (await statHome(host)).stderr.includes('not connected');
-  // A restart fails while the folders are in use, and the next pass tries again.
+  // If the folders are in use, the restart fails and the next pass retries it.
   if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
 }
 
@@ -143,7 +143,7 @@ function isWanted({ source, type }: Present, text: string): boolean {
 
 /** Asks the mounted file system for its size. Fails if the storage is not responding. */
 function statHome(host: Host): Promise<Outcome> {
-  // The error message must not be translated.
+  // Use the C locale so that the error message is not translated.
   const command = ['LC_ALL=C', 'stat', '--file-system', '--format', '%a %b %S', homeFolder];
   return host.run('env', command, { timeoutMs: homeAnswerTimeoutMs });
 }

@@ -34,7 +34,7 @@ interface Observed {
   readonly volume: Volume | undefined;
   /** Addresses of the machines in the GlusterFS pool. */
   readonly peers: readonly string[];
-  /** Addresses of the machines that GlusterFS considers connected, although they are not responding. */
+  /** Addresses of the machines that GlusterFS considers connected but that are not responding. */
   readonly silent: readonly string[];
   readonly hasFolder: boolean;
   /** Addresses of the other storage members whose glusterd accepts connections. */
@@ -48,7 +48,7 @@ export const storageReconciler: Reconciler<Desired, Observed> = {
   desired(view) {
     const members = storageMembers(view);
     const alive = members.filter(({ state }) => state === 'alive');
-    // Prefer a member with a copy, because a member that has lost its disk would create an empty volume.
+    // Prefer a member with a copy as the manager, because a member that has lost its disk would create an empty volume.
     const manager = alive.find(hasCopy) ?? alive[0];
     return {
       ip: view.self.ip,
@@ -116,7 +116,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     'network.ping-timeout': '10',
     // Number of seconds between searches for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
-    // With these caches, members often read the previous content of a file that another member has just written.
+    // Disable these caches. With them, members often read stale data from a file that another member has just written.
     'performance.quick-read': 'off',
     'performance.stat-prefetch': 'off',
     // Allow writes only while two of three copies are available. Otherwise, the same file could be changed on both sides of a network
@@ -130,14 +130,14 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 }
 
 /**
- * Plans the changes to the volume. If possible, creates it with all copies at once, because adding copies later interrupts programs that
- * use the files. Does not wait for members that are down or failing, but adds their copies later.
+ * Plans the changes to the volume. If possible, creates the volume with all copies at once, because adding copies later interrupts programs
+ * that use the files. Does not wait for members that are down or failing, but adds their copies later.
  */
 function planVolume(
   { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,
   { volume, peers, silent, reachable }: Observed,
 ): readonly Step[] {
-  // A change would wait for the unreachable machines, and GlusterFS would reject all other changes for minutes.
+  // A change made now would block on the unreachable machines, and GlusterFS would reject all other changes for minutes.
   if (silent.length > 0)
     return [
       waiting(

@@ -1,4 +1,4 @@
-// The agent role: runs k3s without the control plane or the datastore. Each node joins with a separate token from the coordinator, and then
+// The agent role: runs k3s without the control plane or the datastore. Each node joins with its own token from the coordinator, and then
 // authenticates with its own certificate.
 import type { Assignment, ClusterView } from '../cluster-view.ts';
 import type { Host } from '../host.ts';

@@ -53,7 +53,7 @@ export function k3sIntegration(options: K3sOptions): Integration {
   return {
     name: service,
     keys: [serverToken],
-    // A datastore can be decrypted only with its own token, and every server would stop if the certificate authority changed.
+    // A datastore can be decrypted only with the token that encrypted it, and every server would stop if the certificate authority changed.
     boundSecrets: [serverToken.name, caSecret],
     settings: settingsChecker,
     capabilities: host => k3sCapabilities(host, markFile),

@@ -2,7 +2,7 @@
 
 /** Timeout for k3s to become ready. On startup, k3s unpacks itself, generates certificates and waits for etcd, which can take minutes on a slow disk. */
 export const startDeadlineMs = 300_000;
-/** Grace period after k3s starts before its node is considered missing. Node registration can take this long on a small machine. */
+/** How long to wait after k3s starts before treating its node as missing. Node registration can take this long on a small machine. */
 export const settleMs = 120_000;
 /** Delay between server restarts when several servers have lost their flannel interface, for example because tailscaled was updated on all of them. */
 export const flannelStaggerMs = 90_000;
@@ -42,11 +42,11 @@ export const leaseLateMs = 30_000;
 export const lostWaitMs = 300_000;
 /** Maximum number of remaining pods listed in a report. */
 export const podsShownMax = 5;
-/** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room for the commands to delete them. */
+/** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room to show the commands that delete them. */
 export const heldPodsShownMax = 3;
 /** Maximum number of evidence entries in one report. A member record cannot hold more (membership, `evidenceMax`). */
 export const evidenceMax = 16;
-/** Interval at which the coordinator polls the nodes. The value is chosen to keep the load on the Kubernetes API low. */
+/** Interval at which the coordinator polls the nodes. Long enough to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;
 /** Interval at which the coordinator polls the nodes while a member is joining, leaving or draining. */
 export const keepBusyMs = 1000;

@@ -35,7 +35,7 @@ export const folders = {
   data,
   database: `${data}/server/db`,
   members: `${data}/server/db/etcd/member`,
-  /** Outside the datastore folder, so that snapshots stay in place when the datastore is moved aside. */
+  /** Kept outside the datastore folder so that snapshots stay in place when the datastore is moved aside. */
   snapshots: `${data}/server/snapshots`,
   images: `${data}/agent/images`,
 } as const;

@@ -71,7 +71,7 @@ async function filesIn(host: Host, folder: string): Promise<readonly File[]> {
   return files.sort((a, b) => b.atMs - a.atMs);
 }
 
-/** @param name prefix of the snapshot's name, before the node's name and the time; empty for the k3s default */
+/** @param name snapshot name prefix, to which k3s appends the node name and a timestamp; empty for the k3s default */
 async function saveSnapshot(host: Host, name: string): Promise<void> {
   if (!/^([a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?)?$/.test(name))
     throw new Error('invalid snapshot name: use lowercase letters, digits and "-"');

@@ -2,7 +2,7 @@
 import type { ServiceReport } from '../cluster-view.ts';
 import { service } from './names.ts';
 
-/** Returns a `ready` report for a role assignment, with the fields in `change` replaced. */
+/** Returns a `ready` report for a role assignment, with the overrides in `change` applied. */
 export function reportWith(
   { role, token }: Pick<ServiceReport, 'role' | 'token'>,
   change: Partial<ServiceReport>,
@@ -19,7 +19,7 @@ export const evidence = {
   able: (operation: number) => `able=${operation}`,
   /** A server has completed this recovery operation. */
   restored: (operation: number) => `restored=${operation}`,
-  // The coordinator reports the following evidence, with the token of the role assignment in question.
+  // The coordinator reports the following evidence, each with the token of the role assignment that it refers to.
   drained: (token: number) => `drained=${token}`,
   gone: (token: number) => `gone=${token}`,
   /** A server that has never joined has been unreachable for a long time. */

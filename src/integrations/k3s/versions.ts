@@ -25,7 +25,7 @@ export function versionFrom(text: string): Version | undefined {
     : { minor: Number(minor), patch: Number(patch) };
 }
 
-/** Negative when `a` is older. */
+/** Negative when `a` is older than `b`. */
 export function compareVersions(a: Version, b: Version): number {
   return a.minor - b.minor || a.patch - b.patch;
 }

@@ -33,7 +33,7 @@ export const isHere = ({ state }: ViewNode) => state === 'alive' || state === 'd
 /** True for a member that is dead or has left, but not for a suspect member. */
 export const isAway = ({ state }: ViewNode) => state === 'dead' || state === 'left';
 
-/** True for a server that has joined, according to its report, and is reachable. */
+/** True for a reachable server that reports that it has joined. */
 export const isServing = ({ member, report }: Holder) => isHere(member) && hasJoined(report);
 
 const byId = (a: ViewNode, b: ViewNode) => (a.id < b.id ? -1 : 1);
@@ -69,7 +69,7 @@ export function versionProblem(
     : unsupportedText(own);
 }
 
-/** Members that are currently eligible for a role: they have a supported version of k3s, and no operator has excluded or drained them. */
+/** Members that are currently eligible for a role: they have a supported k3s version and are not excluded or drained. */
 export function candidates(
   view: ClusterView,
   states: readonly ViewNode['state'][] = ['alive'],
@@ -85,7 +85,7 @@ export function candidates(
   );
 }
 
-/** Eligible servers, in order of preference: those that an operator chose, then those with a wired and direct connection, then voters. */
+/** Eligible servers, in order of preference: operator-assigned members, then those with a direct wired connection, then voters. */
 export function serverCandidates(
   view: ClusterView,
   states?: readonly ViewNode['state'][],

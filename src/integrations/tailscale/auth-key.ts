@@ -47,8 +47,8 @@ export class AuthKeyError extends Error {
   override readonly name = 'AuthKeyError';
   /**
    * `bad-client`: the API does not accept the client ID or its secret. `missing-scope`: the client is not allowed to create keys.
-   * `tag-not-owned`: the client is not allowed to assign these tags, or the tailnet policy does not define them. `refused`: another reason.
-   * `unavailable`: the request may succeed if retried.
+   * `tag-not-owned`: the client is not allowed to assign these tags, or the tailnet policy does not define them. `refused`: any other
+   * rejection. `unavailable`: the request may succeed if retried.
    */
   readonly reason: 'bad-client' | 'missing-scope' | 'tag-not-owned' | 'refused' | 'unavailable';
   /** One-line description of the fix. */
@@ -67,7 +67,7 @@ export class AuthKeyError extends Error {
 
 const tokenShape = z.object({
   access_token: z.string().min(1),
-  /** The scopes that the client has, not those that were requested. Separated by spaces. */
+  /** Space-separated scopes that the client has, which may differ from the requested scopes. */
   scope: z.string().default(''),
   tags: z.string().default(''),
 });

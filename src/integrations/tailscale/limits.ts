@@ -2,7 +2,7 @@
 
 /** Timeout for requests to tailscaled. Responses are served from memory, so a longer delay means that tailscaled is hung. */
 export const localApiTimeoutMs = 5000;
-/** Maximum number of characters quoted from an invalid response in an error message. */
+/** Maximum number of characters of an invalid response to quote in an error message. */
 export const shownAnswerLength = 120;
 /** How many days before the node key expires to show a notice. */
 export const keyExpiryNoticeDays = 30;

@@ -16,7 +16,7 @@ const flag = z
   .transform(value => value ?? false);
 
 const peer = z.object({
-  /** Stable ID, which stays the same if the key, name or address changes. Only this ID identifies a device. */
+  /** Stable ID, which stays the same if the key, name or address changes. This is the only reliable way to identify a device. */
   ID: z.string(),
   HostName: text,
   /** Ends in a dot; empty if MagicDNS is disabled. */
@@ -78,7 +78,7 @@ export function membersIn({ Peer }: Status, tag: string): readonly Device[] {
   );
 }
 
-/** The DNS name without the domain, or the host name if there is no DNS name. It does not identify the device. */
+/** The DNS name without the domain, or the host name if there is no DNS name. Do not use this name to identify the device. */
 export function nameOf({ DNSName, HostName, ID }: Device): string {
   return DNSName.split('.')[0] || HostName || ID;
 }

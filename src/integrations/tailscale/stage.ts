@@ -24,7 +24,7 @@ export interface Stage {
 
 const seeLog = 'check "journalctl -u tailscaled -n 30"';
 
-/** The stages before tailscaled is running, with the fix. */
+/** The stage and fix for each tailscaled state other than `Running`. */
 const stagesBefore: Readonly<
   Record<Exclude<Status['BackendState'], 'Running'>, readonly [Stage['name'], string, string]>
 > = {

@@ -5,11 +5,11 @@
 export interface UpRequest {
   /** File containing the auth key. */
   readonly keyFile: string;
-  /** Tags to request. An empty list withdraws earlier requests; undefined leaves them unchanged. */
+  /** Tags to request. An empty list clears the previously requested tags; undefined leaves them unchanged. */
   readonly tags: readonly string[] | undefined;
-  /** Empty for the machine's own host name. */
+  /** Empty to use the machine's own host name. */
   readonly hostname: string;
-  /** Empty for Tailscale's control server. */
+  /** Empty to use Tailscale's control server. */
   readonly loginServer: string;
   /** Whether to sign in again even if the machine is already on the tailnet. */
   readonly isRenewal: boolean;
@@ -49,7 +49,7 @@ export function settingsToKeep(refusal: string, args: readonly string[]): string
 
 const nameOf = (flag: string) => flag.replace(/^--/, '').split('=')[0] ?? '';
 
-/** Splits a line into words as a shell does, because tailscale quotes the flags for a shell. */
+/** Splits a line into words using shell rules, because tailscale prints the flags shell-quoted. */
 function wordsOf(line: string): string[] {
   const words: string[] = [];
   let word: string | undefined;
@@ -101,7 +101,7 @@ const refusals: readonly [RegExp, Refusal][] = [
   ],
 ];
 
-/** Recognises a permanent refusal in the output of `tailscale up` or in tailscaled's health; undefined if the failure may be temporary. */
+/** Recognises a permanent refusal in `tailscale up` output or tailscaled's health messages; undefined if the failure may be temporary. */
 export function refusalIn(words: string): Refusal | undefined {
   return refusals.find(([pattern]) => pattern.test(words))?.[1];
 }

@@ -100,7 +100,7 @@ export async function matchAccounts(
         try {
           await createUser(host, user);
         } catch (error) {
-          // If useradd has timed out, it may already have created the account.
+          // useradd may have created the account even if it timed out.
           if (!(await localUser(host, name))) delete created.users[name];
           throw error;
         }

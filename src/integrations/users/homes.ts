@@ -37,7 +37,7 @@ export async function createHomes(
     if (owner !== undefined) continue;
     const create = [name, umask];
     const asUser = [`--reuid=${uid}`, `--regid=${uid}`, '--init-groups', 'mkhomedir_helper', ...create];
-    // In replicated storage, only the user can create the folder. On an NFS server that trusts root, only root can create it.
+    // On replicated storage, only the user can create the folder. On an NFS server that trusts root, only root can create it.
     let outcome = storage === 'none' ? undefined : await run('setpriv', ...asUser);
     if (outcome?.exitCode !== 0 && storage !== 'replicated')
       outcome = await run('mkhomedir_helper', ...create);

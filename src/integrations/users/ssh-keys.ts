@@ -38,7 +38,7 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
     : [];
 }
 
-/** The files in which sshd looks for keys. Undefined before sshd has host keys, because it cannot print its settings then. */
+/** The files in which sshd looks for keys. Undefined until sshd has host keys, because it cannot print its settings without them. */
 async function keyFiles(host: Host): Promise<string | undefined> {
   const { exitCode, stdout } = await host.run('sshd', ['-T'], { timeoutMs: commandTimeoutMs });
   return exitCode === 0 ? (/^authorizedkeysfile (.*)$/m.exec(stdout)?.[1] ?? '') : undefined;

@@ -146,7 +146,7 @@ export function kubeClient(root = '') {
           .then(() => true)
           .catch(onStatus(404, true))
           .catch(onStatus(429, false))
-          // Kubernetes never evicts a pod with several budgets (kubernetes, pkg/registry/core/pod/storage/eviction.go).
+          // Kubernetes never evicts a pod with multiple PDBs (kubernetes, pkg/registry/core/pod/storage/eviction.go).
           .catch(onStatus(500, false))
       );
     },
@@ -163,11 +163,11 @@ export function kubeClient(root = '') {
     deleteNodePassword: (node: string): Promise<void> =>
       remove(`/api/v1/namespaces/kube-system/secrets/${node}.node-password.k3s`),
     /**
-     * Re-encrypts the data that joining servers need, using a new server token. Each server must then restart with the new token. Succeeds
-     * even if the token has already been replaced and this server is still using the old one.
+     * Re-encrypts the bootstrap data for joining servers with a new server token. Each server must then restart with the new token.
+     * Succeeds even if the token has already been replaced and this server is still using the old one.
      */
     async replaceServerToken(former: string, next: string): Promise<void> {
-      // Send the request that "k3s token rotate" sends (k3s, pkg/cli/token), because running the command would expose both tokens as
+      // Send the same request as "k3s token rotate" (k3s, pkg/cli/token). Running the command itself would expose both tokens in its
       // arguments.
       const access = async () => {
         const { server, ca } = await administratorIn(root);
@@ -233,7 +233,7 @@ class HttpError extends ServiceError {
   }
 }
 
-/** Returns `value` instead of an error with this HTTP status. */
+/** Creates an error handler that returns `value` for errors with this HTTP status. */
 const onStatus =
   <Value>(status: number, value: Value) =>
   (error: unknown): Value => {

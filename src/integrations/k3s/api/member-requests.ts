@@ -57,7 +57,7 @@ function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined
 
 /**
  * True when a leader has confirmed that the role assignment with this token still exists. After a restart, a node knows only the cluster
- * state from before it stopped. If two servers acted on that old state, they could form a majority of a datastore that has since been
+ * state from before it stopped. If two servers acted on that old state, they could form a quorum for a datastore that has since been
  * replaced. The leader does not contact observers, so they ask a voter or learner.
  */
 export async function isRoleConfirmed(

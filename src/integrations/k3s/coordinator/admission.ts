@@ -26,7 +26,7 @@ export class Admissions {
   }
 
   /**
-   * Handles a member's admission request. A repeated request during the admission gets the same response, because a second
+   * Handles a member's admission request. A request repeated while the admission is in progress gets the same response, because a second
    * admission could mistake the node that has just joined for the previous node.
    */
   async answer(host: Host, view: ClusterView, asker: string, role: string): Promise<Admission> {
@@ -118,8 +118,8 @@ function assertCoordinator(view: ClusterView): void {
 function assertNoneStale(view: ClusterView, { members, nodes }: Etcd): void {
   const servers = holdersOf(view, roles.server).map(({ member }) => member.name);
   const byHand = nodes.filter(node => memberOf(node) === '').map(({ name }) => name);
-  // A member that has never started has no name. It may be left over from the requesting server's earlier join attempt. k3s recognises
-  // such a member by its address.
+  // A member that has never started has no name. Ignore it: it may be left over from the requesting server's earlier join attempt, in which
+  // case k3s recognises it by its address.
   const stale = members.find(each => !['', ...servers, ...byHand].includes(nodeNameOf(each)));
   if (stale)
     throw wait(

@@ -41,7 +41,7 @@ export class Coordinator implements RoleGroup {
   readonly #admissions: Admissions;
   /** The latest cluster state; undefined while this node is not the coordinator. */
   #view: ClusterView | undefined;
-  /** The latest observation, for members that ask for their status. */
+  /** The latest observation, used to answer status requests from members. */
   #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: 0 };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
@@ -226,8 +226,8 @@ export class Coordinator implements RoleGroup {
   }
 
   /**
-   * Returns the progress of a `leave` operation as evidence for the leader: that the node is removed or drained, or what the operation is
-   * waiting for.
+   * Returns the progress of a `leave` operation as evidence for the leader. The evidence says whether the node has been drained or removed,
+   * and what the operation is waiting for.
    */
   #progressOf(
     view: ClusterView,

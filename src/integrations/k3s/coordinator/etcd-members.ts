@@ -30,7 +30,7 @@ function etcdMemberOf({ annotations }: KubeNode): string {
 
 /**
  * Removes a node from etcd, then from Kubernetes. The Node is deleted only once etcd no longer lists the member, because k3s would
- * otherwise recreate it (k3s#12920). Call repeatedly until the node no longer exists.
+ * otherwise recreate the Node (k3s#12920). Call repeatedly until the node no longer exists.
  * @throws Waiting when etcd would lose its majority
  */
 export async function removeNode(kube: Kube, view: ClusterView, node: KubeNode): Promise<void> {

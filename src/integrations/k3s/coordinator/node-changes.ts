@@ -45,7 +45,7 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
     return ours === undefined
       ? undefined
       : { unschedulable: false, annotations: { [drainAnnotation]: null } };
-  // If an operator has cordoned the node, do not mark the cordon as ours, so that it remains after the drain.
+  // If an operator has cordoned the node, do not mark the cordon as ours: it must remain after the drain.
   if (node.unschedulable && (ours === undefined || ours === draining.reason)) return undefined;
   return { unschedulable: true, annotations: { [drainAnnotation]: draining.reason } };
 }

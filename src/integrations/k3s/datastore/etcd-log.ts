@@ -1,4 +1,4 @@
-// Reads etcd's write-ahead log while etcd is stopped, to find the newest datastore, and to prevent a cluster reset from dropping entries.
+// Reads etcd's write-ahead log while etcd is stopped. Used to find the newest datastore and to keep a cluster reset from dropping entries.
 import type { Host } from '../../host.ts';
 import { folders } from '../names.ts';
 
@@ -105,7 +105,7 @@ function recordsIn(segment: Uint8Array): { readonly records: readonly WalRecord[
 
 /**
  * Encodes a record.
- * @param values the fields 1, 2, 3 and so on of its data
+ * @param values values of the record's data fields, starting with field 1
  * @param before checksum of the previous record
  */
 export function recordOf(kind: number, values: readonly number[], before: number): Uint8Array {
@@ -146,7 +146,7 @@ function fieldsIn(bytes: Uint8Array): {
   return { numbers, data };
 }
 
-/** CRC-32C of `data`, continued from `before`, because the checksum of a record also covers all earlier records. */
+/** CRC-32C of `data`, seeded with `before` because each record's checksum also covers all earlier records. */
 function castagnoli(data: readonly number[], before: number): number {
   let crc = ~before;
   for (const byte of data) {

@@ -36,7 +36,7 @@ async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
   if (!isConfigured && !(await isRunning(host, kind))) return;
   await stopWithContainers(host, kind);
   if (kind === 'server') await setAside(host, nowMs);
-  // Remove the settings file last. If this pass is interrupted, the next pass continues only if that file still exists.
+  // Remove the settings file last. If this pass is interrupted, the next pass resumes the cleanup only if that file still exists.
   for (const path of [files.serverToken, files.formerTokens, files.joinToken, files.config])
     await host.removeFile(path);
 }

@@ -64,7 +64,7 @@ function roleDecisions(view: ClusterView): Decision[] {
 
 /**
  * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits indefinitely for this
- * server, because it may already have created a cluster. Chooses another member only after an operator has removed this one.
+ * server, because it may already have created a cluster. Chooses another member only after an operator has removed the first.
  */
 function founding(view: ClusterView): Decision[] {
   const coordinator = coordinatorOf(view);
@@ -85,7 +85,7 @@ function coordinatorMoves(view: ClusterView): Decision[] {
     member.standing !== 'observer' && !member.drain && mayStay(view, member);
   const coordinator = coordinatorOf(view);
   const server = holdersOf(view, roles.server).find(({ node }) => node === coordinator?.node);
-  // A server that is not an etcd member waits for its admission. A coordinator cannot admit its own server, but another coordinator can.
+  // A server that is not an etcd member is waiting for admission. A coordinator cannot admit its own server, so the role must move.
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
   if (server && !isAway(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
@@ -123,7 +123,7 @@ function serverChanges(view: ClusterView): Decision[] {
 
 /**
  * Returns the servers to remove: all servers that an operator has reassigned or, failing that, one server that is surplus or must be
- * replaced. Prefers a surplus server that will not join, then an unreachable one. Never returns the coordinator.
+ * replaced. Among surplus servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -140,7 +140,7 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 
 /**
  * The members that will soon become servers. Members that have failed as servers come last. Members without a role come before agents,
- * because an agent must be drained first. Empty while a server that cannot be replaced keeps the others from joining.
+ * because an agent must be drained first. Empty while further joins are blocked by a server that cannot be replaced.
  */
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);

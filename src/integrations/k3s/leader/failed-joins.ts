@@ -29,8 +29,8 @@ export function hasNeverJoined(view: ClusterView, { token, report }: Holder): bo
 }
 
 /**
- * Servers that will not join unless something changes. Such a server has permanently failed to join and reported no progress since, or the
- * coordinator reports that it has been unreachable for a long time. Never includes the coordinator's own server, which creates the cluster
+ * Servers that will not join unless something changes. Either the join failed permanently and the server has reported no progress since, or
+ * the coordinator reports that the server has long been unreachable. Never includes the coordinator's own server, which creates the cluster
  * or already belongs to it.
  */
 export function hopelessServers(view: ClusterView): readonly Holder[] {
@@ -49,12 +49,12 @@ export function hopelessServers(view: ClusterView): readonly Holder[] {
 /** True when, according to the log, the member's last attempt to become a server failed or the member was replaced before it joined. */
 export function hasFailedBefore(view: ClusterView, id: string): boolean {
   const ended = serverJoins(view).findLast(({ node, outcome }) => node === id && outcome !== 'running');
-  // When an operator discards a cluster, all its joins end as failed, which says nothing about the members.
+  // When an operator discards a cluster, all of its joins are marked as failed, through no fault of the members.
   return ended?.outcome === 'failed' && ended.reason !== 'forgotten';
 }
 
 /**
- * Returns a server to replace, but only if enough members that have not failed are available as servers. Otherwise, two failing members
+ * Returns a server to replace, but only if there are enough server candidates that have not failed before. Otherwise, two failing members
  * could replace each other forever, or the cluster could grow from one server to two, which is less reliable.
  */
 export function replaceable(view: ClusterView, hopeless: readonly Holder[]): Holder | undefined {

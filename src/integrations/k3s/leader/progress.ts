@@ -18,7 +18,7 @@ export function advanced(
     if (i > at) return { name, state: 'pending', detail: '' };
     return { name, state: 'running', detail: waitsFor ?? detail };
   });
-  // Ignore counts and times. They can change on every pass, which does not justify a new log entry.
+  // Ignore counts and times: they can change on every pass, and are not worth a new log entry.
   const essence = (all: OperationView['steps']) =>
     all.map(({ state, detail }) => `${state} ${detail.replace(/\d+/g, '#')}`).join();
   if (!isDone && essence(steps) === essence(before)) return [];

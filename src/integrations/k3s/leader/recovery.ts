@@ -1,4 +1,4 @@
-// The leader's decisions in a recovery, which resets the datastore on one server or restores a snapshot there. All other reachable servers
+// The leader's decisions in a recovery, which resets one server's datastore or restores it from a snapshot. All other reachable servers
 // lose their role first, because former etcd members would otherwise rejoin with stale data (k3s#7841). A server that was unreachable has
 // lost its role by the time it returns, so it must rejoin. Pure.
 import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';

@@ -23,7 +23,7 @@ export async function certificateProblem(host: Host, kind: Kind, nowMs: number):
       );
 }
 
-/** When a certificate expires; infinity if k3s is still writing it. */
+/** The certificate's expiry time; infinity if k3s is still writing the file. */
 function endOf(pem: Uint8Array | undefined): number {
   try {
     return new X509Certificate(pem ?? '').validToDate.getTime();

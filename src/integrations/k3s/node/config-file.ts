@@ -8,7 +8,7 @@ import { apiPort, files, folders, memberLabel, tagPrefix } from '../names.ts';
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
 
-/** This member, and the network interface with its address. */
+/** This member and the network interface that has its address. */
 export interface Place {
   readonly member: ViewNode;
   readonly device: string;
@@ -61,7 +61,7 @@ const textOf = (values: Record<string, unknown>) => configMark + stringify(value
 /** The URL of the Kubernetes API on a server. */
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
 
-/** The server that k3s joins with these settings: a URL, or `found` if it creates the cluster. k3s ignores this once it is an etcd member. */
+/** The server that k3s joins with these settings: a URL, or `found` if it creates the cluster. Ignored once k3s is an etcd member. */
 export function joinLineOf(text: string): string | undefined {
   return /^cluster-init: true$/m.test(text) ? 'found' : /^server: (\S+)$/m.exec(text)?.[1];
 }

@@ -99,7 +99,7 @@ const failures: readonly Failure[] = [
   },
   {
     code: 'token-refused',
-    // Match only refusals by k3s servers, because the kubelet also logs refusals by image registries.
+    // Match only rejections from k3s servers, because the kubelet also logs rejections from image registries.
     pattern:
       /(configuration from server|bootstrap cluster data|kubelet\.crt): not authorized|kubelet\.crt\S* http: ContentLength=\d+ with Body length 0|\/(v1-k3s|cacerts)\S*: 40[13]/i,
     needs: 'admission',
@@ -150,7 +150,7 @@ const failures: readonly Failure[] = [
 
 /** Matches the lines that k3s logs when it exits: a fatal error, or a controller that lost its lease because etcd is not responding. */
 const endsBy = /level=fatal|Shutdown request received: |leaderelection lost/;
-/** etcd logs JSON, with warnings and errors during every normal start and join. Only more severe lines are failures. */
+/** etcd logs JSON warnings and errors during every normal start and join, so only higher log levels indicate a failure. */
 const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.test(line);
 
 /**

@@ -10,7 +10,7 @@ import { holdersOf, isHere, isServing, nodeOf } from '../view.ts';
 import type { Restarts } from './restarts.ts';
 
 export class FlannelWatch {
-  /** When the interface was first found missing; infinity after k3s was restarted for this loss, because another restart would not help. */
+  /** When the interface was first found missing; infinity once k3s has been restarted to restore it (a second restart would not help). */
   #lostAtMs: number | undefined;
   /** Start time (`Restarts.startedAtMs`) of the last k3s run in which the interface existed. */
   #seenAfterMs: number | undefined;

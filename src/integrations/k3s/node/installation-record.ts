@@ -1,5 +1,5 @@
 // Records the cluster, the role and the settings with which k3s was last started on this machine. The agent never changes a k3s
-// installation without this record, because such an installation was set up outside ClusterOS.
+// installation that lacks this record, because it was set up outside ClusterOS.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
@@ -10,7 +10,7 @@ const shape = z.object({
   /** ID of the ClusterOS cluster. */
   clusterId: z.string(),
   kind: z.enum(['server', 'agent']),
-  /** Token of the role assignment that this node was admitted for. */
+  /** Token of the role assignment under which this node was admitted. */
   token: z.int(),
   /** Identifies the settings that k3s last started with (agent: `essenceOf`, server: `startedWithOf`); empty before the first start. */
   startedWith: z.string(),
@@ -66,8 +66,8 @@ export function isForeign(
 }
 
 /**
- * True for a record of this cluster, even from before a recovery. A recovery changes the ID of the ClusterOS cluster, but not the
- * Kubernetes cluster.
+ * True if the record belongs to this cluster, even if it predates a recovery. A recovery changes the ID of the ClusterOS cluster, but not
+ * the Kubernetes cluster.
  */
 export function isOf(
   { clusterId, formerClusters }: Pick<ClusterView, 'clusterId' | 'formerClusters'>,

@@ -39,7 +39,7 @@ export async function inspect(host: Host, view: ClusterView, markFile: string, k
   return { ...placeOf(host, view), mark, traces, running, config };
 }
 
-/** @throws ServiceError while no interface has this member's address */
+/** @throws ServiceError if no interface has this member's address */
 export function placeOf(host: Host, view: ClusterView): Place {
   const member = nodeOf(view, view.self.id);
   const device = host.interfaceWith(view.self.ip);

@@ -7,7 +7,7 @@ import { errorFrom, failureIn, isPermanent } from './failures.ts';
 /** The state of k3s on this machine, as observed by a pass. */
 export interface Life {
   readonly running: boolean;
-  /** Identifies the settings. If they have changed, k3s may start immediately. */
+  /** Identifies the settings. A change of settings skips the backoff. */
   readonly key: string;
   /** The log since the last start. */
   readonly words: string;
@@ -45,7 +45,7 @@ export class Restarts {
     return Math.min(delayMs, Math.max(0, this.#startedAtMs + delayMs - nowMs));
   }
 
-  /** The step that starts k3s. If k3s may not start yet, the step fails with the reason it exited. */
+  /** The step that starts k3s. If k3s may not start yet, the step fails with the reason for the last exit. */
   start(life: Life, summary: string, run: Step['run']): Step {
     const start = action('start', summary, run);
     if (life.key !== this.#key || this.#isFixed) return start;
@@ -89,7 +89,7 @@ export class Restarts {
     this.#isFixed = false;
   }
 
-  /** Runs `reset` instead of a start. If it fails, throws the same error again until the next attempt is due. */
+  /** Runs `reset` with the same backoff as a start. After a failure, rethrows the error until the next attempt is due. */
   async attempt(life: Pick<Life, 'key' | 'nowMs'>, reset: () => Promise<void>): Promise<void> {
     if (this.waitMs(life) > 0 && this.#failure) throw this.#failure;
     this.started(life);

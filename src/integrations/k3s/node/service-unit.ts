@@ -1,6 +1,6 @@
 // Runs k3s as a service. With systemd, k3s runs as our own unit, or as an operator's unit with our drop-in. Without systemd, k3s is a
 // process that outlives the agent. The agent does not wait for systemd, because starting k3s with a bad token would block forever (k3s,
-// install.sh: Type=notify, TimeoutStartSec=0). After an exit, k3s is restarted by the agent instead of systemd, because a restart does not
+// install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, restarts k3s after an exit, because a restart does not
 // fix every failure.
 import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';

@@ -22,8 +22,8 @@ const curve = { name: 'ECDSA', namedCurve: 'P-256' };
 const signing = { name: 'ECDSA', hash: 'SHA-256' };
 
 /**
- * Returns a kubeconfig for `server` (a URL) with a new credential that is valid for `lifeMs` from `nowMs`. Its context, cluster and user
- * are called `name`.
+ * Returns a kubeconfig for `server` (a URL) with a new credential that is valid for `lifeMs` from `nowMs`. The context, cluster and user
+ * are all set to `name`.
  * @throws ServiceError when this machine is not a server
  */
 export async function kubeconfig(

@@ -18,8 +18,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const settings = settingsIn(view);
   if (!settings) return '';
   const present = await textOf(host, files.homeManifest);
-  // The built-in provisioner's images are available wherever k3s is installed. The second image includes a shell. There are no images if an
-  // operator has disabled the component.
+  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second one is the helper, which has a
+  // shell. There are no images if an operator has disabled the component.
   const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
     ([, image]) => image,
@@ -48,7 +48,7 @@ async function prepareFolder(host: Host): Promise<string> {
   return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
 }
 
-/** @param helper an image with a shell, which creates and deletes the folders */
+/** @param helper an image with a shell, used to create and delete the volume folders */
 const manifest = (provisioner: string, helper: string) => `---
 apiVersion: v1
 kind: ConfigMap

@@ -14,7 +14,7 @@ export const sha256 = (content: string | Uint8Array) => createHash('sha256').upd
 export function tokenFrom(view: Pick<ClusterView, 'secret'>): string | undefined {
   const secret = view.secret(serverToken.name)?.toHex();
   if (secret === undefined) return undefined;
-  // The first server can use only the secret. A full token contains the hash of the authority, which does not exist yet (docs.k3s.io,
+  // The first server must use the bare secret. A full token contains the hash of the CA, which does not exist yet (docs.k3s.io,
   // cli/token).
   const ca = view.secret(caSecret);
   return ca ? `K10${new TextDecoder().decode(ca)}::server:${secret}` : secret;
@@ -49,9 +49,9 @@ async function keepFormerToken(host: Host, next: string): Promise<void> {
 }
 
 /**
- * The hash of the certificate authority that join tokens contain, as 64 hex digits. A joining node uses it to verify that a server belongs
+ * The CA hash that is included in join tokens, as 64 hex digits. A joining node uses it to verify that a server belongs
  * to this cluster. The hash covers the whole file, or only the root certificate if the file contains several certificates (k3s,
- * pkg/clientaccess/token.go). Undefined before k3s has created the authority.
+ * pkg/clientaccess/token.go). Undefined until k3s has created the CA.
  */
 export async function authorityHash(host: Host): Promise<string | undefined> {
   const text = await textOrEmpty(host, files.authority);

@@ -1,4 +1,4 @@
-// The server role: runs k3s with the API and an etcd member. Only the first server, which the leader has chosen, creates the cluster. All
+// The server role: runs k3s with the API and an etcd member. The leader chooses the first server, which creates the cluster. All
 // other servers join it, one at a time.
 import type { Assignment, ClusterView } from '../../cluster-view.ts';
 import { textOf, textOrEmpty } from '../../file-text.ts';
@@ -29,7 +29,7 @@ interface Pass extends OwnK3s {
   readonly assignment: Assignment;
   /** The server token. */
   readonly token: string;
-  /** True until the certificate authority is recorded: this server creates the cluster. */
+  /** True if this server is creating the cluster, which is the case until the certificate authority is recorded. */
   readonly isFirst: boolean;
   readonly isCoordinator: boolean;
   readonly isLeaving: boolean;
@@ -42,7 +42,7 @@ export class K3sServer {
   readonly #means: Means;
   readonly #kube: Kube;
   readonly #flannel = new FlannelWatch();
-  /** Label of the datastore copy for a reset that has not succeeded yet. */
+  /** Label of the datastore backup for a pending reset. */
   #asideLabel = '';
 
   constructor(means: Means, kube: Kube) {
@@ -72,7 +72,7 @@ export class K3sServer {
     const why = whyAdmission(pass);
     if (why !== '') return this.#admission(pass, why);
     const other = readyServers(view).find(({ id }) => id !== view.self.id);
-    // Without a datastore, k3s would follow its old settings: it would create another cluster, or join a previous server.
+    // Without a datastore, k3s would follow its old settings: it would create another cluster, or join a former server.
     const former = traces.isMember ? joinLineOf(config) : undefined;
     const joins = isFirst ? 'found' : other ? urlOf(other.ip) : former;
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
@@ -104,7 +104,7 @@ export class K3sServer {
         await this.#replaceToken(host, secretIn(token));
         await writeServerFiles(host, token, text);
       });
-    // The datastore can be decrypted only with its own token, so keep that token until the coordinator has replaced it.
+    // Keep the old token until the coordinator has re-encrypted the datastore, because the new token cannot decrypt it yet.
     const next = isRekeyed || !traces.isMember ? token : (present ?? token);
     // A first server that has lost its datastore must not create another cluster.
     const misleads = traces.isMember ? joinLineOf(config) === 'found' && joins !== 'found' : text !== config;
@@ -135,7 +135,7 @@ export class K3sServer {
     const { restarts, markFile } = this.#means;
     const token = (await textOrEmpty(host, files.serverToken)).trim();
     const startedWith = startedWithOf(text, token);
-    // Until its turn, the server keeps its old settings and stays ready, because the other servers restart only while it is ready.
+    // Keep the old settings and stay ready until it is this server's turn. The other servers restart only while this one is ready.
     if (running && mark?.startedWith !== startedWith && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
@@ -176,8 +176,8 @@ export class K3sServer {
     const { view, running, traces, isFirst, isLeaving, isCoordinator } = pass;
     const { restarts } = this.#means;
     const failure = restarts.failure(life);
-    // A first server that was stopped too early lacks data that other servers need to join. k3s can no longer start (k3s, pkg/cluster), but no
-    // server has joined it yet.
+    // A first server that was stopped too early lacks data that other servers need to join, and k3s can no longer start (k3s, pkg/cluster).
+    // Starting over is safe because no other server has joined yet.
     if (failure === 'bootstrap-incomplete' && isFirst && !running)
       return action('start', 'create the cluster again, because its datastore is incomplete', async host => {
         await setAside(host, life.nowMs);
@@ -233,7 +233,7 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
 /** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
 function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignment }: Pass): string {
   if (isFirst) return '';
-  // A datastore from an earlier role lacks everything that has been stored since then.
+  // A datastore from an earlier role assignment is missing all later writes.
   const isCurrent = mark?.token === assignment.token || (traces.isMember && isCoordinator);
   if (!isCurrent) return 'ask the coordinator to admit this node';
   // At its next start, k3s would move the datastore aside and join the server in its settings, so the settings must be corrected first.
@@ -242,7 +242,7 @@ function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignm
   return 'ask the coordinator to admit this node again: it was removed from etcd';
 }
 
-/** True when another server, the coordinator, has encrypted the datastore with the current server token. */
+/** True when the coordinator is another server and has encrypted the datastore with the current server token. */
 function isReencrypted(view: ClusterView): boolean {
   const coordinator = coordinatorOf(view)?.node;
   const { report } = holdersOf(view, roles.server).find(({ node }) => node === coordinator) ?? {};
