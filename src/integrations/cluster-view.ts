@@ -11,9 +11,9 @@ export interface ServiceReport {
   /** Fencing token (log index) of the role assignment being reported on. */
   readonly token: number;
   /**
-   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: the role has
-   * moved to another node with the assignment `token`, and this node no longer runs anything for it. `absent`: the software for the role is
-   * not installed, which is not an error. Such a role has no assignment, so its `token` is 0.
+   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: assignment
+   * `token` moved the role to another node, and this node no longer runs anything for it. `absent`: the software for the role is not
+   * installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
   readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
   /** The current or failed step; empty when ready. */
@@ -115,7 +115,7 @@ export interface ClusterView {
   /** For each service, the log index at which an operator last discarded its data. */
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
-  /** The cluster version, which every member's agent supports (election, `levelOf`). */
+  /** The cluster version, which every member's agent supports (see `levelOf` in the election module). */
   readonly level: number;
   readonly self: { readonly id: string; readonly name: string; readonly ip: string };
   /** Admitted nodes, sorted by ID. */
@@ -146,7 +146,7 @@ export interface ClusterView {
 export type Decision =
   /** Generates `bytes` random bytes, seals them and stores them in the log as `name`. Has no effect if a secret with this name exists. */
   | { readonly kind: 'secret'; readonly name: string; readonly bytes: number }
-  /** Seals and stores a given text, such as the hash of a certificate. */
+  /** Seals and stores the given string, such as a certificate hash. */
   | { readonly kind: 'keep'; readonly name: string; readonly text: string }
   /** Changes a service's settings, but only if it is still using the defaults. */
   | {
@@ -189,7 +189,7 @@ export type Decision =
       readonly reason: string;
     };
 
-/** Something that a service wants every member to know. The cluster state keeps the newest records. */
+/** A record that a service publishes to all members. The cluster state keeps the newest records. */
 export interface ServiceRecord {
   /** A later record with the same key replaces this one. */
   readonly key: string;

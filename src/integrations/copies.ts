@@ -8,19 +8,19 @@ export interface Copies {
   /** Completes a `materialise` that a crash interrupted. Call this before anything uses or creates `folder`. */
   recover(folder: string): Promise<void>;
   /**
-   * Lets other nodes copy `folder`. Call this while this node holds the role with the assignment `token`. Repeated calls have no effect.
+   * Lets other nodes copy `folder`. Call this while the node holds the role under assignment `token`. Repeated calls have no effect.
    */
   hold(token: number, folder: string): Promise<void>;
   /**
-   * Saves the folder's final state as the local copy, and stops watching the folder. Call this only after the last program has stopped
-   * writing to the folder.
+   * Saves the folder's final state as the local copy, and stops watching the folder. Call this only after all programs have stopped writing
+   * to the folder.
    */
   release(): Promise<unknown>;
   /** Starts copying each new state from `holder`; undefined stops copying. */
   follow(holder: Counterpart | undefined): void;
   /** The newest state that this node holds or has copied; undefined if there is none. */
   newest(): CopyName | undefined;
-  /** Updates the local copy to the newest copy that any of `peers` has, if that copy can be fetched before the timeout. */
+  /** Fetches the newest copy from `peers` and updates the local copy. Gives up after the timeout. */
   newestFrom(
     peers: readonly Counterpart[],
     timeoutMs: number,
@@ -30,7 +30,7 @@ export interface Copies {
     readonly missed: readonly (CopyName & { readonly id: string })[];
   }>;
   /**
-   * Replaces `folder` with the local copy, and makes `owner` its owner. Keeps the old folder under another name.
+   * Replaces `folder` with the local copy, owned by `owner`. Keeps the old folder under another name.
    * @throws Error if there is no copy
    */
   materialise(folder: string, owner: string): Promise<unknown>;

@@ -4,8 +4,8 @@ import { roleLeaseMarginMs, roleLeaseMs } from './limits.ts';
 
 /**
  * Milliseconds until the holder of `assignment` may start; infinity if it must not start at all. The previous holder stops within
- * `roleLeaseMs` after the new assignment has been committed. This node learns of the assignment only after the commit, so it can safely
- * measure the time from that moment.
+ * `roleLeaseMs` after the new assignment has been committed. This node learns of the assignment only after the commit, so it is safe to
+ * start the wait when the assignment arrives.
  */
 export function beginsInMs({ roleLease }: ClusterView, assignment: Assignment): number {
   // The role may have moved to another node since the current pass began.

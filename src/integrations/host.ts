@@ -34,7 +34,7 @@ export interface Host {
   which(program: string): Promise<string | undefined>;
   /** Content of a file; undefined if it does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;
-  /** Names in a folder, sorted; empty if the folder does not exist. */
+  /** Names of a folder's entries, sorted; empty if the folder does not exist. */
   listFolder(path: string): Promise<readonly string[]>;
   /** Creates or replaces a file atomically, with its final permissions. The folder must exist. */
   writeFile(path: string, content: string | Uint8Array, ownership: Ownership): Promise<void>;
@@ -49,7 +49,7 @@ export interface Host {
    * for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
-  /** PID from a PID file; undefined if no process has this PID, or if another program has reused it. */
+  /** PID from a PID file; undefined if no process has this PID, or if another program has reused the PID. */
   runningPid(pidFile: string, program: string): Promise<number | undefined>;
   /**
    * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because a daemon removes its PID file before it

@@ -3,7 +3,7 @@ import type { ClusterView, Decision, ServiceReport } from './cluster-view.ts';
 import type { Host } from './host.ts';
 import type { ServiceCommands } from './service-commands.ts';
 
-/** One or more roles of a service that a node reconciles one at a time. */
+/** A group of a service's roles that a node reconciles sequentially. */
 export interface RoleGroup {
   readonly name: string;
   /** True if the group needs another pass soon, even if it reports no problem. */
@@ -40,7 +40,7 @@ export interface SettingsChecker {
    * changing a single setting would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /** Validates the requested settings as far as is possible on this machine. Returns their effect, or why they were rejected. */
+  /** Validates the requested settings as far as possible on this machine. Returns their effect, or why they were rejected. */
   judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
 }
 
@@ -56,7 +56,7 @@ export interface Judgement {
 /** A service that the agent can run, such as SLURM or k3s. */
 export interface Integration {
   readonly name: string;
-  /** Returns what this machine can do for the service, such as `slurm-worker`. The result is gossiped. */
+  /** Returns this machine's capabilities for the service, such as `slurm-worker`. The result is gossiped. */
   capabilities(host: Host): Promise<string[]>;
   /** The service's secrets in the log that can be replaced while the service runs. */
   readonly keys: readonly SecretKey[];

@@ -5,7 +5,7 @@ import { joinHistoryMin } from './limits.ts';
 
 /** The parts of a join that differ from service to service. */
 export interface JoinTerms {
-  /** Steps of a join for a role, in order. */
+  /** Returns the join steps for a role, in order. */
   partsOf(role: string): readonly string[];
   /** Whether a failure with this reason code is permanent and should not be retried. */
   isPermanent(reason: string): boolean;
@@ -47,12 +47,12 @@ function joinOf(
   const open: Decision = { kind: 'open-operation', operation: 'join', service, role, node, token, steps };
   const report = reportOf(nodes, assignment);
   if (!latest) {
-    // The log keeps only a limited number of finished operations, so the join of a ready node may be missing. Do not open it again.
+    // The log keeps only a limited number of finished operations, so the join of a ready node may be missing. Do not reopen the join.
     const history = operations.filter(({ outcome }) => outcome !== 'running').length;
     return report && report.state !== 'starting' && history >= joinHistoryMin ? [] : [open];
   }
   if (!report) return [];
-  // The node itself retries a failed join. Record only a success, because repeated failures would fill the log.
+  // The node retries a failed join automatically. Record only a success, because repeated failures would fill the log.
   if (latest.outcome === 'failed') return hasJoined(report) ? [open] : [];
   if (latest.outcome === 'done') return [];
   const advanced = advancedBy(latest, report, isPermanent);

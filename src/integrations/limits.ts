@@ -4,19 +4,19 @@
 export const roleLeaseMs = 2500;
 /** Role lease duration in a single-member cluster. No other node can take the role, so the lease can be long enough to outlast an agent stall caused by a heavy job. */
 export const roleLeaseAloneMs = 60_000;
-/** Minimum interval between role lease renewals. The interval is much shorter than the lease, so that a delay on a busy machine does not cause the lease to expire. */
+/** Minimum interval between role lease renewals. This is much shorter than the lease, so that a late renewal on a busy machine does not let the lease expire. */
 export const roleLeaseRenewMs = 700;
 /** Minimum time the next holder waits after the previous holder's role lease expires. This allows for clock drift and the time it takes to kill a process. */
 export const roleLeaseMarginMs = 500;
 /** Interval at which the next holder of an exclusive role checks whether it may start. */
 export const exclusiveRolePollMs = 50;
-/** How long before the role lease expires the supervisor tells slurmctld to save its queue and exit. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
+/** The supervisor tells slurmctld to save its queue and exit this long before the role lease expires. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
 export const controllerSaveMs = 700;
-/** How long a new SLURM controller waits for the previous controller's agent to restart, provided that machine is still up. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
+/** How long a new SLURM controller waits for the previous controller's agent to restart, if the previous controller's machine is still up. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
 export const agentRestartTimeoutMs = 15_000;
 /** Timeout for commands that read local state, such as munge. Slower commands have their own timeouts. */
 export const commandTimeoutMs = 10_000;
-/** Timeout for connecting to a local SLURM daemon, or to slurmd on a dead member. If that slurmd does not respond, the machine is assumed to be off. */
+/** Timeout for connecting to a local SLURM daemon, or to slurmd on a dead member. If a dead member's slurmd does not respond, its machine is assumed to be off. */
 export const slurmdAnswerTimeoutMs = 1000;
 /** How long to wait for slurmctld to respond after it starts (measured: 0.05 to 3 s). If slurmctld is still loading a large queue, the next pass checks again. */
 export const controllerAnswerTimeoutMs = 5000;
@@ -60,7 +60,7 @@ export const memoryPerCpuMibDefault = 1024;
 export const memoryPerCpuMibStep = 64;
 /** Maximum memory per CPU that an operator can set, in MiB (1 TiB). */
 export const memoryPerCpuMibMax = 1024 * 1024;
-/** Maximum number of partitions in a cluster. Each partition adds a line to slurm.conf and another queue for users to choose from. */
+/** Maximum number of partitions in a cluster. Each partition adds a line to slurm.conf and a queue for users to choose from. */
 export const partitionsMax = 64;
 /** Maximum number of extra lines that an operator can add to slurm.conf. */
 export const extraLinesMax = 64;
@@ -70,7 +70,7 @@ export const extraLineLengthMax = 500;
 export const accountingMonthsDefault = 24;
 /** Maximum number of months to keep accounting records: ten years. The database must stay small enough to move with the controller role. */
 export const accountingMonthsMax = 120;
-/** Maximum number of users that ClusterOS creates on all machines. Larger sites use a directory such as LDAP. */
+/** Maximum number of cluster-wide users that ClusterOS creates. Larger sites use a directory such as LDAP. */
 export const usersMax = 256;
 /** Lowest UID and GID that ClusterOS assigns. Debian's user IDs start at 1000, and systemd's at 60001. */
 export const firstSharedId = 20_000;
@@ -86,7 +86,7 @@ export const accountTimeoutMs = 20_000;
 export const processEndMs = 200;
 /** Number of copies of replicated home folders. With three copies, users can still write while one machine is down. */
 export const homeCopies = 3;
-/** Timeout for a gluster command. Most commands take 0.3 s, and adding replicas takes 5 s. Changes take longer if a machine has just failed. */
+/** Timeout for a gluster command. Most commands take 0.3 s, and adding replicas takes 5 s. Commands that make changes take longer if a machine has just failed. */
 export const glusterTimeoutMs = 60_000;
 /** Timeout for connecting to another glusterd. On a tailnet, the first packet may take a second. */
 export const glusterPortTimeoutMs = 2000;
@@ -96,9 +96,9 @@ export const mountTimeoutMs = 30_000;
 export const unitTimeoutMs = 60_000;
 /** Timeout for accessing the home folders. GlusterFS waits 10 s for a machine that has just failed. */
 export const homeAnswerTimeoutMs = 15_000;
-/** Largest valid user ID. The next uid_t value means "no user". */
+/** Largest valid user ID. The next uid_t value is reserved to mean "no user". */
 export const userNumberMax = 2 ** 32 - 2;
-/** Timeout for creating an empty MariaDB database (measured: 0.3 s). This writes 126 MB, which takes longer on a slow disk. */
+/** Timeout for creating an empty MariaDB database (measured: 0.3 s). MariaDB writes 126 MB, so a slow disk needs more time. */
 export const databaseMakeTimeoutMs = 60_000;
 /** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but longer if MariaDB has to replay its log after a crash. */
 export const databaseAnswerTimeoutMs = 30_000;
@@ -108,7 +108,7 @@ export const databaseCopyTimeoutMs = 600_000;
 export const accountingAnswerTimeoutMs = 5000;
 /** Maximum size of the compressed accounting dump, in bytes. Standby nodes copy the dump together with the queue, and a larger dump would delay these copies on a slow link. */
 export const accountsBytesMax = 32 * 1024 * 1024;
-/** Minimum free disk space for an accounting dump, in bytes. The uncompressed dump is about ten times as large as the compressed one. It must not fill the disk, because slurmctld saves its queue there. */
+/** Minimum free disk space for an accounting dump, in bytes. The uncompressed dump is about ten times as large as the compressed one. A dump must not fill the disk, because slurmctld saves its queue there. */
 export const accountsRoomBytesMin = 1024 * 1024 * 1024;
 /** How long slurmdbd may take to stop during a planned move. */
 export const accountsEndMs = 1000;
@@ -116,7 +116,7 @@ export const accountsEndMs = 1000;
 export const accountsLastWriteMs = 1500;
 /** Minimum interval between accounting dumps. If the controller's machine fails, changes since the last dump may be lost. */
 export const accountsWriteMs = 15_000;
-/** Minimum interval between dumps, per MiB of accounting records. A dump takes about 0.15 s per MiB, so dumps run at most 5% of the time. */
+/** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so dumps run at most 5% of the time. */
 export const accountsWriteMsPerMib = 3000;
 /** Maximum number of GPUs in a machine. The largest servers have 16. */
 export const gpusPerMachineMax = 64;
@@ -124,9 +124,9 @@ export const gpusPerMachineMax = 64;
 export const takeOverTimeoutMs = 20_000;
 /** Maximum number of nodes that can be the SLURM controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */
 export const controllersMax = 3;
-/** How many months a slurmd release may lag behind the slurmctld release. SLURM accepts the previous two releases, or three since 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that rule for releases 20.11 to 26.05. */
+/** How many months a slurmd release may lag behind the slurmctld release. SLURM accepts the previous two releases, or three since 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
-/** Delay after slurmctld starts before nodes with running jobs re-register. SLURM only reports a job as ended if it is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
+/** Delay after slurmctld starts before nodes with running jobs re-register. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = 30_000;
 /** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register, and a job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
@@ -162,7 +162,7 @@ export const gpuQueryTimeoutMs = 5000;
 export const versionQueryTimeoutMs = 2000;
 /** Maximum number of capabilities that a machine reports: half of what a member record can hold (membership, capabilitiesMax). */
 export const machineCapabilitiesMax = 32;
-/** Maximum length of one capability, in characters. With this limit, all capabilities together take at most a quarter of a member record. */
+/** Maximum length of one capability, in characters. This keeps all capabilities together within a quarter of a member record. */
 export const machineCapabilityLengthMax = 128;
 /** Interval between checks for changes in a state folder. If the machine fails, changes that no other machine has copied are lost. */
 export const statePollMs = 100;
@@ -170,7 +170,7 @@ export const statePollMs = 100;
 export const stateRestShare = 5;
 /** Maximum interval between full scans of a state folder. The more frequent change checks do not detect appends to files in nested subfolders. */
 export const stateScanMs = 5000;
-/** Maximum number of times to recheck a missing file. SLURM briefly removes a file before it renames the new version into place. */
+/** Maximum number of times to recheck a file that is missing from a state folder. SLURM briefly removes a file before it renames the new version into place. */
 export const missingChecksMax = 8;
 /** Delay between checks for a missing file. In total, the checks take far longer than SLURM needs to replace a file, but far less than the time between two saves. */
 export const missingCheckMs = 4;
@@ -182,19 +182,19 @@ export const stateFilesAtOnce = 3;
 export const fileListBytesMax = 64 * 1024 * 1024;
 /** Maximum number of files in one state copy. This is ample for 50 000 jobs, which have two files each, and keeps the manifest below 50 MB. */
 export const copyFilesMax = 200_000;
-/** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. A queue with 100 000 jobs takes up less than half of this. */
+/** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. A queue with 100 000 jobs takes up less than half of this limit. */
 export const copyFileBytesMax = 256 * 1024 * 1024;
-/** Maximum total size of the files in a state copy, in bytes. A standby node may need up to three times as much disk space. */
+/** Maximum total size of the files in a state copy, in bytes. A standby node may need up to three times this much disk space. */
 export const copyBytesMax = 1024 * 1024 * 1024;
 /** Maximum length of a path in a state copy, in bytes. SLURM's paths are far shorter. */
 export const copyPathBytesMax = 255;
 /** Files up to this size are hashed on the agent's main thread, which takes at most a few milliseconds. Larger files are hashed on another thread. */
 export const pieceBytes = 1024 * 1024;
-/** Lists are processed in batches of this many entries, so that they do not block the agent's single thread for long. */
+/** Number of list entries to process per batch, so that a long list does not block the agent's event loop. */
 export const pieceEntries = 1000;
-/** Amount of file data that the copy store buffers in memory before writing, so that one sync covers many files. */
+/** Number of bytes that the copy store buffers in memory before writing, so that one sync covers many files. */
 export const storeBatchBytes = 4 * 1024 * 1024;
-/** Minimum free disk space for reopening the copy store after a failed write, in bytes. LevelDB then flushes its log (about 4 MiB) to a new table and runs a compaction. */
+/** Minimum free disk space for reopening the copy store after a failed write, in bytes. When it reopens, LevelDB flushes its log (about 4 MiB) to a new table and runs a compaction. */
 export const storeRoomBytesMin = 16 * 1024 * 1024;
 /** Maximum number of files to sync individually. Above this limit, the entire file system is synced instead, which is faster but also waits for other programs' writes. */
 export const syncEachMax = 256;
@@ -202,9 +202,9 @@ export const syncEachMax = 256;
 export const formerFoldersKept = 2;
 /** Largest job ID in SLURM (MaxJobId in slurm.conf(5), 0x03ff0000). */
 export const jobIdMax = 67_043_328;
-/** Number of job IDs to skip after the largest known one when slurmctld starts. srun jobs and array tasks use IDs but leave no folder. slurmctld may assign 2000 IDs a second, and saves its state every 5 s. */
+/** Number of job IDs to skip after the largest known ID when slurmctld starts. The gap prevents ID reuse, because srun jobs and array tasks use IDs without creating a job folder. slurmctld may assign 2000 IDs a second, and saves its state every 5 s. */
 export const jobIdGap = 10_000;
-/** Maximum number of recorded job submissions. This is enough for 200 submissions a second between two saves, which are 5 s apart. Each record is a small file in the state folder. */
+/** Maximum number of recorded job submissions. This is enough for 200 submissions a second during the 5 s between slurmctld's saves. Each record is a small file in the state folder. */
 export const requestsMax = 1024;
 /** Timeout for sbatch when it resubmits a lost job. sbatch may retry for several seconds. If the script contains "#SBATCH --wait", sbatch blocks until the job ends, and a held job never ends. */
 export const offerTimeoutMs = 10_000;

@@ -46,11 +46,11 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
     const cleaned = printable(String(value || ''));
     return cleaned === '' ? [] : [`${name}=${cleaned}`.slice(0, machineCapabilityLengthMax).trim()];
   });
-  // GPU models come last, so that the limit never cuts off other facts.
+  // GPU models come last, so that truncating the list never drops other capabilities.
   return [...new Set(texts)].slice(0, machineCapabilitiesMax).sort();
 }
 
-/** Whether the default route uses Wi-Fi or a cable; undefined if unknown. */
+/** Whether the default route is wired or wireless; undefined if unknown. */
 async function linkKind(host: Host): Promise<'wired' | 'wireless' | undefined> {
   const routes = (await fileText(host, '/proc/net/route')).split('\n').map(line => line.split(/\s+/));
   // Columns: interface, destination, gateway, flags, reference count, use, metric.
@@ -87,7 +87,7 @@ async function gpusByDriver(host: Host): Promise<Gpu[]> {
 async function gpusOnPci(host: Host): Promise<Gpu[]> {
   const folder = '/sys/bus/pci/devices';
   const found: Gpu[] = [];
-  // Check the devices one at a time. A machine can have thousands of virtual devices, which would exceed the open file limit.
+  // Check the devices one at a time: reading thousands of virtual devices at once would exceed the open file limit.
   for (const device of await host.listFolder(folder)) {
     const [, vendorId = '', deviceId, kind = ''] =
       /^pci:v0000(\w{4})d0000(\w{4})sv.*bc(\w\wsc\w\w)/.exec(

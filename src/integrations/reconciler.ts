@@ -19,7 +19,7 @@ export interface Reconciler<Desired, Observed> {
   plan(desired: Desired, observed: Observed): readonly Step[];
 }
 
-/** The role must wait for other nodes to act, which is not an error. `desired` returns this, and steps throw it. */
+/** Signals that the role must wait for other nodes, which is not a failure. Returned by `desired` and thrown by steps. */
 export class Waiting extends Error {
   override readonly name = 'Waiting';
   readonly part: string;
@@ -33,8 +33,8 @@ export class Waiting extends Error {
 }
 
 /**
- * Retries a failed `attempt` a limited number of times, as long as `again` returns true for the error. The simulator's version has no
- * timers.
+ * Retries a failed `attempt` a limited number of times, as long as `again` returns true for the error. The simulator's implementation does
+ * not use timers.
  */
 export type Retry = (attempt: () => Promise<unknown>, again: (error: unknown) => boolean) => Promise<unknown>;
 

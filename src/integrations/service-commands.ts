@@ -3,7 +3,7 @@ import type { Assignment, ClusterView } from './cluster-view.ts';
 
 export interface ServiceCommands {
   /**
-   * Returns the IDs of the members that can run the operator's command `verb`, best first, and the question to send to them. Undefined if
+   * Returns the IDs of the members that can run the operator's command `verb`, best first, and the request to send to them. Undefined if
    * the verb is unknown.
    */
   callees(
@@ -11,7 +11,7 @@ export interface ServiceCommands {
     verb: string,
     argument: string,
   ): { readonly nodes: readonly string[]; readonly question: string } | undefined;
-  /** Returns the assignment and the steps with which `node` can recover the service from its own data; undefined if it cannot. */
+  /** Returns the assignment and steps for recovering the service from the data on `node`; undefined if recovery is not possible. */
   recoverable(
     view: ClusterView,
     node: string,

@@ -1,7 +1,7 @@
 // Formats error messages for invalid settings files.
 import { z } from 'zod';
 
-/** A text setting that can also be written as a number or a boolean: `maxTime: 60` means the same as `maxTime: "60"`. */
+/** A string setting that can also be written as a number or a boolean: `maxTime: 60` means the same as `maxTime: "60"`. */
 export const textual = z
   .union([z.string(), z.number(), z.boolean()], { error: 'expected a string' })
   .transform(value => String(value));

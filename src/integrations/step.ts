@@ -3,7 +3,7 @@ import type { Host } from './host.ts';
 import type { ServiceError } from './service-error.ts';
 
 export interface Step {
-  /** The part of the join that the step belongs to. "clusterctl operations" shows it. */
+  /** The part of the join that the step belongs to, as shown by `clusterctl operations`. */
   readonly part: string;
   /** One-line summary shown to the operator. */
   readonly summary: string;

@@ -1,5 +1,5 @@
-// What a service runs, and how much of each machine it uses. The holder of the service's exclusive role returns this data in response to a
-// `workload` request. It is used by the web page, `clusterctl top` and the metrics.
+// Describes a service's jobs and their resource usage on each machine. The holder of the service's exclusive role returns this data in
+// response to a `workload` request. The web page, `clusterctl top` and the metrics use the data.
 import { z } from 'zod';
 
 export const workloadQuestion = 'workload';
@@ -23,14 +23,14 @@ const job = z.object({
   /** 0 if the job has not started. */
   startedAtMs: count,
 });
-/** How much of a machine is allocated to jobs. */
+/** The resources allocated to jobs on one machine. */
 const allocation = z.object({ name: z.string(), cores: count, memoryMib: count, gpus: count });
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
 const jobCount = z.object({ partition: z.string(), state: z.string(), count });
 const workload = z.object({
   /** Running jobs first. */
   jobs: z.array(job).default([]),
-  /** All jobs, including those that `jobs` omits. */
+  /** Counts of all jobs, including those that `jobs` omits. */
   jobCounts: z.array(jobCount).default([]),
   /** Submission time of the oldest job that is waiting for resources; 0 if there is no such job. */
   waitingSinceMs: count.default(0),

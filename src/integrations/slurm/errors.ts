@@ -49,7 +49,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   },
   {
     code: 'port-in-use',
-    // SLURM 24.11 prints the second message.
+    // The second alternative is the message from SLURM 24.11.
     pattern: /Address already in use|already is listening on the ports/i,
     fix: 'another program is using SLURM\'s port (6817 or 6818); find the program with "ss -ltnp", and stop it',
   },
@@ -60,7 +60,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   },
   {
     code: 'controller-unreachable',
-    // SLURM's commands retry for a long time, so a timeout has the same cause.
+    // SLURM's commands keep retrying an unreachable slurmctld, so a timeout also means that slurmctld is not responding.
     pattern:
       /Unable to contact slurm controller|failed to fetch remote configs|Connection refused|Unable to establish|(scontrol|squeue) did not finish/i,
     fix: 'slurmctld is not responding; run "clusterctl operations", and check /var/log/slurm/slurmctld.log on the controller',

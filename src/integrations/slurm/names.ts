@@ -4,7 +4,7 @@ import type { SecretKey } from '../integration.ts';
 export const service = 'slurm';
 /** munged accepts keys of 32 to 1024 bytes (munged(8)). There is no downside to a long key. */
 export const mungeKey: SecretKey = { name: 'slurm/munge.key', bytes: 1024 };
-/** The steps of a join for each role, in order. */
+/** The join steps for each role, in order. */
 const parts: Readonly<Record<string, readonly string[]>> = {
   controller: ['munge', 'slurmctld', 'answering'],
   worker: ['munge', 'slurmd', 'registered'],

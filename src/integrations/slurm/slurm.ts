@@ -1,4 +1,4 @@
-// The SLURM integration: connects its parts.
+// Assembles the SLURM integration from its components.
 import type { Assignment, ClusterView, ServiceRecord, ServiceReport } from '../cluster-view.ts';
 import type { Copies } from '../copies.ts';
 import type { Counterparts } from '../counterparts.ts';
@@ -225,7 +225,7 @@ function accountingGroup(parts: Parts): RoleGroup {
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);
       const holds = controller?.node === view.self.id;
-      // If this version cannot read the settings, they may still enable accounting, so change nothing.
+      // Leave accounting unchanged if this agent cannot read the settings, because they may enable it.
       if (holds && unreadableSettings(view) !== '') return [];
       // `endServing` stops slurmctld, slurmdbd and the database in the right order, and saves the accounting data in between.
       if ((!holds && (await pidOf(host, slurmctld)) !== undefined) || parts.isEnding) return [];

@@ -27,7 +27,7 @@ export const realDisk = {
     const args = [folder, '-ignore_readdir_race', '-type', 'f', '-printf', format];
     const options = { maxBuffer: fileListBytesMax, env: { ...process.env, LC_ALL: 'C' } };
     const { stdout } = await run('find', args, options).catch(error => {
-      // find(1) lists everything else if a subfolder was deleted during the search, as slurmctld does after each job.
+      // slurmctld deletes a subfolder after each job. If that happens during the search, find(1) fails but still lists all other files.
       const hasVanished = (line: string) =>
         line.startsWith(`find: '${folder}/`) && line.endsWith(': No such file or directory');
       if (error.code === 1 && error.stderr.trim().split('\n').every(hasVanished)) return error;
@@ -74,7 +74,7 @@ export const realDisk = {
     await file.writeFile(content);
     await file.chmod(mode);
   },
-  /** Recursively changes a folder's owner to a user and that user's group. */
+  /** Recursively changes a folder's ownership to `user` and that user's group. */
   own: (folder: string, user: string) =>
     run('chown', ['--recursive', '--no-dereference', `${user}:`, folder]),
   /** Syncs the contents of files and the names in folders, so that they survive a power cut. All paths must be on the same disk. */

@@ -12,10 +12,10 @@ export interface StateFile {
   readonly sha256: string;
 }
 
-/** Identifies a state of the folder by the holder's fencing token and a number that the holder has assigned. */
+/** Identifies a state of the folder by the holder's fencing token and a generation number. */
 export interface CopyName {
   readonly token: number;
-  /** Under the same token, a newer state has a larger number, even after the holder's agent has restarted. Numbers may be skipped. */
+  /** Increases with each new state for a given token, even across restarts of the holder's agent. Numbers may be skipped. */
   readonly generation: number;
 }
 

@@ -37,7 +37,7 @@ export async function place(disk: Disk, { manifest, content, target, owner }: Pl
   await disk.sync([folder]);
   if (disk.exists(target)) {
     await disk.rename(target, `${target}.before-${Date.now()}`);
-    // Sync before the next rename: otherwise, only the second rename might survive a power cut.
+    // Sync before the next rename: otherwise, a power cut could lose the first rename but keep the second.
     await disk.sync([folder]);
   }
   await disk.rename(readyName(target), target);

@@ -44,7 +44,7 @@ export class StateSource {
   readonly #options: SourceOptions;
   readonly #end = new AbortController();
   #watching: Promise<void> | undefined;
-  /** Files that need not be read again, by version. */
+  /** Cache of files that do not need to be reread, keyed by version. */
   #known = new Map<string, StateFile>();
   #problem = '';
 
@@ -78,7 +78,7 @@ export class StateSource {
       const startedMs = performance.now();
       const former = changes;
       changes = await disk.changesIn(folder).catch(() => '');
-      // Read the folder once more after a change, because new files may have been incomplete, or missing in a new folder.
+      // Read the folder once more after a change, because new files may have been incomplete, or missing from a new subfolder.
       if (changes !== former || isRecent || idleMs >= stateScanMs) {
         isRecent = (await this.#publish()) || changes !== former;
         idleMs = 0;
@@ -100,7 +100,7 @@ export class StateSource {
       const hasChanged = former?.token !== token || !isSame(former.files, files);
       if (hasChanged) {
         const atMs = Date.now();
-        // Never reuse a number, even if the clock was set back.
+        // Never reuse a generation number, even if the clock was set back.
         const generation = Math.max(atMs, (former?.generation ?? 0) + 1);
         await store.commit({ token, generation, atMs, files });
       }

@@ -1,4 +1,4 @@
-// Stores the newest state of a service's folder: on the node that holds the role, and on each standby. The copy is always one complete
+// Stores the newest state of a service's folder on the node that holds the role and on each standby. The copy is always one complete
 // generation, even after a power cut.
 import { Level } from 'level';
 import { storeBatchBytes, storeRoomBytesMin } from '../limits.ts';
@@ -27,7 +27,7 @@ export class CopyStore {
   #damage: string | undefined;
   /** Hashes of the stored contents, including the pending ones. */
   #stored = new Set<string>();
-  /** Contents to write together, so that one sync covers many files. */
+  /** Writes to apply in one batch, so that one sync covers many files. */
   #pending: Change[] = [];
   #pendingBytes = 0;
   /** After an error, LevelDB can lose later writes until the database is opened again. */
@@ -62,7 +62,7 @@ export class CopyStore {
     return this.#stored.has(sha256);
   }
 
-  /** Files of `manifest` whose contents are not in the store. Lists only one file for each content hash. */
+  /** Files in `manifest` whose contents are not in the store. Lists only one file for each content hash. */
   lacking({ files }: Manifest): readonly StateFile[] {
     const lacking = files.values().filter(({ sha256 }) => !this.has(sha256));
     return [...new Map(lacking.map(file => [file.sha256, file])).values()];

@@ -16,7 +16,7 @@ export async function inPieces<T>(items: Iterable<T>, visit: (item: T) => void):
 /** SHA-256 in lower-case hex. */
 export async function sha256Of(bytes: Uint8Array): Promise<string> {
   if (bytes.length <= pieceBytes) return hash('sha256', bytes);
-  // This runs in another thread.
+  // `subtle.digest` runs off the main thread.
   return Buffer.from(await subtle.digest('SHA-256', bytes as Uint8Array<ArrayBuffer>)).toString('hex');
 }
 

@@ -122,7 +122,7 @@ export function regularDumps(
   };
 }
 
-/** Stops slurmdbd. From then on, slurmctld keeps new records in its own state, together with any that slurmdbd has not acknowledged. */
+/** Stops slurmdbd. From then on, slurmctld keeps new and unacknowledged records in its own state. */
 export async function endRecording(host: Host): Promise<void> {
   if (await isOurs(host)) await stopDaemon(host, slurmdbd, accountsEndMs);
 }

@@ -45,9 +45,9 @@ innodb_lock_wait_timeout=900
 max_allowed_packet=16M
 `;
 
-/** Starts the database and gives the user slurm access. @throws ServiceError with the reason from the database's log */
+/** Starts the database and grants access to the slurm user. @throws ServiceError with the reason from the database's log */
 export async function startDatabase(host: Host): Promise<void> {
-  // The options are written only after the database has been created.
+  // The options file is written only after the database has been created, so a missing file means that there is no database yet.
   if ((await host.readFile(conf)) === undefined) await makeDatabase(host);
   await host.ensureFolder(runFolder, { mode: 0o755, owner: 'mysql' });
   await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
@@ -92,7 +92,7 @@ export function assignmentMark(clusterId: string, token: number): string {
   return `${clusterId} ${token}`;
 }
 
-/** Marks the database's content as belonging to no role assignment. */
+/** Clears the marker that links the database's content to a role assignment. */
 export async function forgetContent(host: Host): Promise<void> {
   await host.removeFile(markFile);
 }
@@ -146,7 +146,7 @@ async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
 /**
  * Dumps the database into the state folder, from which the standby nodes copy it. Replaces the previous dump atomically.
  * Resolves with the size of the dump in bytes.
- * @throws ServiceError `accounts-too-large` when the dump would delay the copies of the queue; the previous dump is kept
+ * @throws ServiceError `accounts-too-large` when the dump would delay replication of the queue; the previous dump is kept
  */
 export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTimeoutMs): Promise<number> {
   const text = `${work}/dump.sql`;

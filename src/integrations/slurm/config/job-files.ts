@@ -68,7 +68,7 @@ ${[
   .map(([key, action]) => `${key}="${files.containerScript} ${action} %m/crun %n.%u.%j.%s.%t %b"\n`)
   .join('')}`;
 
-/** SLURM also asks about containers that have ended. crun may already have deleted them, so the script reports "stopped" itself. */
+/** SLURM also queries containers that have exited. crun may already have deleted them, so the script reports "stopped" itself. */
 const containerScript = `#!/bin/sh
 ${confMark}
 # Runs a container of a job as the job's user. usage: ${files.containerScript} run|state|kill|delete FOLDER ID BUNDLE

@@ -32,14 +32,14 @@ export function confines(view: ClusterView): boolean {
 
 /**
  * Writes the configuration files that are missing or outdated.
- * @param serves whether the first controller in slurm.conf is responding. If slurmd reads the file before then, it tries one
- * controller after another, and stops accepting jobs for more than ten seconds (observed with 22.05)
+ * @param serves whether the first controller in slurm.conf is responding. If slurmd reads the file while that controller is down, it tries
+ * each controller in turn, and stops accepting jobs for more than ten seconds (observed with 22.05)
  */
 export async function keepNodeConf(host: Host, view: ClusterView, serves: boolean): Promise<void> {
   await maskUnits(host);
   await ensureOperatorConf(host);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
-  // Jobs fail without the files that slurm.conf refers to, so write them first.
+  // Write the files that slurm.conf refers to first, because jobs fail without them.
   let isNew = false;
   for (const file of jobFiles(ips, host.interfaceWith(view.self.ip), confines(view)))
     if (await generate(host, file)) isNew = true;
@@ -57,7 +57,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   await host.writeFile(files.slurmConf, text, { mode: 0o644 });
 }
 
-/** Creates the file for an operator's own lines. slurm.conf includes this file, so it must exist even if it sets nothing. */
+/** Creates the file for an operator's own lines. The file must exist even if it sets nothing, because slurm.conf includes it. */
 async function ensureOperatorConf(host: Host): Promise<void> {
   if ((await host.readFile(files.operatorConf)) !== undefined) return;
   await host.ensureFolder(folders.conf, { mode: 0o755 });

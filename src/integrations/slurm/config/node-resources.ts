@@ -55,7 +55,7 @@ export function memoryPerCpuMib(view: ClusterView): number {
   return Math.max(memoryPerCpuMibStep, Math.floor(least / memoryPerCpuMibStep) * memoryPerCpuMibStep);
 }
 
-/** The SLURM feature that puts a machine into a partition. */
+/** The SLURM feature that assigns a machine to a partition. */
 export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
   return `partition_${featureWord(name)}`;
 }

@@ -1,4 +1,4 @@
-// Checks new SLURM settings before they are committed: whether SLURM accepts them, what they change, and which jobs would end.
+// Checks new SLURM settings before they are committed: whether SLURM accepts them, what they change, and which jobs they would terminate.
 import type { ClusterView, Decision } from '../../cluster-view.ts';
 import { counted } from '../../counted.ts';
 import type { Host } from '../../host.ts';

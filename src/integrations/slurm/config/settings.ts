@@ -26,7 +26,7 @@ const partition = z.strictObject({
     .string()
     .regex(/^[A-Za-z0-9_-]{1,40}$/, 'must be 1 to 40 letters, digits, "_" or "-"')
     .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"'),
-  /** True if this partition runs jobs that do not specify a partition. */
+  /** True for the default partition, which runs jobs that do not specify one. */
   default: z.boolean().default(false),
   /** Selects the machines that have all of these tags; all machines when empty. */
   tags: z.record(tagName, textual.pipe(tagName)).default({}),
@@ -62,7 +62,7 @@ const shape = z.strictObject({
     .min(1)
     .max(partitionsMax)
     .refine(
-      // Each partition has a SLURM feature with its name, and features cannot contain "-".
+      // Each partition has a SLURM feature named after it, and features cannot contain "-".
       all => new Set(all.map(({ name }) => name.toLowerCase().replaceAll('-', '_'))).size === all.length,
       'two partitions have the same name ("-" and "_" count as the same character)',
     )

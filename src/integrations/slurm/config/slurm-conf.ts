@@ -20,7 +20,7 @@ export interface SlurmConf {
   /** Address at which the daemon that reads this file can reach slurmdbd. If undefined, accounting is disabled. */
   readonly accountingHost?: string;
   /**
-   * Only for slurmctld: the operator's lines for this machine. slurm.conf contains a copy of them instead of an Include line, so that the
+   * Only for slurmctld: the operator's lines for this machine. They are copied into the file instead of loaded with Include, so that the
    * agent notices changes.
    */
   readonly local?: string;

@@ -114,7 +114,7 @@ export async function missingControllerStep(
       if (why === '') await start(wanted, present, await stopDaemon(host, slurmctld));
       else Object.assign(refusal, { text: wanted, why });
     });
-  // slurmctld uses the current settings, so forget the rejected ones.
+  // slurmctld is using the current settings, so clear the earlier rejection.
   if (present === wanted) Object.assign(refusal, { text: '', why: '' });
   // Report a full disk only after slurmctld has started. If no other node can take over, a slurmctld with a full disk is better than none.
   const full = await diskProblem(host);

@@ -18,7 +18,7 @@ export async function registerAgain(host: Host): Promise<string> {
   return '';
 }
 
-/** Returns a function that makes the nodes with running jobs re-register, once each time slurmctld starts. */
+/** Returns a function that makes the nodes with running jobs re-register, once per slurmctld start. */
 export function endedJobs(counterparts: Counterparts): (host: Host, view: ClusterView) => Promise<void> {
   /** Process ID of the running slurmctld. */
   let known: number | undefined;

@@ -9,7 +9,7 @@ import { files, leaseEndText } from '../names.ts';
 
 /**
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
- * ID. The clock of /proc/uptime keeps running while a machine is suspended, so the lease can also end during that time (proc_uptime(5)).
+ * ID. The clock of /proc/uptime keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
  * If the agent has exited, nothing replicates slurmctld's state. The supervisor then sends SIGTERM, so that slurmctld saves its state and
  * exits. The supervisor also sends SIGTERM shortly before the lease ends, because a hung agent cannot renew the lease. slurmctld holds
@@ -39,7 +39,7 @@ export const supervisedSlurmctld: readonly [string, ...string[]] = [
   supervisor,
   'clusteros-slurmctld',
   files.controllerLease,
-  // Start slurmctld as the user slurm. If root started it, slurmctld would switch to another user, and the kernel would clear the
+  // Start slurmctld as the slurm user. If started as root, slurmctld would switch users, and the kernel would clear the
   // parent-death signal.
   'setpriv',
   '--reuid=slurm',

@@ -33,7 +33,7 @@ export interface Start {
   /** slurmctld runs only while its lease is renewed (lease.ts). */
   readonly renewLease: () => Promise<void>;
   readonly conf: string;
-  /** The configuration to use if slurmctld rejects `conf`. A queue with old settings is better than none. */
+  /** The configuration to use if slurmctld rejects `conf`. Running with old settings is better than not running. */
   readonly fallback: string;
   /** Whether the previous slurmctld ran on this machine and saved its whole state. */
   readonly saved?: boolean;
@@ -58,7 +58,7 @@ async function startAnswering(host: Host, start: Start): Promise<void> {
     await startController(host, start);
   } catch (error) {
     // Without accounting, slurmctld 24.11 chooses an ID for its cluster and saves it in the file `clustername`. If slurmdbd later chooses
-    // another ID, slurmctld does not start until this file is deleted.
+    // another ID, slurmctld does not start until that file is deleted.
     if (!(error instanceof ServiceError && /CLUSTER ID MISMATCH/.test(error.message))) throw error;
     await host.removeFile(`${folders.state}/clustername`);
     await startController(host, start);
@@ -136,8 +136,8 @@ export async function ownController(host: Host): Promise<number | undefined> {
 }
 
 /**
- * The error for a machine without disk space for slurmctld's state; undefined if there is enough, or if the free space is unknown. With a
- * full disk, slurmctld keeps running but rejects batch jobs. When it exits, it loses the state that it could not save.
+ * Returns an error if there is too little disk space for slurmctld's state; undefined if there is enough or the free space is unknown. With
+ * a full disk, slurmctld keeps running but rejects batch jobs. When it exits, it loses the state that it could not save.
  */
 export async function diskProblem(host: Host): Promise<ServiceError | undefined> {
   // On a node that has never been the controller, the state folder does not exist yet.

@@ -79,7 +79,7 @@ export async function endServing(host: Host, settings: StandbySettings, mark: st
   }
 }
 
-/** Offers this former controller's last state to the next controller. slurmctld may have saved it while the agent was down. */
+/** Offers this former controller's last state to the next controller. slurmctld may have saved that state while the agent was down. */
 async function keepOwn(host: Host, { copies, takenFile }: StandbySettings, token: number): Promise<void> {
   if ((await takenBy(host, takenFile)) !== token) return;
   await copies.hold(token, folders.state);

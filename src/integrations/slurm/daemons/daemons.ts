@@ -48,7 +48,7 @@ export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number 
 type Command = readonly [string, ...string[]];
 
 /**
- * Starts a daemon, and waits until it has written its PID file. Otherwise, the agent could start a second instance.
+ * Starts a daemon and waits for its PID file, so that the agent does not start a second instance.
  * @param command runs the daemon in the foreground
  * @throws ServiceError with the reason from new lines of the log or from the daemon's output
  */
@@ -116,7 +116,7 @@ export async function awaitAnswer(
     return false;
   });
   if (isReady) return;
-  // It may be replaying its log after a crash, or updating its tables.
+  // The daemon may be replaying its log after a crash, or updating its tables.
   const detail = `${daemon.program} is not responding yet: see ${daemon.log}`;
   throw new ServiceError(`${daemon.program}-silent`, false, detail, true);
 }
@@ -156,7 +156,7 @@ function attempt({ program, log }: Daemon): string {
   return `running ${program} (log file ${log})`;
 }
 
-/** The last line that mentions an error, falling back to the last line of the text. */
+/** The last line that mentions an error, or the last line if none does. */
 function fatalLineOf(text: string): string {
   const lines = text.trim().split('\n');
   const line = lines.findLast(each => /fatal|error/i.test(each)) ?? lines.at(-1) ?? '';

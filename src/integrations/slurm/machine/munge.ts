@@ -21,7 +21,7 @@ const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-gro
 
 export const noKeyText = "cannot decrypt the munge key with this node's cluster key";
 
-/** The next step needed for munged to run with `key`. `mutex` keeps two roles from changing munged at once. */
+/** The next step needed to run munged with `key`. `mutex` keeps two roles from changing munged at once. */
 export async function missingMungeStep(
   host: Host,
   key: Uint8Array,

@@ -20,7 +20,7 @@ const fix = 'give each user the same UID on all nodes';
 /** On the controller: the users who have jobs in the queue, with their names on this machine. */
 export class QueueUsers {
   readonly #isDue = every(userCheckMs);
-  /** One line for each user, `UID NAME`. The name is empty when the UID is unknown here. */
+  /** One line for each user, `UID NAME`. The name is empty if the UID does not exist on this machine. */
   text = '';
 
   /** Finds users that do not exist on this machine. */

@@ -10,7 +10,7 @@ export function decideSlurm(view: ClusterView): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
   const successors = controller ? able.filter(node => canReplace(node, controller, view)) : able;
-  // Prefer the leader's own machine. Otherwise, every leader chooses the same node.
+  // Prefer the leader's own machine. Fall back to the first successor, so that the choice is deterministic.
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
   const decisions: Decision[] = [];

@@ -1,5 +1,5 @@
 // Starts slurmctld without losing jobs or reusing their IDs. First saves the jobs that the previous slurmctld had not saved. Then sets the
-// next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot use that script, it starts without the script.
+// next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, it starts without it.
 
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -23,7 +23,7 @@ const notRecorded = `jobs lost in a failover will be listed but not resubmitted:
 /**
  * Writes slurmctld's configuration, with the lines for this start, and starts slurmctld.
  * @param saved whether the previous slurmctld ran on this machine and has saved its whole state, which means that all job IDs are known
- * @param start starts slurmctld with the written file
+ * @param start starts slurmctld once the configuration has been written
  */
 export async function startKeeping(
   host: Host,
@@ -47,7 +47,7 @@ export async function startKeeping(
   try {
     await begin(records);
   } catch (error) {
-    // slurmctld cannot load the script, for example because Lua is missing. Start it without the script. The report will name the problem.
+    // slurmctld cannot load the script, for example because Lua is missing. Start without the script, and report the problem.
     if (!records || !(error instanceof ServiceError && /job_submit/.test(error.message))) throw error;
     await begin(false);
   }

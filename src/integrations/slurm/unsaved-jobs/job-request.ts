@@ -2,7 +2,7 @@
 // guesses the user. Pure.
 
 export interface JobRequest {
-  /** Name of the record. It is also in the job's environment. */
+  /** Name of the record, which also appears in the job's environment. */
   readonly request: string;
   readonly userId: string;
   readonly groupId: string;
@@ -16,7 +16,7 @@ export interface JobRequest {
   readonly scriptArguments: readonly string[];
 }
 
-/** The submission in `text`; undefined when it is incomplete. */
+/** Parses a recorded submission; undefined if the record is incomplete. */
 export function jobRequestFrom(text: string): JobRequest | undefined {
   const lines = text.split('\n').map(line => {
     const at = line.indexOf('=');

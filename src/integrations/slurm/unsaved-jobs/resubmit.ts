@@ -31,7 +31,7 @@ export async function offerUnrecorded(host: Host, remember: Remember): Promise<s
     for (const id of await unrecordedIds(host)) {
       let result = await resultOf(host, id);
       if (result === undefined) {
-        // After a crash, the job may already be in the queue although no file records it.
+        // After a crash, the job may already be in the queue even though no file records it.
         queue ??= await squeue(host, '--all', '--states', 'all', '--format', '%A %U %k');
         result = await resubmit(host, id, queue, new Map(jobs.map(job => [job.formerId, job.id])));
       }
@@ -58,7 +58,7 @@ async function resultOf(host: Host, formerId: number): Promise<string | undefine
 /** Resubmits a job, or determines why it cannot be resubmitted. Saves and returns the result. */
 async function resubmit(host: Host, formerId: number, queue: string, newIds: NewIds): Promise<string> {
   const request = await requestAside(host, formerId);
-  // Ignore jobs of other users, because users can write any comment on their own jobs.
+  // Ignore other users' jobs, because users can set any comment on their own jobs.
   const present = [...queue.matchAll(/^ *(\d+) +(\d+) (.*)$/gm)].find(
     ([, , user, comment = '']) => formerIdIn(comment) === formerId && user === request?.userId,
   );
@@ -128,8 +128,8 @@ export function exportFileText(environment: ReadonlyMap<string, string>): Uint8A
 
 /**
  * Runs sbatch as the job's user. As root, sbatch would read any file that the script's #SBATCH lines name, and the submission would have
- * root privileges in SLURM. Resolves with the new ID, or with the reason `why` SLURM will never accept the job.
- * @throws ServiceError for a temporary reason
+ * root privileges in SLURM. Resolves with the new ID, or with the reason (`why`) if SLURM has rejected the job permanently.
+ * @throws ServiceError if the failure is temporary
  */
 async function submit(
   host: Host,

@@ -1,6 +1,6 @@
 // Saves the files of jobs that the previous slurmctld had acknowledged but not saved. Otherwise, the next slurmctld would delete these
-// files when it starts. The files stay in the state folder, so every later controller has them. If job_state has an unknown format, moves
-// no files.
+// files when it starts. The files stay in the state folder, so every later controller has them. No files are moved if job_state has an
+// unknown format.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { jobIdGap, jobIdMax } from '../../limits.ts';
@@ -42,8 +42,8 @@ export async function nextSavedId(host: Host): Promise<number | undefined> {
 }
 
 /**
- * Moves the files that slurmctld would delete. Runs every time slurmctld is about to start, even after a crash.
- * @returns the lowest ID that slurmctld may give to a new job, undefined when there is no limit; and whether the format of job_state is known
+ * Sets aside the job files that slurmctld would delete. Runs every time slurmctld is about to start, even after a crash.
+ * @returns the lowest ID that slurmctld may assign to a new job (undefined for no minimum), and whether job_state has a known format
  */
 export async function setAside(
   host: Host,
@@ -84,7 +84,7 @@ async function forgetLostResults(host: Host, next: number): Promise<void> {
 
 async function moveAside(host: Host, lost: ReadonlyMap<number, string>): Promise<void> {
   if (lost.size === 0) return;
-  /** Name of a record → its path and content. The name is also in the job's environment. */
+  /** Maps each record's name to its path and content. The name is also in the job's environment. */
   const records = new Map<string, readonly [path: string, request: JobRequest]>();
   for (const name of await host.listFolder(folders.requests)) {
     const path = `${folders.requests}/${name}`;

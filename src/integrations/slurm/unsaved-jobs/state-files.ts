@@ -10,7 +10,7 @@ const versions = { oldest: 0x2600, newest: 0x2a00 };
 
 /**
  * The ID after the last assigned job ID; 0 if slurmctld has not assigned any. Undefined if `bytes` is not the beginning of a job_state file
- * from SLURM 22.05 to 24.11. The file begins with big-endian fields: the length of the mark, the mark and a zero byte, a 16-bit version, a
+ * from SLURM 22.05 to 24.11. The file begins with big-endian fields: the marker's length, the marker and a zero byte, a 16-bit version, a
  * 64-bit time and a 32-bit job ID.
  */
 export function nextJobIdIn(bytes: Uint8Array): number | undefined {

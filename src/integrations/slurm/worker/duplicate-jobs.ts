@@ -11,8 +11,8 @@ export const duplicateJobReason = 'Duplicate jobid';
 
 /** Waits until slurmctld has requeued the jobs, then resumes the node `name` and releases the jobs. */
 export async function restartDuplicateJobs(host: Host, name: string): Promise<void> {
-  // slurmctld puts a requeued job on hold when the job's first run has ended. Wait for this, because a job that is put on hold after the
-  // release below would stay on hold.
+  // slurmctld puts a requeued job on hold when the job's first run has ended. Wait for the hold before releasing the job. Otherwise, the
+  // job would stay on hold.
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: registrationPollMs };
   const completing = () => squeue(host, '--states', 'completing', '--nodelist', name, '--format', '%A');
   if (!(await waitUntil(host, times, async () => (await completing()).trim() === ''))) {

@@ -54,7 +54,7 @@ export async function missingRegistrationStep(
     return step(`update the features of ${name} in slurmctld`, () =>
       update(`availablefeatures=${features}`, `activefeatures=${features}`),
     );
-  // SLURM 22.05 saves a dynamic node only after a change. Without this comment, the next controller would not know about the node.
+  // SLURM 22.05 saves a dynamic node only after a change. Set the node's comment, so that the next controller knows about the node.
   if (node.member !== id) return step(`save ${name} in slurmctld`, () => update(`comment=${commentOf(id)}`));
   if (isDrained(node) && node.reason === duplicateJobReason && !drains)
     return step(`restart the jobs on ${name} that the controller did not know about`, () =>

@@ -54,7 +54,7 @@ export async function missingWorkerStep(
   const present = (await textOrEmpty(host, files.gresConf)) || gresConfText([]);
   if (isOurs(present) && present !== gresConf)
     return action('slurmd', `write ${files.gresConf} with ${counted(gpus.length, 'GPU')}`, async () => {
-      // A running slurmd does not notice a new GPU, and it exits if a GPU is missing. Job steps continue without slurmd.
+      // Stop slurmd first, because it does not detect new GPUs and exits if a GPU is missing. Job steps continue without slurmd.
       await stopDaemon(host, slurmd);
       await host.writeFile(files.gresConf, gresConf, { mode: 0o644 });
     });
