@@ -1,4 +1,4 @@
-// A client for the admin API (admin.proto). The connection is not encrypted, so it uses only local sockets and the tailnet.
+// A client for the admin API (admin.proto). The client does not encrypt traffic, so it uses only local sockets and the tailnet.
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
 import type {
@@ -34,7 +34,7 @@ export type AdminErrorReason =
   | 'denied'
   /** No response within the timeout. */
   | 'timed-out'
-  /** The agent cannot do this at the moment; `code` has the reason, such as `no-leader`. */
+  /** The agent cannot handle the request right now; `code` has the reason, such as `no-leader`. */
   | 'unavailable'
   /** The member or service does not exist. */
   | 'not-found'
@@ -73,7 +73,7 @@ const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
 };
 
 /**
- * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. `admin.proto` describes them. They reject only with
+ * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. See `admin.proto` for details. Methods reject only with
  * AdminError. Watches continue until the caller stops, and reject with `no-agent` if the agent stops.
  */
 export type AdminClient = {
@@ -165,7 +165,7 @@ export function openAdminClient(
   return new Proxy({} as AdminClient, {
     get(_target, name) {
       if (name === 'close') return close;
-      // The client must not look like a thenable, or promises could not resolve with it.
+      // The client must not look like a thenable, or `await` would treat it as a promise.
       if (name === 'then') return undefined;
       const call = streams.has(String(name)) ? stream : ask;
       return (request: object = {}) => call(String(name), request);
@@ -206,7 +206,7 @@ function errorFrom({ details, metadata }: ServiceError, status = ''): AdminError
   const code = metadata?.get(reasonKey)[0];
   if (code !== undefined) return new AdminError(reason, details, String(code));
   if (reason === 'timed-out') return new AdminError(reason, 'request timed out');
-  // Without a reason code from the agent, these errors come from the local gRPC client.
+  // UNAVAILABLE and CANCELLED errors without a reason code come from the local gRPC client, not from the agent.
   if (reason !== 'unavailable' && status !== 'CANCELLED') return new AdminError(reason, details);
   const [, errno = ''] = /\bconnect (E[A-Z]+)\b/.exec(details) ?? [];
   const number = constants.errno[errno as 'ENOENT'];

@@ -31,7 +31,7 @@ export interface Health {
   readonly verdict: Verdict;
 }
 
-/** The requests that the checks need. */
+/** The API methods that the checks use. */
 export type HealthSource = Pick<AdminClient, 'status' | 'members' | 'operations' | 'leader'>;
 
 /** Queries the agent and runs the checks. @throws AdminError if the agent does not respond */
@@ -65,8 +65,8 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 }
 
 /**
- * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. An unconfirmed reply from the leader
- * itself means that it may have lost its majority. On other nodes, the confirmation may just be late.
+ * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. If the leader itself reports this, it may
+ * have lost its majority. On other nodes, the confirmation may just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
@@ -183,7 +183,7 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
   );
 }
 
-/** Returns the worst reports, excluding services in which the member has no role or whose programs are not installed. */
+/** Like `worstReports`, but excludes services in which the member has no role or whose programs are not installed. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   return worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
 }

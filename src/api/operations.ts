@@ -32,7 +32,7 @@ export function whyText(operation: Operation__Output): string {
 const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => state !== 'done')?.detail ?? '';
 
 /**
- * Failure reasons that need no attention. For example, the role has moved to another member, or a new recovery has replaced the failed one.
+ * Failure reasons that need no attention, such as a role that has moved to another member or a recovery that was superseded.
  */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 

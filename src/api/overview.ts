@@ -9,7 +9,7 @@ import { operationText } from './operations.ts';
 
 export interface OverviewMember {
   readonly name: string;
-  /** The state of the member. For a drained member that is up, `draining` while it still has work, and then `drained`. */
+  /** The state of the member. A drained member that is up shows `draining` until its work has finished, then `drained`. */
   readonly state: string;
   /** Whether the member is responding. */
   readonly isUp: boolean;
@@ -44,7 +44,7 @@ export interface Overview {
   readonly summary: string;
   /** What to do about the problem; empty if nothing is wrong, or if no action is necessary. */
   readonly fix: string;
-  /** The other problems, one sentence each. */
+  /** Problems that `summary` does not mention, one sentence each. */
   readonly others: readonly string[];
   readonly members: readonly OverviewMember[];
   readonly jobs: readonly Job__Output[];
@@ -134,7 +134,7 @@ function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix'
   return { summary: textOf(worst), fix: worst.fix, others: others.map(textOf) };
 }
 
-/** The number in a capability such as `cores=8`; 0 if the member has no such capability. */
+/** Returns the value of a numeric capability such as `cores=8`, or 0 if the member has no such capability. */
 export function capabilityOf({ capabilities }: Member__Output, name: string): number {
   const found = capabilities.find(each => each.startsWith(`${name}=`));
   return Number(found?.slice(name.length + 1) ?? 0);

@@ -39,7 +39,7 @@ export function countText(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** `alive: 2, left: 1`. Returns how often each word occurs. */
+/** Counts how often each word occurs: `alive: 2, left: 1`. */
 export function tallyText(words: readonly string[]): string {
   const groups = Object.entries(Object.groupBy(words, word => word));
   return groups.map(([word, all = []]) => `${word}: ${all.length}`).join(', ');

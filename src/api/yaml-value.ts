@@ -3,7 +3,7 @@ import { parseDocument, visit } from 'yaml';
 
 /**
  * Parses a YAML document. A number that would change when reformatted stays a string: rack 010 is not rack 10, and version 1.10 is not 1.1.
- * @throws Error with the line and column if the text is not YAML
+ * @throws Error with the line and column if the text is not valid YAML
  */
 export function yamlValue(text: string): unknown {
   const document = parseDocument(text, { prettyErrors: true });
@@ -18,7 +18,7 @@ export function yamlValue(text: string): unknown {
   return document.toJS();
 }
 
-/** Flattens the settings in node.yaml to dotted names: `{http: {bind: X}}` and `{"http.bind": X}` are the same. `tags` stays one object. */
+/** Flattens the settings in node.yaml to dotted names: `{http: {bind: X}}` and `{"http.bind": X}` are the same. `tags` is not flattened. */
 export function dottedSettings(value: unknown, prefix = ''): [string, unknown][] {
   if (value === null || value === undefined) return [];
   if (typeof value !== 'object' || Array.isArray(value) || prefix === 'tags') return [[prefix, value]];

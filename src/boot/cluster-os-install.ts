@@ -83,7 +83,7 @@ async function main(): Promise<number> {
   const selector = flags.list
     ? undefined
     : diskSelectorFrom(program.args[0], flags.disk, flags.auto === true);
-  // The first process in a PID namespace has PID 1.
+  // PID 1 means that this process is already running in its own namespaces.
   if (writes && process.getuid?.() === 0 && process.pid !== 1) return await runInNamespaces();
   const machine = await inspectMachine(host);
   const disks = await inspectDisks(host, machine);
@@ -116,8 +116,8 @@ function refuse([refusal]: readonly Problem[]): void {
 }
 
 /**
- * Re-executes this program in its own mount and PID namespaces. When it exits, even on SIGKILL, the kernel removes its mounts and kills
- * the programs that it started. Resolves with its exit code.
+ * Re-executes this program in its own mount and PID namespaces. When the program exits, even on SIGKILL, the kernel removes its mounts and
+ * kills its child processes. Resolves with the exit code.
  */
 async function runInNamespaces(): Promise<number> {
   const namespaces = [
@@ -168,7 +168,7 @@ function planText({ device, content }: Disk, machine: Machine): string {
   ].join('\n');
 }
 
-/** @throws BootError unless the operator confirms or `--yes` is enough */
+/** @throws BootError if confirmation is required and the operator does not give it */
 async function confirm(
   disk: Disk,
   machine: Machine,

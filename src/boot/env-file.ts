@@ -62,7 +62,7 @@ export function envLinesFrom(
 
 /**
  * Reads a settings file. Like ssh, rejects a file that other users can read.
- * @param isOptional returns an empty string if the file does not exist
+ * @param isOptional whether to treat a missing file as empty
  * @throws BootError with the path and a hint
  */
 export async function readPrivateFile(path: string, isOptional: boolean): Promise<string> {

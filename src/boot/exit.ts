@@ -87,7 +87,7 @@ export async function runProgram(
 /** Applies a change, then prints what was done. */
 export type Act = (what: string, change: () => Promise<unknown>) => Promise<void>;
 
-/** Counts the changes a program makes. In a dry run, only prints them. */
+/** Counts the changes a program makes. A dry run prints the changes without applying them. */
 export class Changes {
   readonly #isDryRun: boolean;
   count = 0;

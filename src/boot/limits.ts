@@ -1,7 +1,7 @@
 // Limits for the programs that run before the agent, with their units and reasons.
 
 /**
- * Default timeout for `tailscale-auth`. Allows for several attempts against a slow API. If the command times out, systemd restarts it.
+ * Default timeout for `tailscale-auth`. Allows time to retry requests to a slow API. If the command times out, systemd restarts it.
  */
 export const signInTimeoutMsDefault = 120_000;
 /** Default timeout for `wait-for-tailscale`. Long enough for a machine on a slow network. */
@@ -31,7 +31,7 @@ export const wifiNetworksMax = 16;
 export const wiredRouteMetric = 100;
 /** Route metric for WiFi networks. networkd's default is 1024. */
 export const wifiRouteMetric = 600;
-/** How long `wifi-setup` waits for a WiFi card, which may need to load its firmware first. */
+/** How long `wifi-setup` waits for a WiFi card to appear. The card may need to load its firmware first. */
 export const wifiCardWaitMs = 10_000;
 /** Interval at which `wifi-setup` checks for a WiFi card. */
 export const wifiCardPollMs = 500;

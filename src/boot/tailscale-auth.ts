@@ -32,8 +32,8 @@ Exit codes:
   4    retrying will not help, for example because the key was rejected or this
        disk is a copy; the hint says what to do`,
 )
-  // Do not call this option --env-file: Node.js interprets an option with that name even after the script name, and would pass the secrets to
-  // all child processes in their environment.
+  // Do not call this option --env-file: Node.js interprets an option with that name even after the script name, and would pass the secrets
+  // to all child processes as environment variables.
   .option(
     '--settings <FILE>',
     `read settings from this file (default: the systemd credential tailscale.env, then ${defaultSettingsFile})`,

@@ -146,7 +146,7 @@ async function machineFrom(flags: PlaceFlags): Promise<WifiMachine> {
 const stop = new AbortController();
 
 /**
- * Continues the trial if the terminal is closed, for example because the operator's SSH connection uses this WiFi. On SIGTERM or SIGINT,
+ * Keeps the trial running after a hangup, for example if the WiFi change drops the operator's SSH connection. On SIGTERM or SIGINT,
  * the trial restores the old settings before it ends.
  */
 function surviveHangup(): void {

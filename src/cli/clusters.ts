@@ -7,7 +7,7 @@ import { usageError } from './exit.ts';
 import type { Shell } from './shell.ts';
 
 export interface Clusters {
-  /** The cluster that clusterctl uses by default; absent to use the local agent. */
+  /** The cluster that clusterctl uses by default; if unset, clusterctl uses the local agent. */
   readonly current?: string | undefined;
   /** Member addresses, keyed by cluster name. clusterctl uses the first member that responds. */
   readonly clusters: Readonly<Record<string, readonly string[]>>;

@@ -55,7 +55,7 @@ const unavailableHints: Readonly<Record<string, string>> = {
   unreachable: 'run "clusterctl members" to see the state of each member',
 };
 
-/** Describes an error from the agent at `endpoint` for the user. */
+/** Converts an error from the agent at `endpoint` to a user-facing error. */
 export function agentFailure(
   { reason, detail, code }: AdminError,
   endpoint: string,
@@ -87,7 +87,7 @@ export function agentFailure(
         `${seeLog}, or increase --timeout`,
       );
     case 'unavailable': {
-      // The agent's message may already name a command.
+      // The agent's message may already suggest a command.
       const usual = detail.includes('"clusterctl ') ? '' : 'run "clusterctl status"';
       return new CliError(exitCode.unhealthy, detail, unavailableHints[code] ?? usual);
     }

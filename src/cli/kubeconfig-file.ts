@@ -58,7 +58,7 @@ export async function readKubeconfig(
     return { path, content: kubeconfig.parse(parse(await readFile(path, 'utf8')) ?? {}) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { path, content: undefined };
-    // Do not print the error, because it can quote the file, which contains keys.
+    // Do not print the parser's error because it may quote keys from the file.
     throw new CliError(
       exitCode.failed,
       `${path} is unreadable or is not a kubeconfig`,
@@ -69,7 +69,7 @@ export async function readKubeconfig(
 
 /**
  * Merges the kubeconfig `text` into the file. Saves the previous file with the suffix `.before`.
- * @returns the context of the new cluster, and whether it replaces a different cluster with the same name
+ * @returns the context of the new cluster, and whether the merge replaced a different cluster with the same name
  */
 export async function mergeKubeconfig(
   { path, content }: KubeconfigFile,
@@ -99,7 +99,7 @@ export async function mergeKubeconfig(
   if (content) {
     await copyFile(path, before);
     await chmod(before, 0o600);
-    // With sudo, the files must still belong to the user.
+    // Preserve the file owner when running under sudo.
     const { uid, gid } = await stat(file);
     if (process.getuid?.() === 0) for (const each of [next, before]) await chown(each, uid, gid);
   }

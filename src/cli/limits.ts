@@ -10,7 +10,7 @@ export const moveTimeoutMsDefault = 30_000;
 export const homeTimeoutMsDefault = 180_000;
 /** Timeout for fetching member names for shell completion. Kept short because completion blocks the shell. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;
-/** Members seen within this interval are displayed as "now". The interval is slightly longer than one probe round. */
+/** The last-seen time is displayed as "now" within this interval. The interval is slightly longer than one probe round. */
 export const seenNowMs = 2000;
 /** Cluster key length in bytes. The agent requires 256 bits. */
 export const clusterKeyBytes = 32;

@@ -20,7 +20,7 @@ export interface Column<Row> {
   /** Shown only with `-o wide`. */
   readonly wide?: true;
   readonly cell: (row: Row) => string;
-  /** Replaces `cell` with `-o wide`. */
+  /** Used instead of `cell` when `-o wide` is set. */
   readonly wideCell?: (row: Row) => string;
 }
 
@@ -95,7 +95,7 @@ export async function watchPrinter<Row>(
 }
 
 /**
- * Returns a function that formats rows as a table. The first call also returns the header. Later calls keep the column widths, so that the
+ * Returns a function that formats rows as a table. The first call includes the header. Later calls keep the column widths, so that the
  * lines of a watch stay aligned with the header.
  */
 export function tableText<Row>(

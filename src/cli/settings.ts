@@ -23,12 +23,12 @@ export interface ChangeFlags {
   readonly yes: boolean;
   /** Apply the settings even if this ends running jobs. */
   readonly force?: boolean;
-  /** Whether the new settings replace all current ones. If so, a conflict is not retried, to avoid overwriting a concurrent change. */
+  /** Whether the new settings replace all current ones. Disables retrying on conflict, which would overwrite a concurrent change. */
   readonly replacesAll?: boolean;
 }
 
 /**
- * Changes the settings of a service with `edit`, and waits until all reachable members use them.
+ * Applies `edit` to the settings of a service, and waits until all reachable members use the new settings.
  * @param what description of the change, shown in the confirmation prompt
  * @param expected the word that confirms the change
  */
@@ -65,7 +65,7 @@ export async function changeSettings<Settings>(
   } catch (error) {
     const isLate = error instanceof AdminError && error.code === 'settings-changed-meanwhile';
     if (!isLate || !yes || replacesAll) throw error;
-    // Retry, because another operator changed the settings concurrently.
+    // Another operator changed the settings concurrently, so retry.
     return await changeSettings(session, service, edit, flags);
   }
 }

@@ -33,7 +33,7 @@ export function plain(text: string): string {
 
 /**
  * Asks the user to confirm a change by typing `expected`, unless `yes` is set.
- * @param what describes the change in full sentences
+ * @param what description of the change, in full sentences
  * @throws CliError if the answer does not match, or if there is no terminal
  */
 export async function confirm(shell: Shell, what: string, expected: string, yes: boolean): Promise<void> {

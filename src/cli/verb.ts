@@ -60,7 +60,7 @@ export class Verb extends Command {
     for (let each: Command | null = this; each; each = each.parent) names.unshift(each.name());
     const [message = '', suggestion = ''] = text.replace(/^error: /, '').split('\n');
     const [, nearest] = /Did you mean (?:one of )?(.*)\?\)/.exec(suggestion) ?? [];
-    // People often leave out the noun, as in "clusterctl drain".
+    // Users often omit the parent command, as in "clusterctl drain" for "clusterctl member drain".
     const [, unknown] = /^unknown command '(.*)'/.exec(message) ?? [];
     const nested = this.commands
       .filter(({ commands }) => commands.some(each => each.name() === unknown))
@@ -95,7 +95,7 @@ export class Verb extends Command {
     return add('--timeout <DURATION>', `time limit, such as 500ms, 10s, 2m or 1h (default: ${usual})`);
   }
 
-  /** Ignores the chosen cluster. For commands that manage the list of clusters. */
+  /** Ignores the selected cluster. Used by commands that manage the list of clusters. */
   withoutCluster(): this {
     this.#choosesCluster = false;
     return this;
@@ -148,7 +148,7 @@ export class Verb extends Command {
   }
 }
 
-/** Accepts only sockets, because clusterctl does not encrypt the connection. */
+/** Accepts only Unix sockets because clusterctl does not encrypt the connection. */
 function socketFrom(text: string): string {
   if (/^unix:./.test(text)) return text;
   throw usageError(

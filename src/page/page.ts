@@ -15,7 +15,7 @@ const find = (id: string) => document.getElementById(id) as HTMLElement;
 const dialog = find('dialog') as HTMLDialogElement;
 
 let overview: Overview | undefined;
-/** The user. `account` is their account on the cluster machines; empty if it is unknown. */
+/** The current user. `account` is their account on the cluster machines; empty if it is unknown. */
 let me = { name: '', role: 'viewer', account: '' };
 let isMineOnly = false;
 let heardAtMs = Date.now();

@@ -40,7 +40,7 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
 ];
 
 /**
- * If the boot is interrupted, the next boot completes the remaining steps.
+ * Safe to interrupt: the next boot completes the remaining steps.
  * @param adopts whether to treat this machine as the same node on new hardware (`--adopt`)
  * @param say receives warnings
  */

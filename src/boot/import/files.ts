@@ -31,7 +31,7 @@ const ownFiles = new Set(['readme.txt', takenFile.toLowerCase(), problemsFile.to
  * machine already has a copy.
  */
 export const wipePrefix = 'clusteros-wipe-';
-/** Filler file used to overwrite the free space. If the file already exists, an earlier run was interrupted. */
+/** Filler file for overwriting free space. If the file already exists, an earlier run was interrupted. */
 export const wipeRestFile = `${wipePrefix}rest`;
 /** Files that macOS, Windows and Linux create on a stick automatically. */
 const systemFiles =
@@ -102,7 +102,7 @@ export function contentProblem(name: Exclude<ImportedFile, 'node.yaml'>, text: s
 }
 
 /**
- * Checks the format of a cluster key or ticket: 32 bytes in base64. A test compares the result with that of the agent's cluster-key.ts.
+ * Checks the format of a cluster key or ticket: 32 bytes in base64. A test verifies that this matches the agent's cluster-key.ts.
  * Returns undefined if the key is valid.
  */
 export function clusterKeyProblem(text: string): Problem | undefined {
@@ -117,7 +117,7 @@ export function clusterKeyProblem(text: string): Problem | undefined {
 
 /** Converts an error from `node-agent info --config` to a problem, omitting any setting values. */
 export function nodeYamlProblem(stderr: string): Problem {
-  // Include only positions and possible setting names (letters and dots). Anything else may be a secret.
+  // Include only the error position or text that looks like a setting name (letters and dots). Anything else may be a secret.
   const [place] =
     /at line \d+, column \d+|(unknown )?setting [A-Za-z.]{1,40}(?= (in|\(from) )/.exec(stderr) ?? [];
   return {

@@ -74,7 +74,7 @@ export async function importSettings(host: Host, folder: string, act: Act): Prom
   return { refused, unknown };
 }
 
-/** Returns the text that the installed file should have, or the reason why the file is not imported. */
+/** Returns the content to install, or the reason why the file cannot be imported. */
 async function newText(host: Host, kind: ImportedFile, path: string): Promise<string | Problem> {
   // A damaged file must not block the other imports, which would leave their secrets on the stick.
   const bytes = await startOf(path).catch(() => undefined);
@@ -85,7 +85,7 @@ async function newText(host: Host, kind: ImportedFile, path: string): Promise<st
   if (problem !== undefined) return problem;
   const now = await textOrEmpty(host, targets[kind]);
   if (kind === 'authorized_keys') return withSshKeys(now, text);
-  // An invalid key on the machine may be replaced, because no cluster can use it.
+  // An invalid key on the machine is safe to replace because no cluster can be using it.
   if (kind !== 'cluster.key' || clusterKeyProblem(now) !== undefined) return text;
   if (now.trim() === text.trim()) return now;
   return {
@@ -101,7 +101,7 @@ async function startOf(path: string): Promise<Uint8Array> {
   return buffer.subarray(0, bytesRead);
 }
 
-/** Checks node.yaml with the agent. Returns undefined if it is valid. */
+/** Runs the agent to validate node.yaml. Returns undefined if the file is valid. */
 async function nodeYamlVerdict(host: Host, text: string): Promise<Problem | undefined> {
   const file = `${runFolder}/node.yaml`;
   await host.ensureFolder(runFolder, { mode: 0o700 });
@@ -127,7 +127,7 @@ async function install(host: Host, path: string, text: string): Promise<void> {
   await host.writeFile(path, text, { mode: 0o600 });
 }
 
-/** Overwrites the file before deleting it, because anyone who finds the stick could recover a key that was only deleted. */
+/** Overwrites the file before deleting it. Otherwise, anyone who finds the stick could recover the deleted key. */
 async function wipe(folder: string, name: string): Promise<void> {
   // If the power fails, this file makes the next run overwrite the free space.
   await writeFile(join(folder, wipeRestFile), '');
@@ -155,7 +155,7 @@ async function wipeFreeSpace(folder: string): Promise<void> {
   await rm(path);
 }
 
-/** Joins lines with CRLF, because old versions of Windows Notepad do not recognise other line endings. */
+/** Joins lines with CRLF because old versions of Windows Notepad do not recognise other line endings. */
 const page = (lines: readonly string[]) => lines.map(line => `${line}\r\n`).join('');
 
 async function reportTaken(folder: string, taken: readonly string[]): Promise<void> {

@@ -53,7 +53,7 @@ export function sshKeysProblem(text: string): Problem | undefined {
   };
 }
 
-/** Adds the keys in `text` that `present` does not contain yet. */
+/** Appends the keys in `text` to `present`, skipping duplicates. */
 export function withSshKeys(present: string, text: string): string {
   const known = new Set(present.split('\n').map(identityOf));
   const lines = present === '' ? [] : [present.trimEnd()];

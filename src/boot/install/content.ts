@@ -62,7 +62,7 @@ export async function contentOf(host: Host, { path, size }: Device): Promise<Con
 
 /**
  * Describes what blkid finds on the device, such as `ext4 "photos"`. Reads the device itself, not udev's database.
- * @param place options that select a part of the device
+ * @param place blkid options that select a region of the device
  * @returns an empty string if blkid finds nothing
  */
 export async function signatureOf(host: Host, path: string, place: readonly string[] = []): Promise<string> {

@@ -22,7 +22,7 @@ export const identities = [
 ];
 
 const others = [
-  // State of services that the agent recreates, including their keys.
+  // Service state and keys, which the agent recreates.
   '/var/lib/munge/munge.seed',
   '/var/lib/slurm/*',
   '/var/spool/slurm*/*',

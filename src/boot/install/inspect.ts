@@ -68,7 +68,7 @@ const isApart = (folder: string) => existsSync(folder) && statSync(folder).dev !
 
 /**
  * Returns the disk space that the running system uses, in bytes.
- * @param folder measures the files in this folder instead, because an overlay reports only the size of its upper layer
+ * @param folder if set, measure the files in this folder instead, because an overlay reports only the size of its upper layer
  */
 async function usedBytes(host: Host, folder: string | undefined): Promise<number> {
   if (folder === undefined) {
@@ -106,7 +106,7 @@ async function isFree(path: string): Promise<boolean> {
 }
 
 /**
- * Waits for a disk that is busy but has no visible mounts or volumes, because an earlier installation may have just been killed. Resolves
+ * Waits for a busy disk with no visible mounts or volumes to become free, in case an earlier installation has just been killed. Resolves
  * with the disk's state after the wait.
  */
 export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine): Promise<Disk> {
@@ -126,7 +126,7 @@ export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine):
 
 /**
  * Reads the disk again, right before it is erased. While a prompt waits for an answer, the disk may be unplugged, and another disk may get
- * its device name. A serial number does not always identify a disk: many disks have none, and some docks report the same number for all.
+ * its device name. A serial number does not always identify a disk: many disks have none, and some docks give every disk the same number.
  * @throws BootError if the disk has been swapped or modified
  */
 export async function refuseIfChanged(host: Host, disk: Disk): Promise<void> {

@@ -1,5 +1,5 @@
-// Installs the running system to a disk. No other file writes to a disk. Runs in its own namespaces (cluster-os-install.ts), so the kernel
-// removes all mounts when the program ends.
+// Installs the running system to a disk. No other module writes to a disk. Runs in its own namespaces (cluster-os-install.ts), so the
+// kernel removes all mounts when the program ends.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync } from 'node:fs';
@@ -24,7 +24,7 @@ import { Journal, startOver } from './journal.ts';
 import { biosBootMib, comparedFilesMax, espMib } from './limits.ts';
 import { type Disk, installSteps, type Machine } from './plan.ts';
 
-/** Mount points, on a tmpfs that only this program sees. */
+/** Mount points, on a tmpfs that is private to this program. */
 const [source, target] = ['/mnt/system', '/mnt/disk'];
 /** Files that the installation itself writes. */
 const written = /^(boot\/(grub|efi)\/|etc\/(fstab|machine-id)$|var\/log\/)/;
@@ -53,7 +53,7 @@ export class Installation {
       }
     } catch (error) {
       this.#journal.note(`failed: ${(error as Error).message}`);
-      // The disk may not be mounted yet, or may be full.
+      // Ignore errors: the disk may be full or not yet mounted.
       await this.#saveLog().catch(() => {});
       // An error from the operating system, for example because the disk is full or failing.
       const isOfSystem = (error as NodeJS.ErrnoException).syscall !== undefined;
@@ -192,7 +192,7 @@ export class Installation {
     if (problems.length > 0) throw BootError.failed(problems.join('; '), startOver);
   }
 
-  /** Compares the keys, the boot-critical files and a sample of the rest with the source, including their permissions. */
+  /** Compares the keys, the boot-critical files and a sample of the other files with the source, including their permissions. */
   async #differences(): Promise<string[]> {
     const files = globSync('**', { cwd: target, withFileTypes: true })
       .filter(entry => entry.isFile())

@@ -119,8 +119,8 @@ function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] 
 }
 
 /**
- * Returns the reasons why `--auto` does not select this disk. `--auto` never selects a disk with data. It selects a disk with an interrupted
- * installation even if the disk is still in use, because the kernel may not have removed the mounts of that installation yet.
+ * Returns the reasons why `--auto` does not select this disk. `--auto` never selects a disk with data. A disk with an interrupted
+ * installation is eligible even while busy, because the kernel may still be unmounting it.
  */
 function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
   const { device, content } = disk;
@@ -208,7 +208,7 @@ export function contentText(content: Content | undefined): string {
 /**
  * Returns the confirmation needed before a disk is erased: none, "y", or the name of the disk.
  * @param assumeYes whether `--yes` is set
- * @throws BootError if `--yes` is not enough, because a disk with data must also be selected by its serial number or ID
+ * @throws BootError if `--yes` is used for a disk that may contain data and was not selected by serial number or ID
  */
 export function consentFor(
   { content }: Disk,

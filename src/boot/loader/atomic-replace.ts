@@ -1,6 +1,5 @@
-// Replaces each boot loader file atomically. If grub-install overwrote the files that the machine boots from, a power
-// cut could leave the machine unable to boot. Instead, grub-install writes to a separate folder on the ESP, and this module then renames
-// the files.
+// Replaces each boot loader file atomically. If grub-install overwrote the files that the machine boots from, a power cut could leave the
+// machine unable to boot. Instead, grub-install writes to a separate folder on the ESP, and this module then moves the files into place.
 import { existsSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';

@@ -17,7 +17,7 @@ export const partitionTypes = {
 export const efiTargets = { x64: 'x86_64-efi', arm64: 'arm64-efi' } as const;
 
 /**
- * Removable media loader file names. Firmware starts this loader if it has no boot entry for the disk (UEFI 2.10, section
+ * Removable media loader file names. The firmware falls back to these if it has no boot entry for the disk (UEFI 2.10, section
  * 3.5.1.1).
  */
 export const removableLoaders = { x64: 'BOOTX64.EFI', arm64: 'BOOTAA64.EFI' } as const;

@@ -35,7 +35,7 @@ export interface Renewal {
 }
 
 /**
- * Returns the reason if there is nothing to do.
+ * Returns the commands to run, or a string that explains why there is nothing to do.
  * @throws BootError if the ESP exists but is not mounted, because the ESP would keep its old loader
  */
 export function renewalFrom(facts: LoaderFacts): Renewal | string {
@@ -61,7 +61,7 @@ export function renewalFrom(facts: LoaderFacts): Renewal | string {
   if (!isEfi && biosDisks.length === 0)
     return 'the disk has no boot partition for the installed GRUB packages';
   return {
-    // The firmware's boot entry stays valid, because the path of the boot loader does not change.
+    // The firmware's boot entry stays valid because the path of the boot loader does not change.
     efi: isEfi ? [...grubForEfi(target, loader, stagingFolder), '--no-nvram'] : undefined,
     others: [...biosDisks.map(({ path }) => grubForBios(path)), grubMenu],
   };

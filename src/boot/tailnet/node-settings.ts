@@ -1,5 +1,5 @@
-// Reads the few settings that boot programs need from the agent's settings file, /etc/clusteros/node.yaml. Ignores invalid settings,
-// because the agent reports them.
+// Reads the few settings that boot programs need from the agent's settings file, /etc/clusteros/node.yaml. Ignores invalid settings because
+// the agent reports them.
 import { dottedSettings, yamlValue } from '../../api/yaml-value.ts';
 import { textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host } from '../../integrations/host.ts';
@@ -14,7 +14,7 @@ export interface NodeSettings {
   readonly hasTailnet: boolean;
 }
 
-/** @param say receives a warning if the file is not YAML */
+/** @param say receives a warning if the file is not valid YAML */
 export async function nodeSettings(
   host: Host,
   say: (line: string) => void,

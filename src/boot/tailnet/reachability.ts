@@ -1,5 +1,5 @@
 // Tests whether this machine can reach its tailnet, other members and the control server. tailscaled keeps reporting Running for minutes
-// after the network connection is lost, so only a successful connection counts.
+// after the network connection is lost, so these checks open real connections.
 import type { Host } from '../../integrations/host.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { membersIn, nameOf } from '../../integrations/tailscale/schemas.ts';

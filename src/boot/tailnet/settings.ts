@@ -36,7 +36,7 @@ const checks: Readonly<Record<string, Check>> = {
   TAILSCALE_OAUTH_CLIENT_ID: credential,
   TAILSCALE_OAUTH_CLIENT_SECRET: value => problemOfClientSecret(value) ?? credential(value),
   TAILSCALE_AUTHKEY: value => {
-    // Tailscale would accept it as an auth key, but the node would be ephemeral.
+    // Tailscale would accept an OAuth client secret as an auth key, but the node would be ephemeral.
     if (value.startsWith('tskey-client-'))
       return 'is an OAuth client secret, which belongs in TAILSCALE_OAUTH_CLIENT_SECRET';
     return value.startsWith('tskey-api-') ? 'is an API access token, not an auth key' : credential(value);
@@ -74,7 +74,7 @@ function checked(name: string, value: string, source: string): string {
 
 /** Combines the settings. @throws BootError if the settings contradict each other */
 export function signInSettings(found: ReadonlyMap<string, string>, source: string): SignInSettings {
-  // Except for the tags, an empty value means "not set".
+  // An empty value means "not set", except for TAILSCALE_TAGS.
   const value = (name: string) => found.get(name) || undefined;
   const [id, secret] = [value('TAILSCALE_OAUTH_CLIENT_ID'), value('TAILSCALE_OAUTH_CLIENT_SECRET')];
   const tags = (found.get('TAILSCALE_TAGS') ?? 'tag:cluster').split(/[ ,]+/).filter(tag => tag !== '');

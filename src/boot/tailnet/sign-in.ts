@@ -51,7 +51,7 @@ export interface SignInOptions {
   readonly isDryRun: boolean;
   /**
    * Whether to sign in again if this machine is on the tailnet but some of its tags are missing. Signing in again interrupts the
-   * connection, permanently if the control server rejects the key.
+   * connection. If the control server rejects the key, the machine stays disconnected.
    */
   readonly mayRenew: boolean;
   /** Receives progress messages, one line each. */
@@ -101,7 +101,7 @@ export class SignIn {
     }
     const missing = settings.tags.filter(tag => !status.Self?.Tags.includes(tag)).join(', ');
     // An expired node key does not count as a renewal, because tailscaled handles that case itself. A renewal would create a new node key
-    // on each attempt, but a single-use auth key is consumed by the first.
+    // on each attempt, but a single-use auth key is consumed by the first attempt.
     this.#isRenewal = state === 'Running';
     if (this.#isRenewal && missing === '') return await this.#done('nothing to do');
     const why = this.#isRenewal ? `this machine is signed in to the tailnet without ${missing}` : stage.text;
@@ -295,10 +295,10 @@ export class SignIn {
     });
   }
 
-  /** Runs the `tailscale` command. Resolves with its output if it fails, and otherwise with undefined. */
+  /** Runs the `tailscale` command. Resolves with the output on failure, or undefined on success. */
   async #tailscale(args: readonly string[], key = ''): Promise<string | undefined> {
     const { host, tailscale, api } = this.#options;
-    // Pass the key on standard input, so that it does not appear in an argument. `cat` is needed because Node's standard input is a socket,
+    // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node's standard input is a socket,
     // which tailscale cannot open by its path.
     const command = ['-c', 'cat | "$0" "$@"', tailscale, '--socket', api.socket, ...args];
     const timeoutMs = upTimeoutS * 1000 + upGraceMs;
@@ -311,7 +311,7 @@ export class SignIn {
     return outcome.exitCode === 0 ? undefined : `${outcome.stderr}\n${outcome.stdout}`.trim();
   }
 
-  /** Waits until tailscaled reports `Running`. tailscaled keeps trying after `tailscale up` has ended. */
+  /** Waits until tailscaled reports `Running`. tailscaled keeps trying after `tailscale up` exits. */
   async #untilRunning(words: string): Promise<void> {
     for (;;) {
       const status = await this.#status();

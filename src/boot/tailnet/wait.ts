@@ -26,7 +26,7 @@ export interface Wait {
   readonly onStage: (stage: Stage) => void;
 }
 
-/** Resolves with the stage `ready`. @throws BootError after the timeout, with the last stage and a hint */
+/** Resolves once the stage is `ready`. @throws BootError on timeout, with the last stage and a hint */
 export async function waitUntilReady(api: LocalApi, { timeoutMs, onStage }: Wait): Promise<Stage> {
   const startedAtMs = performance.now();
   let reported: { readonly name: string; readonly atMs: number } | undefined;

@@ -98,8 +98,8 @@ async function cardsFor(machine: WifiMachine, { networks }: WifiSettings): Promi
 }
 
 /**
- * Whether wpa_supplicant is running for each card. If it has stopped, for example because the card was unplugged, systemd does not restart
- * it when the card is plugged in again.
+ * Whether wpa_supplicant is running for each card. wpa_supplicant can stop when a card is unplugged, and systemd does not restart it when
+ * the card is plugged in again.
  */
 async function haveSupplicants(host: Host, cards: readonly string[]): Promise<boolean> {
   const units = cards.map(card => `netplan-wpa-${card}.service`);
@@ -146,7 +146,7 @@ async function checked({ host, netplan, netplanDir, runDir }: WifiMachine, text:
   await host.ensureFolder(runDir, { mode: 0o700 });
   try {
     await host.ensureFolder(folder, { mode: 0o700 });
-    // Include the other files, because the machine would have no network after the next boot if two files conflicted.
+    // Include the other netplan files, because a conflict between files would leave the machine without a network after the next boot.
     for (const name of await host.listFolder(netplanDir))
       if (name.endsWith('.yaml'))
         await host.writeFile(`${folder}/${name}`, await textOrEmpty(host, `${netplanDir}/${name}`), {

@@ -1,4 +1,4 @@
-// Converts WiFi settings to netplan YAML. Has no side effects. Uses a YAML library, because names and passphrases may contain any
+// Converts WiFi settings to netplan YAML. Has no side effects. Uses a YAML library because names and passphrases may contain any
 // character. With networkd, netplan can select a WiFi card only by name (it rejects "match"), so the caller passes the names of the cards.
 import { pbkdf2Sync } from 'node:crypto';
 import { stringify } from 'yaml';
@@ -25,12 +25,12 @@ export function wifiNetplan(
     'dhcp4-overrides': overrides,
     'dhcp6-overrides': overrides,
     'regulatory-domain': country || undefined,
-    // A Map, because a network may be called __proto__.
+    // Use a Map because a network could be named `__proto__`.
     'access-points': new Map(networks.map(each => [each.ssid, accessPoint(each)])),
   };
   const wifis = Object.fromEntries(cards.map(name => [name, card]));
   const tree = { network: { version: 2, renderer: 'networkd', wifis } };
-  // Repeat the settings for each card, because netplan does not support YAML aliases.
+  // Repeat the settings for each card because netplan does not support YAML aliases.
   const text = stringify(tree, {
     aliasDuplicateObjects: false,
     lineWidth: 0,

@@ -16,7 +16,7 @@ const text: Check = value =>
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the check looks for control characters
   /[\x00-\x1f\x7f]/.test(value) ? 'contains a control character' : undefined;
 /**
- * Whether wpa_supplicant 2.10 would truncate this value. After a ", wpa_supplicant treats a # as the start of a comment, even inside
+ * Whether wpa_supplicant 2.10 would truncate this value. After a double quote, it treats # as the start of a comment, even inside
  * quotes. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not escape the value.
  */
 export const isCutByWpaSupplicant = (value: string) => /".*#/.test(value);
@@ -27,7 +27,7 @@ const ssid: Check = value => {
   if (isCutByWpaSupplicant(value)) return cut;
   return Buffer.byteLength(value) > 32 ? 'is longer than 32 bytes' : text(value);
 };
-/** netplan 1.1 writes a backslash before a quote, and wpa_supplicant would send this backslash too. */
+/** netplan 1.1 escapes quotes with a backslash, which wpa_supplicant would send as part of the identity. */
 const identity: Check = value =>
   value.includes('"') ? 'contains a double quote, which netplan 1.1 does not support' : text(value);
 const secret: Check = value => {
@@ -150,7 +150,7 @@ export function wifiSettingsFrom(source: string, content: string): WifiSettings 
   return { country: lines.get('WIFI_COUNTRY')?.value ?? '', networks };
 }
 
-/** Returns all passwords and keys, so that they can be hidden. */
+/** Returns all passwords and keys, so that they can be redacted. */
 export function secretsOf({ networks }: WifiSettings): string[] {
   return networks.flatMap(({ settings: { KEY, PASSWORD, CLIENT_KEY_PASSWORD } }) =>
     [KEY, PASSWORD, CLIENT_KEY_PASSWORD].filter(each => each !== undefined),

@@ -72,7 +72,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
     const { exitCode: code, fix } = error instanceof BootError ? error : BootError.failed(message, '');
     throw new BootError(code, `${message}; the old WiFi settings were restored`, fix);
   }
-  // From here on, the new settings are kept, even if the power fails between the next two lines: both files then contain them.
+  // From here on, the new settings are kept, even if the power fails between the next two lines: the trial file matches wifi.env.
   await host.writeFile(machine.settings, text, { mode: 0o600 });
   await host.removeFile(trialFile(machine));
   await stopTimer();

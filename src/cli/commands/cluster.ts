@@ -70,7 +70,7 @@ export function addCluster(program: Verb): void {
     });
 }
 
-/** Saves the addresses of all members, so that clusterctl still works when the given member is offline. */
+/** Saves the addresses of all members, so that clusterctl still works when `member` is offline. */
 async function add(
   { shell, timeoutMs }: Session,
   _flags: object,

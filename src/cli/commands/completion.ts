@@ -84,7 +84,7 @@ export function addCompletion(program: Verb): void {
 function candidatesFor(program: Command, typed: readonly string[], last: string): readonly string[] {
   let command = program;
   let places = 0;
-  /** An option whose value comes next. */
+  /** The option that is waiting for its value, if any. */
   let option: Option | undefined;
   for (const word of typed) {
     const verb = places === 0 ? command.commands.find(each => each.name() === word) : undefined;

@@ -119,7 +119,7 @@ async function remaining(
 }
 
 /**
- * Services that run workloads. `workers` lists the roles that run them. A service's remaining roles move to a member that has the
+ * Services that run workloads. `workers` lists the roles that run the workloads. The service's other roles move to a member that has the
  * `successor` role. Other services, such as users and home folders, keep running on a drained member.
  */
 const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {

@@ -80,7 +80,7 @@ function wordsFrom(flag: string, text: string | undefined, allowed: readonly str
   return text === undefined ? allowed : text.split(',').map(word => wordFrom(flag, word, allowed));
 }
 
-/** Returns a function that describes a member without its age, round-trip time and message loss, which change constantly. */
+/** Returns a function that describes a member, omitting the fields that change constantly: age, round-trip time and message loss. */
 function lastingText(session: Session): (member: Member__Output) => string {
   if (!isTable(session)) return member => JSON.stringify({ ...member, rttMs: 0, loss: 0, seenMs: 0 });
   const columns = memberNoun.columns.filter(
@@ -89,7 +89,7 @@ function lastingText(session: Session): (member: Member__Output) => string {
   return member => columns.map(({ cell }) => cell(member)).join('\n');
 }
 
-/** @throws CliError if a name does not exist */
+/** @throws CliError if a name matches no member */
 export function checkNames(members: readonly Member__Output[], names: readonly string[]): void {
   const unknown = names.filter(wanted => !members.some(({ id, name }) => name === wanted || id === wanted));
   if (unknown.length === 0) return;

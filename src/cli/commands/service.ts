@@ -139,7 +139,7 @@ const anyService = 'name of the service: slurm, k3s, home or users';
 /** The argument for services that have an exclusive role and their own key. */
 function movable(): Argument {
   const names = ['slurm', 'k3s'] as const;
-  // `choices` is for shell completion. The parser replaces Commander's error message with the one that other arguments use.
+  // `choices` is for shell completion. The custom parser makes the error message consistent with other arguments.
   return new Argument('<SERVICE>', 'name of the service')
     .choices(names)
     .argParser(text => wordFrom('SERVICE', text, names));
@@ -158,7 +158,7 @@ async function printService(session: Session, reply: ShowServiceReply__Output): 
   return isServed ? exitCode.done : exitCode.unhealthy;
 }
 
-/** @throws CliError if the file cannot be read or is not YAML */
+/** @throws CliError if the file cannot be read or is not valid YAML */
 async function valueIn(service: string, file: string): Promise<unknown> {
   const { yamlValue } = await import('../../api/yaml-value.ts');
   const content = await readInput(file);

@@ -61,7 +61,7 @@ export function addTop(program: Verb): void {
     .run(top);
 }
 
-/** On a terminal, repeats until the user presses Ctrl-C. Otherwise prints the state once. */
+/** On a terminal, repeats until the user presses Ctrl-C. Otherwise, prints the state once. */
 async function top(session: Session): Promise<void> {
   const { client, shell, format } = session;
   const { isTTY = false, rows = Number.POSITIVE_INFINITY } = shell.stdout;

@@ -1,4 +1,4 @@
-// `clusterctl user`: lists and changes the users that exist on all members. They are stored as the settings of the `users` service.
+// `clusterctl user`: lists and changes the users that exist on all members. Users are stored in the settings of the `users` service.
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';

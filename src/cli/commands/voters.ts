@@ -1,4 +1,4 @@
-// `clusterctl voters`, `member promote` and `member demote`: show the voters, and override the leader's choice.
+// `clusterctl voters`, `member promote` and `member demote`: show the voters, and override the leader's choice of voters.
 import type { VotingNode__Output } from '../../api/gen/clusteros/v1/VotingNode.ts';
 import type { VotingReply__Output } from '../../api/gen/clusteros/v1/VotingReply.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
