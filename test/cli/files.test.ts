@@ -82,7 +82,7 @@ test('a client secret is stored, but never printed', async t => {
   const args = `tailnet-key keep-client --id kX --secret-file ${await fileWith(t, `${secret}\n`)}`;
   const { code, stdout, stderr, requests } = await clusterctlWith({ keepTailnetClient: {} }, args);
   assert.deepEqual([code, stdout], [0, '']);
-  assert.match(stderr, /^Stored the OAuth client kX .*get tag:cluster\./);
+  assert.match(stderr, /^Stored the OAuth client kX .*will be tagged tag:cluster\./);
   assert.ok(!stderr.includes(secret));
   const request = { id: 'kX', secret, tags: ['tag:cluster'], apiUrl: '' };
   assert.deepEqual(requests, [['keepTailnetClient', request]]);
