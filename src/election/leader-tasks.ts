@@ -63,10 +63,13 @@ export class LeaderTasks {
    * actions must have been committed.
    */
   next(raft: Raft, state: ClusterState, nowMs: number): LeaderAction | undefined {
+    // Index the members by name, because a hostile node can invent hundreds of newcomers.
+    const admitted = this.#members.filter(({ id }) => Object.hasOwn(state.nodes, id));
+    const byName = Map.groupBy(admitted, ({ name }) => name);
     for (const newcomer of this.#newcomers(raft, state)) {
       const { id: node, name, level } = newcomer;
       if (level < state.level || !isApproved(state, node)) continue;
-      const former = this.#previousIdentity(newcomer, state.nodes);
+      const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
         // Wait until the previous identity is dead and can be replaced. If that identity stays alive, the newcomer is a different machine
         // that has a cloned disk or lacks a unique serial number.
@@ -130,23 +133,6 @@ export class LeaderTasks {
     );
   }
 
-  /**
-   * Finds the identity that `newcomer` probably had before its machine was reinstalled or lost its data folder. Matches on name and
-   * hardware, or on name and address if the hardware is unknown.
-   */
-  #previousIdentity(
-    { id, machine, name, address }: MemberAdvice,
-    nodes: ClusterState['nodes'],
-  ): MemberAdvice | undefined {
-    return this.#members.find(
-      member =>
-        member.id !== id &&
-        Object.hasOwn(nodes, member.id) &&
-        member.name === name &&
-        (machine !== '' && member.machine !== '' ? member.machine === machine : member.address === address),
-    );
-  }
-
   /** The highest cluster version that all nodes support, including offline ones; 0 while the version of any node is unknown. */
   #commonLevel({ nodes }: ClusterState): number {
     const levels = new Map(this.#members.map(({ id, level }) => [id, level]));
@@ -170,4 +156,12 @@ export class LeaderTasks {
       };
     });
   }
+}
+
+/**
+ * Returns whether two identities with the same name probably belong to one machine, which was reinstalled or lost its data folder. Compares
+ * the hardware, or the address if the hardware is unknown.
+ */
+function isSameMachine(a: MemberAdvice, b: MemberAdvice): boolean {
+  return a.machine !== '' && b.machine !== '' ? a.machine === b.machine : a.address === b.address;
 }
