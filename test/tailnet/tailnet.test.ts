@@ -213,7 +213,10 @@ test('a machine that boots while the control server is down does not use its key
   await b.start();
   const alone = await b.boot('tailscale-auth', '--timeout', '2s');
   assert.equal(alone.exitCode, 1, alone.stdout);
-  assert.match(alone.stderr, /^error: tailscaled has (just started|no answer from its control server)/);
+  assert.match(
+    alone.stderr,
+    /^error: tailscaled (has just started|is waiting for a response from its control server)/,
+  );
   await tailnet.control.start();
   assert.equal((await b.boot('wait-for-tailscale', '--timeout', '60s')).exitCode, 0);
   assert.equal((await tailnet.seenBy(b)).Self?.ID, before?.ID);
