@@ -46,17 +46,17 @@ export const keyRefusalsMax = 3;
 export const problemRepeatMs = 600_000;
 /** Maximum number of reported peer problems to remember. Without this limit, a network scan could exhaust memory. */
 export const problemsRememberedMax = 1000;
-/** Interval between free space checks on the log disk. The check does not call fsync, so an idle disk can sleep. */
+/** Interval between free space checks on the data disk. The check does not call fsync, so an idle disk can sleep. */
 export const diskCheckMs = 2000;
 /** If a log write takes longer than this, the disk is considered slow. If the leader's disk hangs, the other voters elect a new leader well before this deadline. */
 export const diskDeadlineMs = 5000;
 /** How long a disk is still considered slow after a slow write. This is shorter than the delay before a voter with a slow disk is replaced. */
 export const diskSlowHoldMs = 30_000;
-/** Size of the reserve file on the log disk. The file is deleted when the disk is nearly full, which frees enough space for months of log entries. */
+/** Size of the reserve file on the data disk. The file is deleted when the disk is nearly full, which frees enough space for months of log entries. */
 export const diskReserveBytes = 16 * 1024 * 1024;
-/** If the log disk has less free space than this, the node cannot be the leader. */
+/** If the data disk has less free space than this, the node cannot be the leader. */
 export const diskLowBytes = 16 * 1024 * 1024;
-/** Free space required on the log disk before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
+/** Free space required on the data disk before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
 export const diskRecoveredBytes = 64 * 1024 * 1024;
 /** Free space needed to open the log, because LevelDB first writes its journal to a new table. */
 export const diskNeededBytes = 8 * 1024 * 1024;

@@ -95,7 +95,7 @@ test('`node-agent recover` fails while the agent is running, and a dry run chang
     [unasked.exitCode, unasked.stderr.split('\n')[0]],
     [
       2,
-      'error: cannot ask for confirmation without a terminal, so nothing was changed: use --yes, or --dry-run to see the effect',
+      'error: cannot ask for confirmation without a terminal: add --yes to confirm, or --dry-run to preview the changes',
     ],
   );
 });

@@ -88,7 +88,7 @@ const kept = former.includes(begin)
 const table =
   values['only-limits'] && kept !== ''
     ? kept
-    : `${simulated()}\n\nSeeds 100 to ${99 + seeds}. Clusters of more than ${largestWithAllSeeds} members ran only with the first seed, and without a partition.`;
+    : `${simulated()}\n\nSeeds 100 to ${99 + seeds}. For clusters of more than ${largestWithAllSeeds} members, the simulation used only the first seed and skipped the network partition.`;
 
 writeFileSync(
   page,

@@ -82,7 +82,7 @@ async function confirm(clusterName: string, yes: boolean): Promise<void> {
   if (yes) return;
   if (!process.stdin.isTTY)
     throw usageError(
-      'cannot ask for confirmation without a terminal, so nothing was changed: use --yes, or --dry-run to see the effect',
+      'cannot ask for confirmation without a terminal: add --yes to confirm, or --dry-run to preview the changes',
     );
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await terminal.question(`Type the cluster name (${clusterName}) to continue: `);

@@ -15,8 +15,8 @@ import { exitCode, StartError } from '../start-error.ts';
 import { type DiskProblem, type DiskWatch, watchDisk } from './disk-watch.ts';
 
 const diskProblemTexts: Readonly<Record<DiskProblem, string>> = {
-  'disk-full': 'the log disk is nearly full, so this node cannot be the leader: free some space',
-  'disk-slow': 'the log disk is too slow, so this node cannot be the leader: check "dmesg" for disk errors',
+  'disk-full': 'the data disk is nearly full, so this node cannot be the leader: free some space',
+  'disk-slow': 'the data disk is too slow, so this node cannot be the leader: check "dmesg" for disk errors',
 };
 
 const noticeEvents = {
@@ -123,7 +123,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
     for (const problem of problems)
       log.report('disk.problem', diskProblemTexts[problem], { fields: { problem } });
     if (problems.length === 0)
-      log.report('disk.recovered', 'the log disk is healthy again, so this node can be the leader');
+      log.report('disk.recovered', 'the data disk is healthy again, so this node can be the leader');
     this.#describe({ problems });
     electionQueue.submit({ kind: 'fitness', fit: problems.length === 0 });
   }

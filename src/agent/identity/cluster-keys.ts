@@ -115,7 +115,7 @@ export class ClusterKeys implements Sealer {
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;
-    // While a key is on trial, also accept the stored key, because other members that missed the key rotation still use it.
+    // While the new key is provisional, also accept the stored key, because members that missed the rotation still use it.
     const { current, next } = this.#stored;
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);

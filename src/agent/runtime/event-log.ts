@@ -35,8 +35,11 @@ export const events = {
   'leader.elected': ['info', 'A member became the leader.'],
   'leader.lost': ['warn', 'No leader is known.'],
   'voters.changed': ['info', 'The set of voters has changed.'],
-  'disk.problem': ['error', 'The log disk is nearly full or slow, so this node cannot be the leader.'],
-  'disk.recovered': ['info', 'The log disk is healthy again.'],
+  'disk.problem': [
+    'error',
+    'The disk with the data folder is nearly full or slow, so this node cannot be the leader.',
+  ],
+  'disk.recovered': ['info', 'The disk with the data folder is healthy again.'],
   'table.write-failed': ['warn', 'This node could not save the member table and is keeping it in memory.'],
   'ticket.created': ['info', 'An operator created a ticket that lets one machine join.'],
   'approval.changed': ['info', 'An operator changed whether new machines need approval.'],

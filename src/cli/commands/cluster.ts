@@ -56,7 +56,7 @@ export function addCluster(program: Verb): void {
     .argument('<NAME>', 'name of the cluster')
     .action((name: string) => {
       writeClusters(shell, { ...listWith(shell, name), current: name });
-      note(shell, `clusterctl now uses the cluster ${name}.`);
+      note(shell, `Switched to cluster ${name}.`);
     });
   cluster
     .command('remove')
@@ -87,7 +87,10 @@ async function add(
     current: name,
     clusters: { ...clusters, [name]: [...new Set([host, ...addresses])] },
   });
-  note(shell, `clusterctl now uses the cluster ${name} (members: ${members.length}).`);
+  note(
+    shell,
+    `Switched to cluster ${name} (${members.length} ${members.length === 1 ? 'member' : 'members'}).`,
+  );
 }
 
 /** Returns the list of clusters. @throws CliError if it does not contain `name` */

@@ -34,7 +34,7 @@ export function addRemove(member: Verb): void {
     .option('--yes', 'do not ask for confirmation', false)
     .option(
       '--rotate',
-      'replace the cluster key, the munge key and the k3s server token (default: replace the cluster key and the munge key if the member is dead or has left)',
+      'rotate the cluster key, munge key and k3s server token. By default, only the two keys are rotated, and only if the member is dead or has left',
     )
     .option('--no-rotate', 'do not replace any keys')
     .addHelpText('before', examples)

@@ -35,7 +35,10 @@ export function addMembers(parent: Verb, name: string): void {
   parent
     .verb(name, 'List the members with their state, role and services.', formats)
     .argument('[NAME...]', 'names or IDs of the members to show (default: all)')
-    .option('--state <STATE>', `comma-separated states of the members to show: ${memberStates.join(', ')}`)
+    .option(
+      '--state <STATE>',
+      `show only members in these states (comma-separated): ${memberStates.join(', ')}`,
+    )
     .option('--role <ROLE>', `comma-separated roles of the members to show: ${memberRoles.join(', ')}`)
     .option('-w, --watch', `print members as they change, ${untilStopped}`, false)
     .run(members);

@@ -24,7 +24,7 @@ export function addWait(program: Verb): void {
     )
     .requiredOption(
       '--for <CONDITION>',
-      'leader, healthy, members=N (exactly N members are alive) or operations (no operations are running). To wait for several conditions, repeat the option',
+      'condition to wait for (repeatable): leader, healthy, members=N (exactly N members are alive) or operations (none are running)',
       (value: string, before: readonly string[] = []) => [...before, value],
     )
     .run(wait);

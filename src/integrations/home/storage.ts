@@ -130,7 +130,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 }
 
 /**
- * Plans the changes to the volume. If possible, creates the volume with all copies at once, because adding copies later interrupts programs
+ * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding a replica later interrupts programs
  * that use the files. Does not wait for members that are down or failing, but adds their copies later.
  */
 function planVolume(

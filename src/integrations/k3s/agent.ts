@@ -38,7 +38,8 @@ export class K3sAgent {
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
     const skew = server && !running ? skewOf(versionOf(own.member), versionOf(server)) : '';
     if (skew !== '') throw new ServiceError('version-skew', true, skew);
-    if (isLeaving && !running) throw new Waiting('ready', 'k3s has stopped: this node is losing its role');
+    if (isLeaving && !running)
+      throw new Waiting('ready', "k3s has stopped: this node's role is being unassigned");
     const joins = server ? urlOf(server.ip) : joinLineOf(config);
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
     const hasToken = (await host.readFile(files.joinToken)) !== undefined;
@@ -60,7 +61,7 @@ export class K3sAgent {
       restarts.ready(view.wallMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
-    if (isLeaving) throw new Waiting('ready', 'this node is losing its role');
+    if (isLeaving) throw new Waiting('ready', "this node's role is being unassigned");
     // Keep reporting a previously ready node as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;

@@ -124,7 +124,7 @@ test('a member that does not have the role, or is leaving it, is not admitted, a
   bench.configure({ roles: { doris: 'none' } });
   await bench.rounds(3);
   assert.ok(bench.having('agent').includes('doris'), 'it keeps its role while a pod is running on it');
-  assert.match(JSON.stringify(await asked(bench, doris, 'agent')), /wait.*losing its role/);
+  assert.match(JSON.stringify(await asked(bench, doris, 'agent')), /wait.*role is being unassigned/);
 });
 
 test('a server is not admitted while etcd still lists a member with its name, even if that member has no node', async () => {

@@ -52,7 +52,7 @@ export class Admissions {
     if (!member) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
     // k3s exits on a server that etcd has removed. If the coordinator admitted the server again now, the `leave` operation would never
     // finish.
-    if (leaveOf(view, asker)) throw wait('this node is losing its role');
+    if (leaveOf(view, asker)) throw wait("this node's role is being unassigned");
     if (role === roles.server) this.#assertNoneJoins(view, asker);
     const etcd = await this.#removeFormer(view, member);
     if (role === roles.agent) return this.#joinToken(host, view, member);

@@ -17,7 +17,7 @@ export interface Draining {
 
 export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining | undefined {
   if (drain) return { reason: drain.reason, forceAtMs: drain.requeueAtMs };
-  return leaveOf(view, id) && { reason: 'this node is losing its role', forceAtMs: 0 };
+  return leaveOf(view, id) && { reason: "this node's role is being unassigned", forceAtMs: 0 };
 }
 
 /** The ID of the member that a Node belongs to, from the label that the Node registered with; empty for nodes without this label. */

@@ -62,7 +62,7 @@ const failures: readonly Failure[] = [
     code: 'settings-differ',
     pattern: /critical configuration (value )?mismatch/i,
     needs: 'change',
-    fix: "this server's settings differ from those of the other servers: check any files other than 10-clusteros.yaml in /etc/rancher/k3s/config.yaml.d",
+    fix: "this server's settings differ from those of the other servers: check /etc/rancher/k3s/config.yaml.d for files other than 10-clusteros.yaml",
   },
   {
     code: 'etcd-member-removed',

@@ -149,7 +149,7 @@ export class K3sServer {
     if (fix) return fix;
     if (!running) {
       // Without a datastore, k3s would join etcd again while the coordinator removes this member.
-      if (!traces.isMember && isLeaving) throw new Waiting('start', 'this node is losing its role');
+      if (!traces.isMember && isLeaving) throw new Waiting('start', "this node's role is being unassigned");
       return restarts.start(life, 'start k3s as a server', async () => {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
         await host.ensureFolder(folders.snapshots, { mode: 0o700 });
@@ -192,7 +192,8 @@ export class K3sServer {
     const isFixable = traces.isMember ? fixedInEtcd.has(failure) : fixedByCoordinator.has(failure);
     // The coordinator cannot admit its own server.
     if (!isFixable || isCoordinator) return undefined;
-    if (isLeaving) throw new Waiting('start', 'this server was removed from etcd and is losing its role');
+    if (isLeaving)
+      throw new Waiting('start', 'this node was removed from etcd, and its server role is being unassigned');
     return this.#admission(pass, `ask the coordinator to admit this node again (${failure})`);
   }
 
@@ -238,7 +239,7 @@ function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignm
   if (!isCurrent) return 'ask the coordinator to admit this node';
   // At its next start, k3s would move the datastore aside and join the server in its settings, so the settings must be corrected first.
   if (!traces.isRemoved) return '';
-  if (isLeaving) throw new Waiting('admission', 'this node is losing its role');
+  if (isLeaving) throw new Waiting('admission', "this node's role is being unassigned");
   return 'ask the coordinator to admit this node again: it was removed from etcd';
 }
 

@@ -48,7 +48,7 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: n
 }
 
 /**
- * Why the node must be drained in SLURM; undefined if it need not be. An operator's drain takes precedence, because it stays in place when
+ * The reason to drain the node in SLURM, or undefined to keep it up. An operator's drain takes precedence, because it stays in place when
  * the machine comes back online.
  */
 function drainReason({ drain, state }: ViewNode): string | undefined {

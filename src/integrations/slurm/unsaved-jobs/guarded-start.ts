@@ -22,7 +22,7 @@ const notRecorded = `jobs lost in a failover will be listed but not resubmitted:
 
 /**
  * Writes slurmctld's configuration, with the lines for this start, and starts slurmctld.
- * @param saved whether the previous slurmctld ran on this machine and has saved its whole state, which means that all job IDs are known
+ * @param saved true if the previous slurmctld ran on this machine and saved its full state, so all job IDs are known
  * @param start starts slurmctld once the configuration has been written
  */
 export async function startKeeping(
