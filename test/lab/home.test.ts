@@ -116,7 +116,9 @@ test('without two of three copies, the cluster names the machines to start, and 
   await lab.powerOff('node-b');
   await lab.powerOff('node-c');
   await until(a, { what: 'the problem' }, async () => {
-    return (await control(a, 'service', 'show', 'home')).includes('because node-b and node-c');
+    return (await control(a, 'service', 'show', 'home')).includes(
+      'the copies on node-b and node-c are unavailable',
+    );
   });
   assert.notEqual((await asAda(a, 'timeout 20 touch after')).exitCode, 0);
   await lab.powerOn('node-b');

@@ -1,10 +1,12 @@
 // Checks that the tests detect deliberate bugs. Applies each bug to a copy of the source, and runs the scenario or script that must detect
 // it. The exit code is 1 if a bug is not detected.
 // usage: node test/simulation/mutants.ts [WORD...]   only mutants whose name contains one of the words
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { mutants, placesOf } from './mutant-list.ts';
 
 const root = new URL('../..', import.meta.url).pathname;
@@ -17,7 +19,28 @@ if (chosen.length === 0) {
   process.exit(2);
 }
 const seeds = 25;
+const timeoutMs = 900_000;
 let caught = 0;
+
+/** Runs Node.js in `folder`, and stops it at the first line of output that matches `failure`. */
+async function outcomeOf(args: readonly string[], folder: string, failure: RegExp) {
+  const child = spawn(process.execPath, args, {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: timeoutMs,
+  });
+  const exited = once(child, 'exit');
+  let isCaught = false;
+  for await (const line of createInterface(child.stdout)) {
+    isCaught = failure.test(line);
+    if (isCaught) break;
+  }
+  const hasTimedOut = child.killed;
+  child.kill();
+  await exited;
+  if (isCaught) return 'detected by';
+  return hasTimedOut ? 'TIMED OUT in' : 'NOT detected by';
+}
 
 for (const mutant of chosen) {
   const copy = mkdtempSync(join(tmpdir(), 'clusteros-mutant-'));
@@ -33,13 +56,13 @@ for (const mutant of chosen) {
     const args = mutant.caughtBy.endsWith('.txt')
       ? ['--test', 'test/scenarios/scenarios.test.ts']
       : ['test/simulation/run.ts', '--scenario', mutant.caughtBy, '--seeds', String(seeds)];
-    const { stdout } = spawnSync(process.execPath, args, { cwd: copy, encoding: 'utf8', timeout: 300_000 });
     // Look for a reported failure: if the run could not even start, it has detected nothing.
     const failure =
       mutant.saying === undefined ? /: FAILED:|^✖/m : new RegExp(`: FAILED: .*\\b${mutant.saying}:`, 'm');
-    const isCaught = failure.test(stdout);
+    const outcome = await outcomeOf(args, copy, failure);
+    const isCaught = outcome === 'detected by';
     if (isCaught) caught += 1;
-    console.log(`${isCaught ? '✔ detected by' : '✖ NOT detected by'} ${mutant.caughtBy}: ${mutant.name}`);
+    console.log(`${isCaught ? '✔' : '✖'} ${outcome} ${mutant.caughtBy}: ${mutant.name}`);
   } finally {
     rmSync(copy, { recursive: true });
   }
