@@ -64,7 +64,7 @@ test('draining a member waits for its jobs and lists them, --requeue moves them,
   assert.match(done.stdout, /is drained/);
   assert.match(
     await jobText(other, job),
-    /JobState=PENDING|JobState=COMPLETING|NodeList=(?!\S*${worker.name})/,
+    new RegExp(`JobState=PENDING|JobState=COMPLETING| NodeList=(?!\\S*${worker.name})`),
   );
   assert.match(await jobText(other, tied), /JobState=PENDING/);
   await clusterctlText(other, ['member', 'resume', worker.name]);
