@@ -1,6 +1,6 @@
 // Runs the tests. Without arguments, these are the static checks, the unit tests, the simulator with a few seeds, and one real cluster with
-// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files. `--name PATTERN`
-// selects tests by their titles. The exit code is 0 only if at least one test passed and none failed.
+// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files. The exit code is
+// 0 only if at least one test passed and none failed.
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ const quickLab = 'test/lab/cluster.test.ts';
 /** Number of seeds for each scenario in a run without arguments. */
 const quickSeeds = '2';
 
-const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | FILE...] [--name PATTERN]
+const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | FILE...]
 tiers: static, ${Object.keys(tiers).join(', ')}; default: a quick selection of tests`;
 
 function refuse(problem: string): never {
@@ -46,7 +46,7 @@ function parseCommandLine() {
   const options = {
     tier: { type: 'string' },
     all: { type: 'boolean' },
-    name: { type: 'string' },
+
     help: { type: 'boolean' },
   } as const;
   try {
@@ -192,7 +192,7 @@ function killStuckFiles(): void {
 
 /** Starts running test files. @returns a function that prints their results, and resolves when all files have finished */
 function startFiles(name: string, files: readonly string[], concurrency: number): () => Promise<void> {
-  const events = run({ files: [...files], concurrency, timeout: fileLimitMs, testNamePatterns: values.name });
+  const events = run({ files: [...files], concurrency, timeout: fileLimitMs });
   const times: { readonly file: string; readonly seconds: number }[] = [];
   const startedAt = Date.now();
   events.on('test:pass', ({ name: title, skip, details }) => {
