@@ -24,7 +24,7 @@ const member = (name: string, state = 'alive', reports: readonly Report[] = []) 
     detail: '',
     ...each,
   }));
-  return { id: `id-${name}`, name, state, services } as unknown as Member__Output;
+  return { id: `id-${name}`, name, address: '100.64.0.2:7500', state, services } as unknown as Member__Output;
 };
 
 /** A healthy machine. `members` starts with the machine itself. */
@@ -182,7 +182,7 @@ const problems: readonly [string, Partial<Machine> | ((machine: Machine) => unkn
   [
     'no other member reachable',
     { members: [member('atlas'), member('borea', 'dead'), member('ceres', 'suspect')] },
-    /^peers: 0 of 2 other members reachable: check borea, ceres: .*"tailscale ping borea"/,
+    /^peers: 0 of 2 other members reachable: check borea, ceres: .*"tailscale ping borea".*allow tcp:7500/,
   ],
   ['no leader', { leads: false }, /^leader: the cluster has no leader: start the missing voters/],
   [

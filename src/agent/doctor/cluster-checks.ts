@@ -56,9 +56,7 @@ export function peersFinding(
   members: readonly Member__Output[],
 ): Finding {
   const others = members.filter(each => each.id !== id && each.state !== 'left');
-  const lost = others
-    .filter(({ state }) => state !== 'alive' && state !== 'degraded')
-    .map(({ name }) => name);
+  const lost = others.filter(({ state }) => state !== 'alive' && state !== 'degraded');
   if (others.length === 0)
     return waitingFor === ''
       ? note('peers', 'this machine is the only member of its cluster')
@@ -68,11 +66,13 @@ export function peersFinding(
           'start another machine with the same cluster key and tag',
         );
   const reachable = `${others.length - lost.length} of ${others.length} other members reachable`;
-  if (lost.length === 0) return ok('peers', reachable);
-  const fix = `check ${lost.slice(0, 3).join(', ')}: each machine must be powered on, "tailscale ping ${lost[0]}" must succeed, and the tailnet policy must allow tcp:7443`;
+  const [first] = lost;
+  if (first === undefined) return ok('peers', reachable);
+  const names = lost.map(({ name }) => name);
+  const fix = `check ${names.slice(0, 3).join(', ')}: each machine must be powered on, "tailscale ping ${first.name}" must succeed, and the tailnet policy must allow tcp:${portOf(first.address)}`;
   return lost.length === others.length
     ? broken('peers', reachable, fix)
-    : note('peers', `${reachable}; unreachable: ${lost.join(', ')}`, fix);
+    : note('peers', `${reachable}; unreachable: ${names.join(', ')}`, fix);
 }
 
 export async function leaderFinding(agent: AgentInputs, waitingFor: string): Promise<Finding> {
