@@ -24,7 +24,7 @@ export function tagProblem(tags: Readonly<Record<string, string>>): string | und
     if (value.length > 256 || controlCharacters.test(value))
       return `invalid value for tag "${key}": use at most 256 characters and no control characters`;
   }
-  const bytes = JSON.stringify(tags).length;
+  const bytes = Buffer.byteLength(JSON.stringify(tags));
   return bytes > tagBytesMax
     ? `the tags take up ${bytes} bytes, but the maximum is ${tagBytesMax}: remove or shorten some tags`
     : undefined;

@@ -127,6 +127,9 @@ test('absurd counters, oversized tags and texts, and malformed records are rejec
   assert.deepEqual(refused({ incarnation: 2, tags: { site: 'x'.repeat(300) } }), ['oversized']);
   const many = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`k${i}`, 'x'.repeat(200)]));
   assert.deepEqual(refused({ incarnation: 2, tags: many }), ['oversized']);
+  // These tags have 1,600 characters, but more than 4,096 bytes.
+  const wide = Object.fromEntries([...'abcdefgh'].map(key => [key, '東'.repeat(200)]));
+  assert.deepEqual(refused({ incarnation: 2, tags: wide }), ['oversized']);
   assert.deepEqual(refused({ incarnation: 2, name: 'x'.repeat(claimBytesMax) }), ['oversized']);
   assert.deepEqual(refused({ incarnation: 2, address: 'nowhere' }), ['malformed']);
   assert.deepEqual(refused({ incarnation: 2, lossy: ['not an id'] }), ['malformed']);
