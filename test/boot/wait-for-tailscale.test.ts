@@ -1,7 +1,8 @@
 // Tests the errors, the hints and the exit codes of wait-for-tailscale for each state of tailscaled.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { describe } from 'node:test';
+import { describe, test } from 'node:test';
+import { pollPauseMs } from '../../src/boot/tailnet/wait.ts';
 import type { Status } from '../../src/integrations/tailscale/schemas.ts';
 import { device } from '../integrations/tailscale/fake-tailscaled.ts';
 import { type Bench, onBench as onAnyBench } from './bench.ts';
@@ -144,4 +145,8 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
       assert.equal(exitCode, 0);
       assert.match(stdout, /Exit codes:/);
     });
+});
+
+test('tailscaled is polled twice a second at first, and every five seconds during a long wait', () => {
+  assert.deepEqual([0, 5000, 20_000, 50_000, 86_400_000].map(pollPauseMs), [500, 500, 2000, 5000, 5000]);
 });

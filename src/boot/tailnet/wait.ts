@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { BootError, exitCode } from '../exit.ts';
-import { stagePollMs, stageReminderMs } from '../limits.ts';
+import { stagePollMs, stagePollMsMax, stageReminderMs } from '../limits.ts';
 
 /** Returns the addresses of this machine's network interfaces. */
 export const ownAddresses = () =>
@@ -45,6 +45,11 @@ export async function waitUntilReady(api: LocalApi, { timeoutMs, onStage }: Wait
       const seconds = Math.round(timeoutMs / 100) / 10;
       throw new BootError(exitCode.timedOut, `timed out after ${seconds} s: ${stage.text}`, stage.fix);
     }
-    await sleep(Math.min(stagePollMs, leftMs));
+    await sleep(Math.min(pollPauseMs(nowMs - startedAtMs), leftMs));
   }
+}
+
+/** Returns the pause before the next poll. It grows with the time already waited, so that it makes a long wait at most 10% longer. */
+export function pollPauseMs(waitedMs: number): number {
+  return Math.min(stagePollMsMax, Math.max(stagePollMs, waitedMs / 10));
 }
