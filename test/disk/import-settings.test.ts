@@ -27,7 +27,7 @@ let machine: DiskMachine;
 before(async () => {
   if (missing !== undefined) return;
   ensureImage();
-  folder = watchedFolder('clusteros-handed-');
+  folder = watchedFolder('clusteros-import-');
   const stick = join(folder.path, usbNameOf('amd64'));
   must('cp', ['--sparse=always', diskImage, stick]);
   drop(stick, 'CLUSTER.KEY', `${key}\r\n`);
@@ -38,7 +38,7 @@ before(async () => {
   );
   drop(stick, 'wifi.env', 'WIFI_SSID=Lab\nWIFI_KEY=canary\n');
   drop(stick, 'authorized_keys', `${publicKey}\r\n`);
-  drop(stick, 'node.yaml', 'clusterName: handed\r\n');
+  drop(stick, 'node.yaml', 'clusterName: imported\r\n');
   drop(stick, '._node.yaml', 'of macOS');
   drop(stick, 'notes.docx', 'of somebody');
   flashed = flash({ firmware: 'bios', uuid: 'a1f0c0de-1111-4222-8333-44445555666a', image: stick });
@@ -74,7 +74,7 @@ test('valid files are imported before the host name and the network are set, and
     await machine.must('cat /etc/clusteros/tailscale.env'),
     'TAILSCALE_AUTHKEY=tskey-auth-canary\nTAILSCALE_HOSTNAME=atlas',
   );
-  assert.equal(await machine.must('cat /etc/clusteros/node.yaml'), 'clusterName: handed');
+  assert.equal(await machine.must('cat /etc/clusteros/node.yaml'), 'clusterName: imported');
   // The other key is the one that this test logs in with.
   assert.equal(await machine.must('grep -c ssh- /root/.ssh/authorized_keys'), '2');
   assert.ok((await machine.must('cat /root/.ssh/authorized_keys')).includes(publicKey));
@@ -116,7 +116,7 @@ test('invalid files stay on the stick, and the reason is in PROBLEMS.txt and in 
   assert.match(journal, /not imported: wifi\.env: line 2: WIFI_KEY/);
   for (const text of [journal, problems, await onStick('cat TAKEN.txt')])
     for (const canary of [...canaries, 'canary']) assert.ok(!text.includes(canary), text);
-  assert.equal(await machine.must('findmnt -rno TARGET | grep handed || true'), '');
+  assert.equal(await machine.must('findmnt -rno TARGET | grep import-settings || true'), '');
 });
 
 test('a corrected file is imported, and the next import has nothing to do', async () => {

@@ -83,7 +83,7 @@ test('an empty file, a file that is too large and a wrong encoding are reported'
 });
 
 test("the check of a cluster key gives the same result as the agent's check", async () => {
-  using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-handed-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-import-'));
   const folder = temporary.path;
   const file = join(folder, 'key');
   for (const text of [
@@ -130,7 +130,7 @@ test('invalid files are rejected, and no error contains a value', () => {
 });
 
 test('node.yaml is checked by the agent, and its errors are shown without values', () => {
-  using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-handed-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-import-'));
   const folder = temporary.path;
   const file = join(folder, 'node.yaml');
   const wordsOn = (text: string) => {
@@ -155,7 +155,7 @@ test(
   'public keys of all types from ssh-keygen are accepted, and duplicates are removed',
   isInstalled('ssh-keygen') ? {} : { skip: 'needs ssh-keygen (package openssh-client)' },
   () => {
-    using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-handed-'));
+    using temporary = mkdtempDisposableSync(join(tmpdir(), 'clusteros-import-'));
     const folder = temporary.path;
     const lines = (['ed25519', 'ecdsa', 'rsa'] as const).map(type => {
       execFileSync('ssh-keygen', ['-q', '-t', type, '-N', '', '-C', `of ${type}`, '-f', join(folder, type)]);
