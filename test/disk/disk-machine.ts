@@ -114,7 +114,7 @@ export class DiskMachine {
     this.#qemu = await Child.launch([...dieWithUs, ...this.#command(port)], { env: environment });
     this.#shell = new Shell({ port, keyFile: `${folder}/key`, socket: this.#file('ssh') });
     if (menuPicture !== undefined) await this.#untilMenu(menuPicture, deadline);
-    while (!(await this.#shell.open())) {
+    while (!(await this.#shell.open(deadline))) {
       const words = this.logTail();
       const isPanic = words.includes('Kernel panic');
       const isLate = performance.now() > deadline;

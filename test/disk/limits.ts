@@ -5,8 +5,8 @@ export const stickMib = 4096;
 /** Size of the disk to install to, in MiB. */
 export const targetMib = 8192;
 /**
- * Timeout in milliseconds for a first boot, from power-on to a shell. A boot takes 50 s for one machine, 210 s if a second machine is
- * running, and more than 490 s if seven others are running.
+ * Timeout in milliseconds for a first boot, from power-on to a shell. A boot takes 50 s on a fast computer, and has taken 440 s
+ * on a slow one that was running other tests.
  */
 export const bootTimeoutMs = 900_000;
 /** Interval in milliseconds between checks for the boot menu, which is visible for two seconds. */

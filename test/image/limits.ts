@@ -26,8 +26,8 @@ export const greetingTimeoutS = 10;
 export const connectPauseMs = 500;
 /** Interval at which to check whether the SSH connection is open. */
 export const connectPollMs = 50;
-/** Default timeout of `run`. Most commands take less than a second, but Node takes two seconds to start. */
-export const runTimeoutMs = 60_000;
+/** Default timeout of `run`. Most commands take a second, but a Node program has taken 40 s to start on a machine that was still booting. */
+export const runTimeoutMs = 180_000;
 /** Additional time before the machine kills a command that takes too long, so that the test reports the timeout first. */
 export const runGraceS = 5;
 /** Timeout from `systemctl poweroff` until QEMU exits. It usually takes a few seconds, but systemd gives a unit 90 s to stop. */

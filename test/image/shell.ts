@@ -26,16 +26,24 @@ export class Shell {
     this.#door = door;
   }
 
-  /** Tries to connect. @returns whether it succeeded */
-  async open(): Promise<boolean> {
+  /**
+   * Tries to log in. sshd accepts the key before it opens the PAM session, which can take minutes while the machine is booting, so a login
+   * counts only when a command has run.
+   * @param deadline value of `performance.now()` at which to give up
+   * @returns whether commands can run
+   */
+  async open(deadline: number): Promise<boolean> {
     rmSync(this.#door.socket, { force: true });
     const connection = await this.#ssh(['-M', '-N']);
     this.#connection = connection;
-    while (connection.isRunning) {
-      if (existsSync(this.#door.socket)) return true;
-      await sleep(connectPollMs);
-    }
-    return false;
+    const timer = setTimeout(() => connection.kill('SIGKILL'), Math.max(0, deadline - performance.now()));
+    while (connection.isRunning && !existsSync(this.#door.socket)) await sleep(connectPollMs);
+    // Without ProxyCommand=false, ssh would open its own connection if the shared one is lost.
+    const first = connection.isRunning ? await this.#ssh(['-oProxyCommand=false'], 'true') : undefined;
+    const isOpen = (await first?.exited)?.exitCode === 0;
+    clearTimeout(timer);
+    if (!isOpen) await this.close();
+    return isOpen;
   }
 
   async close(): Promise<void> {

@@ -79,7 +79,7 @@ export class VirtualMachine {
       socket: `${this.#make.folder}/${this.name}.ssh`,
     });
     const deadline = performance.now() + bootTimeoutMs;
-    while (!(await this.#shell.open())) {
+    while (!(await this.#shell.open(deadline))) {
       const why = this.#whyNotBooting(deadline);
       if (why !== undefined) {
         await this.powerOff();
