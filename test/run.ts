@@ -1,6 +1,6 @@
 // Runs the tests. Without arguments, these are the static checks, the unit tests, the simulator with a few seeds, and one real cluster with
-// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files. The exit code is
-// 0 only if at least one test passed and none failed.
+// a SLURM job. `--tier NAME,NAME` runs whole tiers, and `--all` runs every tier. Other arguments are paths of test files, which start in
+// the given order, `--jobs N` at a time. The exit code is 0 only if at least one test passed and none failed.
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ const quickLab = 'test/lab/cluster.test.ts';
 /** Number of seeds for each scenario in a run without arguments. */
 const quickSeeds = '2';
 
-const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | FILE...]
+const usage = `usage: node test/run.ts [--all | --tier NAME,NAME | [--jobs N] FILE...]
 tiers: static, ${Object.keys(tiers).join(', ')}; default: a quick selection of tests`;
 
 function refuse(problem: string): never {
@@ -46,7 +46,7 @@ function parseCommandLine() {
   const options = {
     tier: { type: 'string' },
     all: { type: 'boolean' },
-
+    jobs: { type: 'string' },
     help: { type: 'boolean' },
   } as const;
   try {
@@ -66,6 +66,8 @@ const unknown = asked?.find(name => name !== 'static' && !Object.hasOwn(tiers, n
 if (unknown !== undefined) refuse(`unknown tier "${unknown}"`);
 const missing = positionals.find(file => !existsSync(file));
 if (missing !== undefined) refuse(`file not found: ${missing}`);
+if (values.jobs !== undefined && positionals.length === 0) refuse('--jobs needs a list of test files');
+if (!/^[1-9]\d*$/.test(values.jobs ?? '1')) refuse(`--jobs must be a number from 1, not "${values.jobs}"`);
 
 let passed = 0;
 let failed = 0;
@@ -210,6 +212,12 @@ function startFiles(name: string, files: readonly string[], concurrency: number)
     if (path === undefined) return;
     times.push({ file: relative(root, path), seconds: Math.ceil(ms / 1000) });
   });
+  // The reporter keeps the order of the files, so a long file delays the results of the files that run next to it.
+  if (name === 'files' && concurrency > 1)
+    events.on('test:complete', ({ name: title, details }) => {
+      if (files.includes(title))
+        console.log(`${title} ended after ${Math.ceil(details.duration_ms / 1000)} s`);
+    });
   const report = events.compose(spec);
   return async () => {
     console.log(`\n== ${name}`);
@@ -258,7 +266,7 @@ async function runTiers(names: readonly string[]): Promise<void> {
 process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/compile');
 const startedAt = Date.now();
 killStuckFiles();
-if (positionals.length > 0) await startFiles('files', positionals, 1)();
+if (positionals.length > 0) await startFiles('files', positionals, Number(values.jobs ?? 1))();
 else await (asked === undefined ? runQuickTests() : runTiers(asked));
 
 console.log(`\nfinished in ${Math.round((Date.now() - startedAt) / 1000)} s`);

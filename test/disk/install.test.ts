@@ -12,10 +12,13 @@ import { type WatchedFolder, watchedFolder } from '../image/janitor.ts';
 import { testUnless } from '../test-unless.ts';
 import { DiskMachine, type Firmware, type MachineDisk, makeDisk, makeKey } from './disk-machine.ts';
 import { diskImage, ensureImage, manifest, missingForUefi } from './image.ts';
-import { bootTimeoutMs, installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts';
+import { installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts';
 
 const missing = missingForUefi();
 const test = testUnless(missing);
+/** Each boot takes minutes without KVM. With TEST_QUICK_INSTALL=1, as in CI, the installed disk boots only once. */
+const isQuick = process.env.TEST_QUICK_INSTALL === '1';
+const fullTest = testUnless(missing ?? (isQuick ? 'only in "make test-disk"' : undefined));
 let folder: WatchedFolder;
 /** Identity of the system on the stick. The installed system must have a different one. */
 const ofStick = { machineId: '', hostKey: '' };
@@ -95,11 +98,11 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
     ...known,
   });
   await machine.whileOn(async () => {
-    // The first login waits for systemd, which is still starting other units.
-    const root = await machine.must('findmnt -no SOURCE /', { timeoutMs: bootTimeoutMs });
-    assert.match(root, /^\/dev\/vda3$/);
+    assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
     const isEfi = await machine.must('test -d /sys/firmware/efi && echo yes || echo no');
     assert.equal(isEfi, firmware === 'bios' ? 'no' : 'yes');
+    if (firmware === 'secure-boot')
+      assert.match(await machine.must('od -An -t u1 /sys/firmware/efi/efivars/SecureBoot-*'), / 1$/);
     const uuidOf = (part: number) => machine.must(`blkid -s UUID -o value /dev/vda${part}`);
     const fstab = await machine.must('cat /etc/fstab');
     assert.ok(fstab.includes(`UUID=${await uuidOf(3)} / ext4`), fstab);
@@ -127,11 +130,12 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
   });
 }
 
-test('the installed disk boots with UEFI without a boot entry', () => starts('blank', 'uefi'));
-test('the installed disk boots with the boot entry that the installer created', () =>
-  starts('entry', 'uefi', 'stick'));
-test('the installed disk boots with BIOS', () => starts('bios', 'bios'));
 test('the installed disk boots with Secure Boot', () => starts('secure', 'secure-boot'));
+fullTest('the installed disk boots with UEFI without a boot entry', () => starts('blank', 'uefi'));
+fullTest('the installed disk boots with the boot entry that the installer created', () =>
+  starts('entry', 'uefi', 'stick'),
+);
+fullTest('the installed disk boots with BIOS', () => starts('bios', 'bios'));
 
 /** Matches the Debian packages of the kernel, GRUB and shim in the manifest. */
 const bootPackages = /^(linux-image-\d\S*|grub-\S+|grub2-common|shim-signed) (\S+) /gm;
@@ -166,7 +170,7 @@ async function packagesDisk(): Promise<MachineDisk> {
 
 const loaders = '/boot/efi/EFI/BOOT/grubx64.efi /boot/efi/EFI/debian/grubx64.efi';
 
-test('reinstalling the kernel, GRUB and shim replaces the boot loaders for UEFI and BIOS', async () => {
+fullTest('reinstalling the kernel, GRUB and shim replaces the boot loaders for UEFI and BIOS', async () => {
   const machine = new DiskMachine({
     folder: folder.path,
     name: 'apt',
@@ -199,7 +203,10 @@ test('reinstalling the kernel, GRUB and shim replaces the boot loaders for UEFI 
     await machine.shutDown();
   });
 });
-test('after the reinstallation, the disk boots with UEFI without a boot entry', () =>
-  starts('apt-blank', 'uefi'));
-test('after the reinstallation, the disk boots with BIOS', () => starts('apt-bios', 'bios'));
-test('after the reinstallation, the disk boots with Secure Boot', () => starts('apt-secure', 'secure-boot'));
+fullTest('after the reinstallation, the disk boots with UEFI without a boot entry', () =>
+  starts('apt-blank', 'uefi'),
+);
+fullTest('after the reinstallation, the disk boots with BIOS', () => starts('apt-bios', 'bios'));
+fullTest('after the reinstallation, the disk boots with Secure Boot', () =>
+  starts('apt-secure', 'secure-boot'),
+);

@@ -2,7 +2,7 @@
 // this once, and later tests use the cached folder. Needs root.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../cache-folder.ts';
 
@@ -37,12 +37,11 @@ export function debianTree(suite: string): string {
   const tree = join(cacheFolder, 'debian', `${suite}-${hash}`);
   if (existsSync(tree)) return tree;
   console.log(`Installing Debian ${suite} in ${tree}. This is only done once, and takes a few minutes.`);
-  const fresh = `${tree}.new`;
-  rmSync(fresh, { recursive: true, force: true });
   mkdirSync(join(cacheFolder, 'debian'), { recursive: true });
-  const args = ['--variant=apt', `--include=${packages.join(',')}`, suite, fresh];
-  if (spawnSync('mmdebstrap', args, { stdio: 'inherit' }).status !== 0)
+  // Two test files may need the system at the same time. With the lock, the second one waits and then uses the result of the first.
+  const install = `test -d "$1" || { rm -rf "$1.new" && mmdebstrap --variant=apt --include="$2" "$3" "$1.new" && mv "$1.new" "$1"; }`;
+  const args = ['--close', `${tree}.lock`, 'sh', '-c', install, 'sh', tree, packages.join(), suite];
+  if (spawnSync('flock', args, { stdio: 'inherit' }).status !== 0)
     throw new Error(`mmdebstrap could not install Debian ${suite}`);
-  renameSync(fresh, tree);
   return tree;
 }
