@@ -185,7 +185,7 @@ test('a second machine can be installed after its first installation was killed 
       what: 'the processes of the killed installation to exit',
       timeoutMs: clusterTimeoutMs,
     });
-    assert.equal(await machine.must('findmnt -rno TARGET | grep cluster-os-install || true'), '');
+    assert.equal(await machine.must('findmnt -rno TARGET | grep ^/mnt || true'), '');
     // This takes a while: the killed installation has evicted the program from the page cache, so it is read from the stick again.
     const list = await machine.must('cluster-os-install --list', { timeoutMs: clusterTimeoutMs });
     assert.match(list, /serial NVME2.*an interrupted installation/);

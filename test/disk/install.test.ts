@@ -82,7 +82,7 @@ test('the installer refuses to erase the stick that it runs from, and installs t
     assert.equal(`${stdout}${stderr}`.includes('canary'), false);
     assert.doesNotMatch(stderr, /rejected the boot entry/);
     assert.match(await machine.must('efibootmgr'), /debian/);
-    assert.equal(await machine.must('findmnt -rno TARGET | grep cluster-os-install || true'), '');
+    assert.equal(await machine.must('findmnt -rno TARGET | grep ^/mnt || true'), '');
     await machine.shutDown();
   });
 });

@@ -140,7 +140,7 @@ test('the agent keeps running and stays a member when tailscaled restarts', asyn
   const before = [await mainPid(), await memberNow()];
   await done(machine, ['systemctl', 'stop', 'tailscaled']);
   await until(machine, { what: 'the agent to notice that tailscaled has stopped' }, async () => {
-    return (await done(machine, ['clusterctl', 'events', '-o', 'json'])).includes('no-socket');
+    return (await done(machine, ['clusterctl', 'events', '--local', '-o', 'json'])).includes('no-socket');
   });
   assert.ok(await isAgentActive(machine));
   await done(machine, ['systemctl', 'start', 'tailscaled']);
