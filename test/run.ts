@@ -231,13 +231,18 @@ function startFiles(name: string, files: readonly string[], concurrency: number)
 /** Skipped if k3s is not built yet, because this test would first compile k3s, which takes up to 45 minutes. */
 const podTest = 'test/disk/kubernetes.test.ts';
 
+/**
+ * Number of files of a tier that run at the same time. The simulator has three long files, which must overlap to keep two cores busy until
+ * the end. Other tiers run one file at a time, because lab hosts, virtual machines and builds can each use all cores.
+ */
+const filesAtOnce: Readonly<Record<string, number>> = { unit: 2, simulation: 3 };
+
 function startTier(tier: string, pattern: string): () => Promise<void> {
   const found = globSync(pattern);
   const skipsPods = found.includes(podTest) && !isReleaseBuilt();
   if (skipsPods) skipped.push(`${podTest}: k3s is not built yet; run "make test-pods" to build it`);
   const files = found.filter(file => !(skipsPods && file === podTest));
-  // Tests with lab hosts, virtual machines or builds can keep all cores busy. Run one such file at a time, so that its time limits hold.
-  return startFiles(tier, files.sort(), tier === 'unit' || tier === 'simulation' ? 2 : 1);
+  return startFiles(tier, files.sort(), filesAtOnce[tier] ?? 1);
 }
 
 async function runQuickTests(): Promise<void> {
