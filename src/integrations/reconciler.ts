@@ -4,8 +4,8 @@ import type { Assignment, ClusterView, ServiceReport } from './cluster-view.ts';
 import type { Fence } from './fencing.ts';
 import type { Host } from './host.ts';
 import { attemptsMax, attemptWaitMs, stepsPerPassMax } from './limits.ts';
-import { oneLine, ServiceError, serviceErrorFrom } from './service-error.ts';
-import type { Step } from './step.ts';
+import { messageOf, oneLine, ServiceError, serviceErrorFrom } from './service-error.ts';
+import type { MaintenanceStep, Step } from './step.ts';
 
 export interface Reconciler<Desired, Observed> {
   readonly service: string;
@@ -105,4 +105,22 @@ export async function reconcile<Desired, Observed>(
     const { reason, message: detail } = serviceErrorFrom(error);
     return report({ state: 'failing', step: part || first, reason, detail });
   }
+}
+
+/** Ends the pass of a ready role: runs all maintenance steps in order, even after a failure. Resolves with the updated report. */
+export async function maintain(
+  steps: readonly MaintenanceStep[],
+  host: Host,
+  view: ClusterView,
+  ready: ServiceReport,
+): Promise<ServiceReport> {
+  let report = ready;
+  for (const { problem, warns, run } of steps) {
+    const change = await run(host, view, report).catch(error => ({
+      detail: `${problem}: ${messageOf(error)}`,
+      ...(warns && { reason: serviceErrorFrom(error).reason }),
+    }));
+    report = { ...report, ...change };
+  }
+  return { ...report, detail: oneLine(report.detail) };
 }

@@ -1,4 +1,5 @@
 // The steps that a reconciler takes to reach the desired state.
+import type { ClusterView, ServiceReport } from './cluster-view.ts';
 import type { Host } from './host.ts';
 import type { ServiceError } from './service-error.ts';
 
@@ -11,6 +12,18 @@ export interface Step {
   readonly waits?: true;
   /** Rejects with a ServiceError or Waiting; any other error is treated as temporary. */
   readonly run: (host: Host) => Promise<unknown>;
+}
+
+/** A step that runs in every pass once a role is ready. If it fails, the role stays ready, and the next pass tries again. */
+export interface MaintenanceStep {
+  /** Precedes the error message in the report if the step fails. */
+  readonly problem: string;
+  /** A failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
+  readonly warns?: true;
+  /** May resolve with changes to the report. */
+  readonly run:
+    | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>>)
+    | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<void>);
 }
 
 export function action(part: string, summary: string, run: Step['run']): Step {

@@ -6,10 +6,10 @@ import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, RoleGroup } from '../integration.ts';
 import { jobsShownMax } from '../limits.ts';
-import { type Reconciler, type Retry, reconcile } from '../reconciler.ts';
+import { maintain, type Reconciler, type Retry, reconcile } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
-import type { Step } from '../step.ts';
+import type { MaintenanceStep, Step } from '../step.ts';
 import { workloadQuestion } from '../workload.ts';
 import {
   endAccounting,
@@ -24,9 +24,10 @@ import { confines, keepNodeConf } from './config/node-conf.ts';
 import { settingsIn, unreadableSettings } from './config/node-resources.ts';
 import { accountingFromStart, settingsChecker } from './config/settings-check.ts';
 import { missingControllerStep, takenBy } from './controller/controller.ts';
-import { endedJobs, registerAgain, registerQuestion } from './controller/ended-jobs.ts';
+import { registerAgain, registerQuestion } from './controller/ended-jobs.ts';
 import { ControllerLease } from './controller/lease.ts';
-import { jobsOn, keepNodes } from './controller/node-states.ts';
+import { controllerMaintenance } from './controller/maintenance.ts';
+import { jobsOn } from './controller/node-states.ts';
 import { type ConfRefusal, endController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
 import { cancelAnswer, workloadOn } from './controller/workload.ts';
@@ -37,8 +38,6 @@ import { QueueUsers, usersQuestion, userWatch } from './machine/user-check.ts';
 import { folders, mungeKey, partsOf, service } from './names.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
-import { recordOf } from './unsaved-jobs/job-records.ts';
-import { offerUnrecorded } from './unsaved-jobs/resubmit.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
@@ -141,9 +140,9 @@ function passesWith({ fencingFile, retry }: SlurmOptions) {
 }
 
 function controllerGroup(parts: Parts): RoleGroup {
-  const { copies, counterparts, record, queueUsers, passOf } = parts;
+  const { copies, passOf } = parts;
   const refusal: ConfRefusal = { text: '', why: '' };
-  const registerBusyNodes = endedJobs(counterparts);
+  const maintenance = controllerMaintenance(parts);
   const pass = passOf('controller', (host, view, assignment) =>
     missingControllerStep(host, view, assignment, { ...parts, refusal }),
   );
@@ -154,33 +153,16 @@ function controllerGroup(parts: Parts): RoleGroup {
       if (!assignment) return [];
       const holds = assignment.node === view.self.id;
       // Write slurm.conf before any step that waits, because SLURM's commands contact the first controller in the file.
-      const failed = await confProblem(host, view, { ...assignment, role: holds ? 'controller' : 'standby' });
+      const failed = await writeSlurmConf(host, view, {
+        ...assignment,
+        role: holds ? 'controller' : 'standby',
+      });
       if (failed) return [failed];
       if (!holds) return standBy(host, parts, view, assignment);
       const report = await pass(assignment, host, view, onReport);
       if (report.state !== 'ready') return [report];
       await copies.hold(assignment.token, folders.state);
-      const update = async () => {
-        await keepNodeConf(host, view, true);
-        await keepNodes(host, view);
-        return {};
-      };
-      const findEndedJobs = () => registerBusyNodes(host, view).then(() => ({}));
-      const checkUsers = async ({ detail }: ServiceReport) =>
-        detail === '' ? queueUsers.check(host, view) : {};
-      const resubmitJobs = async ({ detail }: ServiceReport) => {
-        const problem = await offerUnrecorded(host, jobs => record(jobs.map(recordOf)));
-        return { detail: [detail, problem].filter(each => each !== '').join('; ') };
-      };
-      const completed = await withTasks(
-        view,
-        withSettings(view, refusal, report),
-        ['cannot update the nodes in slurmctld', update],
-        ['cannot check whether jobs ended during the last failover', findEndedJobs],
-        ['cannot check the user IDs', checkUsers],
-        ['lost jobs have not been resubmitted yet', resubmitJobs],
-      );
-      return [completed];
+      return [await maintain(maintenance, host, view, withKey(view, withSettings(view, refusal, report)))];
     },
   };
 }
@@ -189,7 +171,8 @@ function workerGroup(parts: Parts): RoleGroup {
   const { mutex, counterparts, passOf } = parts;
   const pass = passOf('worker', (host, view) => missingWorkerStep(host, view, parts));
   const mungeCause = mungeCheck(counterparts, mutex);
-  const userProblem = userWatch(counterparts);
+  const checkUsers = { problem: 'cannot check the user IDs', run: userWatch(counterparts) };
+  const listJobs = { problem: 'cannot list the running jobs', run: jobsLeft };
   return {
     name: 'worker',
     async pass(host, view, onReport) {
@@ -201,14 +184,10 @@ function workerGroup(parts: Parts): RoleGroup {
       const cause = await mungeCause(host, view, report);
       if (report.state !== 'ready')
         return [{ ...report, ...cause, detail: oneLine(cause.detail ?? report.detail) }];
-      const drains = ownNode(view)?.drain !== undefined;
-      const completed = drains
-        ? await withTasks(view, { ...report, state: 'draining' }, [
-            'cannot list the running jobs',
-            () => jobsLeft(host, view.self.name),
-          ])
-        : await withTasks(view, report, ['cannot check the user IDs', () => userProblem(host, view)]);
-      return [withConfinement(view, completed)];
+      const ready = withKey(view, report);
+      if (ownNode(view)?.drain !== undefined)
+        return [await maintain([listJobs], host, view, { ...ready, state: 'draining' })];
+      return [withConfinement(view, await maintain([checkUsers], host, view, ready))];
     },
   };
 }
@@ -220,6 +199,11 @@ function accountingGroup(parts: Parts): RoleGroup {
     missingAccountingStep(host, view, assignment, { stateToken: await takenBy(host, takenFile), mutex }),
   );
   const dump = regularDumps(mutex);
+  const dumpStep: MaintenanceStep = {
+    problem: 'a failover would lose accounting data',
+    warns: true,
+    run: (host, view, { token }) => dump(host, view, token),
+  };
   return {
     name: role,
     async pass(host, view, onReport) {
@@ -237,15 +221,7 @@ function accountingGroup(parts: Parts): RoleGroup {
         return [{ service, role, token: controller?.token ?? 0, state: 'failing', ...problem }];
       }
       const report = await pass({ ...controller, role }, host, view, onReport);
-      if (report.state !== 'ready') return [report];
-      try {
-        await dump(host, view, controller.token);
-        return [report];
-      } catch (error) {
-        // The role stays ready, because slurmdbd still records jobs.
-        const { reason, message } = serviceErrorFrom(error);
-        return [{ ...report, reason, detail: oneLine(`a failover would lose accounting data: ${message}`) }];
-      }
+      return [report.state === 'ready' ? await maintain([dumpStep], host, view, report) : report];
     },
   };
 }
@@ -263,7 +239,7 @@ async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string | 
 }
 
 /** Writes slurm.conf on this node. Resolves with a failure report if the write fails. */
-async function confProblem(
+async function writeSlurmConf(
   host: Host,
   view: ClusterView,
   { role, token }: Assignment,
@@ -301,22 +277,9 @@ function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: Ser
   return { ...report, detail };
 }
 
-/** A task to run after a successful pass. Resolves with updates to the report. `problem` is the message shown if the task fails. */
-type Task = readonly [problem: string, run: (report: ServiceReport) => Promise<Partial<ServiceReport>>];
-
-/** Runs follow-up tasks for a healthy role and updates its report. A failed task does not change the role's state. */
-async function withTasks(
-  { secretId }: ClusterView,
-  report: ServiceReport,
-  ...tasks: readonly Task[]
-): Promise<ServiceReport> {
-  // The pass has just checked this role, so the role uses the munge key that was current when the pass began.
-  let completed: ServiceReport = { ...report, keyId: secretId(mungeKey.name) };
-  for (const [problem, run] of tasks) {
-    const change = await run(completed).catch(error => ({ detail: `${problem}: ${messageOf(error)}` }));
-    completed = { ...completed, ...change };
-  }
-  return { ...completed, detail: oneLine(completed.detail) };
+/** Adds the munge key that a ready role uses. The pass has just checked the role, so this is the key that was current when it began. */
+function withKey({ secretId }: ClusterView, report: ServiceReport): ServiceReport {
+  return { ...report, keyId: secretId(mungeKey.name) };
 }
 
 /** Adds a note to the report of a ready worker that cannot limit jobs to the memory that they requested. */
@@ -328,8 +291,8 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
 }
 
 /** Describes the jobs that are still running on a worker that an operator is draining. */
-async function jobsLeft(host: Host, name: string): Promise<Partial<ServiceReport>> {
-  const jobs = await jobsOn(host, name);
+async function jobsLeft(host: Host, { self }: ClusterView): Promise<Partial<ServiceReport>> {
+  const jobs = await jobsOn(host, self.name);
   if (jobs.length === 0) return { state: 'drained' };
   const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `job ${id} (${user})`);
   const more = jobs.length > shown.length ? ` and ${jobs.length - shown.length} more` : '';

@@ -1,0 +1,40 @@
+// Lists the steps that the serving controller runs in every pass, once slurmctld is responding.
+import type { ServiceRecord } from '../../cluster-view.ts';
+import type { Counterparts } from '../../counterparts.ts';
+import type { MaintenanceStep } from '../../step.ts';
+import { keepNodeConf } from '../config/node-conf.ts';
+import type { QueueUsers } from '../machine/user-check.ts';
+import { recordOf } from '../unsaved-jobs/job-records.ts';
+import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
+import { endedJobs } from './ended-jobs.ts';
+import { keepNodes } from './node-states.ts';
+
+export function controllerMaintenance(parts: {
+  readonly counterparts: Counterparts;
+  readonly queueUsers: QueueUsers;
+  readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
+}): readonly MaintenanceStep[] {
+  const { counterparts, queueUsers, record } = parts;
+  return [
+    {
+      problem: 'cannot update the nodes in slurmctld',
+      async run(host, view) {
+        await keepNodeConf(host, view, true);
+        await keepNodes(host, view);
+      },
+    },
+    { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
+    {
+      problem: 'cannot check the user IDs',
+      // A report has only one detail, and the problems above are more urgent.
+      run: async (host, view, { detail }) => (detail === '' ? queueUsers.check(host, view) : {}),
+    },
+    {
+      problem: 'lost jobs have not been resubmitted yet',
+      async run(host, _view, { detail }) {
+        const problem = await offerUnrecorded(host, jobs => record(jobs.map(recordOf)));
+        return { detail: [detail, problem].filter(each => each !== '').join('; ') };
+      },
+    },
+  ];
+}
