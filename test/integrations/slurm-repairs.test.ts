@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceReport } from '../../src/integrations/cluster-view.ts';
-import { registrationDelayMs } from '../../src/integrations/limits.ts';
+import { registrationDelayMs } from '../../src/integrations/slurm/limits.ts';
 import { Bench, reportOf, states } from './slurm-bench.ts';
 
 const slurmConf = '/etc/slurm/slurm.conf';

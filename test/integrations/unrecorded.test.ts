@@ -2,7 +2,7 @@
 // is resubmitted exactly once, even after crashes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jobIdGap } from '../../src/integrations/limits.ts';
+import { jobIdGap } from '../../src/integrations/slurm/limits.ts';
 import { startKeeping } from '../../src/integrations/slurm/unsaved-jobs/guarded-start.ts';
 import type { RecoveredJob } from '../../src/integrations/slurm/unsaved-jobs/job-records.ts';
 import { offerUnrecorded } from '../../src/integrations/slurm/unsaved-jobs/resubmit.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterView } from '../../src/integrations/cluster-view.ts';
-import { groupsMax } from '../../src/integrations/limits.ts';
+import { groupsMax } from '../../src/integrations/users/limits.ts';
 import { settingsFrom, type UserSettings } from '../../src/integrations/users/settings.ts';
 import { usersIntegration } from '../../src/integrations/users/users.ts';
 import { MemoryHost } from './memory-host.ts';

@@ -1,7 +1,7 @@
 // Runs the gluster command and parses its output.
 import type { Host } from '../host.ts';
-import { glusterTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
+import { glusterTimeoutMs } from './limits.ts';
 import { files, volumeName } from './names.ts';
 
 export interface Volume {

@@ -2,10 +2,11 @@
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { confMark, isGenerated, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host, Outcome } from '../host.ts';
-import { commandTimeoutMs, homeAnswerTimeoutMs, mountTimeoutMs } from '../limits.ts';
+import { commandTimeoutMs } from '../limits.ts';
 import { Waiting } from '../reconciler.ts';
 import { ServiceError, serviceErrorFrom } from '../service-error.ts';
 import { ensureCertificate } from './certificate.ts';
+import { homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
 import { files, volumeName, volumesFolder } from './names.ts';
 import { storageMembers, storageReport } from './placement.ts';
 import { homeFolder, service, settingsIn } from './settings.ts';

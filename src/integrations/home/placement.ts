@@ -1,7 +1,7 @@
 // Decides which members store the home folders. Pure.
 import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { joinsOf } from '../joins.ts';
-import { homeCopies } from '../limits.ts';
+import { homeCopies } from './limits.ts';
 import { certificateKey, storageParts } from './names.ts';
 import { service, settingsIn } from './settings.ts';
 

@@ -3,11 +3,11 @@
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
-import { glusterPortTimeoutMs, homeCopies } from '../limits.ts';
 import type { Reconciler } from '../reconciler.ts';
 import { action, type Step, waiting } from '../step.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
+import { glusterPortTimeoutMs, homeCopies } from './limits.ts';
 import { files, glusterdPort, storageParts, volumeName } from './names.ts';
 import { decideHome, storageMembers, storageReport } from './placement.ts';
 import { service } from './settings.ts';

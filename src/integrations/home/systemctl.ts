@@ -1,7 +1,8 @@
 // Runs systemctl.
 import type { Host } from '../host.ts';
-import { commandTimeoutMs, unitTimeoutMs } from '../limits.ts';
+import { commandTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
+import { unitTimeoutMs } from './limits.ts';
 
 export async function isActive(host: Host, unit: string): Promise<boolean> {
   const { exitCode } = await host.run('systemctl', ['is-active', '--quiet', unit], {

@@ -1,7 +1,7 @@
 // Runs SLURM's commands and parses their output. If a command fails, throws a ServiceError with the reason and the fix.
 import type { Host } from '../host.ts';
-import { slurmQueryTimeoutMs } from '../limits.ts';
 import { errorFrom } from './errors.ts';
+import { slurmQueryTimeoutMs } from './limits.ts';
 
 /**
  * Resolves with the output of a program. `what` describes the action in error messages.

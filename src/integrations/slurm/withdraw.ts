@@ -1,7 +1,6 @@
 // Cleans up a node that was removed from the cluster: stops SLURM's daemons, and deletes the munge key and the configuration.
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
-import { slurmQueryTimeoutMs, stepsEndPollMs, stepsEndTimeoutMs } from '../limits.ts';
 import { waitUntil } from '../wait-until.ts';
 import { endAccounting } from './accounting/accounting.ts';
 import { forgetContent } from './accounting/database.ts';
@@ -9,6 +8,7 @@ import { drainMark } from './commands.ts';
 import { isOurs } from './config/generated-files.ts';
 import { munged, pidOf, slurmctld, slurmd, stopDaemon } from './daemons/daemons.ts';
 import { accountingUnits, unmaskUnits } from './daemons/packaged-units.ts';
+import { slurmQueryTimeoutMs, stepsEndPollMs, stepsEndTimeoutMs } from './limits.ts';
 import { files, folders } from './names.ts';
 
 /**

@@ -3,8 +3,8 @@
 import { textOf, textOrEmpty } from '../file-text.ts';
 import { entriesOf } from '../getent.ts';
 import type { Host } from '../host.ts';
-import { accountTimeoutMs, processEndMs } from '../limits.ts';
 import { messageOf } from '../service-error.ts';
+import { accountTimeoutMs, processEndMs } from './limits.ts';
 import type { User, UserSettings } from './settings.ts';
 
 /** Names of the groups with the same ID on all machines, such as `video` (Debian policy, 9.2.2). */

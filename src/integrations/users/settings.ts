@@ -1,7 +1,7 @@
 // Settings for the `users` service: the accounts that exist on all members. Pure.
 import { z } from 'zod';
-import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, usersMax } from '../limits.ts';
 import { readable, settingsError } from '../settings-file.ts';
+import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, usersMax } from './limits.ts';
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
 const reservedIds: readonly number[] = [65_534, 65_535];

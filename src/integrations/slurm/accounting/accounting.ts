@@ -4,15 +4,6 @@
 import type { Assignment, ClusterView } from '../../cluster-view.ts';
 import { confMark, isGenerated, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import {
-  accountingAnswerTimeoutMs,
-  accountsEndMs,
-  accountsLastWriteMs,
-  accountsWriteMs,
-  accountsWriteMsPerMib,
-  slurmdAnswerTimeoutMs,
-  stopPollMs,
-} from '../../limits.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { messageOf, ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
@@ -22,6 +13,15 @@ import type { Accounting } from '../config/settings.ts';
 import { awaitAnswer, pidOf, slurmdbd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { accountingUnits, maskUnits } from '../daemons/packaged-units.ts';
 import { missingProgram } from '../errors.ts';
+import {
+  accountingAnswerTimeoutMs,
+  accountsEndMs,
+  accountsLastWriteMs,
+  accountsWriteMs,
+  accountsWriteMsPerMib,
+  slurmdAnswerTimeoutMs,
+  stopPollMs,
+} from '../limits.ts';
 import { accountingPort, files, folders } from '../names.ts';
 import {
   assignmentMark,

@@ -2,17 +2,17 @@
 // are authenticated by their UID, so no password is needed.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import {
-  accountsBytesMax,
-  accountsRoomBytesMin,
-  commandTimeoutMs,
-  databaseAnswerTimeoutMs,
-  databaseCopyTimeoutMs,
-  databaseMakeTimeoutMs,
-} from '../../limits.ts';
+import { commandTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { outputOf } from '../commands.ts';
 import { awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
+import {
+  accountsBytesMax,
+  accountsRoomBytesMin,
+  databaseAnswerTimeoutMs,
+  databaseCopyTimeoutMs,
+  databaseMakeTimeoutMs,
+} from '../limits.ts';
 import { files, folders } from '../names.ts';
 
 export const schema = 'slurm_acct_db';

@@ -1,8 +1,9 @@
 // Checks a configuration before a daemon uses it. A SLURM command parses the configuration, and slurmd checks for conflicting settings.
 // Other errors, such as a missing plugin, appear only when a daemon starts.
 import type { Host } from '../../host.ts';
-import { commandTimeoutMs, confCheckTimeoutMs } from '../../limits.ts';
+import { commandTimeoutMs } from '../../limits.ts';
 import { oneLine } from '../../service-error.ts';
+import { confCheckTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
 /**

@@ -5,7 +5,7 @@ import {
   memoryPerCpuMibStep,
   memoryReserveMib,
   memoryReserveShare,
-} from '../../limits.ts';
+} from '../limits.ts';
 import { service } from '../names.ts';
 import { type Partition, type SlurmSettings, settingsFrom, settingsOf } from './settings.ts';
 

@@ -2,6 +2,7 @@
 // and nothing is changed. Pure.
 import { z } from 'zod';
 import { counted } from '../../counted.ts';
+import { readable, settingsError, textual } from '../../settings-file.ts';
 import {
   accountingMonthsDefault,
   accountingMonthsMax,
@@ -9,8 +10,7 @@ import {
   extraLinesMax,
   memoryPerCpuMibMax,
   partitionsMax,
-} from '../../limits.ts';
-import { readable, settingsError, textual } from '../../settings-file.ts';
+} from '../limits.ts';
 
 /** In slurm.conf, quotation marks end a value, and # begins a comment. */
 const optionValue = textual.pipe(

@@ -2,7 +2,7 @@
 // slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
 // nodes (in SLURM 22.05, they lose their port).
 import { confMark } from '../../file-text.ts';
-import { slurmNodesMax } from '../../limits.ts';
+import { slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
 import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';

@@ -7,14 +7,7 @@ import { beginsInMs } from '../../exclusive-role.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { hasJoined } from '../../joins.ts';
-import {
-  agentRestartTimeoutMs,
-  exclusiveRolePollMs,
-  slurmdAnswerTimeoutMs,
-  takeOverTimeoutMs,
-  workerKeyPollMs,
-  workerKeyTimeoutMs,
-} from '../../limits.ts';
+import { exclusiveRolePollMs } from '../../limits.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
@@ -28,6 +21,13 @@ import { plainSettings } from '../config/settings.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
 import { pidOf, slurmctld, stopDaemon } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
+import {
+  agentRestartTimeoutMs,
+  slurmdAnswerTimeoutMs,
+  takeOverTimeoutMs,
+  workerKeyPollMs,
+  workerKeyTimeoutMs,
+} from '../limits.ts';
 import { hasKey, missingMungeStep, noKeyText, restartMunged, runsWithKey } from '../machine/munge.ts';
 import { files, folders, mungeKey, service, workerPort } from '../names.ts';
 import { controllerCandidates } from '../plan/candidates.ts';

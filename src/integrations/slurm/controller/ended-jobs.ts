@@ -4,9 +4,9 @@
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
-import { registrationDelayMs } from '../../limits.ts';
 import { squeue } from '../commands.ts';
 import { pidOf, slurmctld, slurmd } from '../daemons/daemons.ts';
+import { registrationDelayMs } from '../limits.ts';
 
 /** The request handled by `registerAgain`. */
 export const registerQuestion = 'register';

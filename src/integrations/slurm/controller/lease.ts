@@ -3,8 +3,8 @@
 // duplicate job IDs.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { controllerSaveMs } from '../../limits.ts';
 import { SerialQueue } from '../../serial.ts';
+import { controllerSaveMs } from '../limits.ts';
 import { files, leaseEndText } from '../names.ts';
 
 /**

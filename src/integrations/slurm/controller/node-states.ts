@@ -3,7 +3,6 @@
 // directly in SLURM.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
-import { nodeJobsMax } from '../../limits.ts';
 import {
   drainMark,
   isDrained,
@@ -14,6 +13,7 @@ import {
   squeue,
 } from '../commands.ts';
 import { partitionFeature, selectsByTags, settingsIn } from '../config/node-resources.ts';
+import { nodeJobsMax } from '../limits.ts';
 
 /**
  * Updates slurmctld on this machine.

@@ -2,8 +2,8 @@
 // node registers, slurmctld aborts the job and revokes the job's credential. If the scheduler starts the job on the same node within the
 // same second, slurmd rejects the new credential too, and the job fails with "Job credential revoked" (slurm_cred_handle_reissue).
 import type { Host } from '../../host.ts';
-import { schedulingPauseMs } from '../../limits.ts';
 import { scontrol, squeue } from '../commands.ts';
+import { schedulingPauseMs } from '../limits.ts';
 
 /**
  * Reserves all nodes until they have registered with a slurmctld that has just started. The reservation ends automatically, even if the

@@ -4,16 +4,16 @@ import { dirname } from 'node:path';
 import type { Copies } from '../../copies.ts';
 import { isGenerated, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
+import { ServiceError } from '../../service-error.ts';
+import { waitUntil } from '../../wait-until.ts';
+import { deathOf, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import {
   controllerAnswerTimeoutMs,
   slurmdAnswerTimeoutMs,
   slurmQueryTimeoutMs,
   stateRoomBytesMin,
   stopPollMs,
-} from '../../limits.ts';
-import { ServiceError } from '../../service-error.ts';
-import { waitUntil } from '../../wait-until.ts';
-import { deathOf, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+} from '../limits.ts';
 import { controllerPort, files, folders } from '../names.ts';
 import { startKeeping } from '../unsaved-jobs/guarded-start.ts';
 import { supervisedSlurmctld } from './lease.ts';

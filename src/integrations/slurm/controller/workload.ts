@@ -1,9 +1,10 @@
 // Lists the jobs and the allocated resources of the SLURM cluster, and cancels jobs. Runs on the member with the controller role.
 import { randomUUID } from 'node:crypto';
 import type { Host } from '../../host.ts';
-import { jobNameLengthMax, jobsListedMax, outputBytesMax } from '../../limits.ts';
+import { outputBytesMax } from '../../limits.ts';
 import type { Allocation, Job, Workload } from '../../workload.ts';
 import { outputOf, scontrol, squeue, wordIn } from '../commands.ts';
+import { jobNameLengthMax, jobsListedMax } from '../limits.ts';
 
 /** Field separator for job records. The name comes last, because it can contain any character. */
 const separator = '\x1f';

@@ -2,18 +2,12 @@
 // second slurmctld would find the first one by its PID file and kill it.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import {
-  commandTimeoutMs,
-  daemonAppearTimeoutMs,
-  logTailLines,
-  outputBytesMax,
-  stopDaemonTimeoutMs,
-  stopPollMs,
-} from '../../limits.ts';
+import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { errorFrom } from '../errors.ts';
+import { logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
 import { files } from '../names.ts';
 
 export interface Daemon {

@@ -4,9 +4,10 @@
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
-import { commandTimeoutMs, mungeCheckMs } from '../../limits.ts';
+import { commandTimeoutMs } from '../../limits.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { munged, stopDaemon } from '../daemons/daemons.ts';
+import { mungeCheckMs } from '../limits.ts';
 import { files } from '../names.ts';
 import { controllerNode } from '../plan/candidates.ts';
 import { every } from './interval.ts';

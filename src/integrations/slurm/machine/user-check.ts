@@ -4,8 +4,8 @@ import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import { entriesOf } from '../../getent.ts';
 import type { Host } from '../../host.ts';
-import { queueUsersMax, userCheckMs, usersShownMax } from '../../limits.ts';
 import { squeue } from '../commands.ts';
+import { queueUsersMax, userCheckMs, usersShownMax } from '../limits.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 

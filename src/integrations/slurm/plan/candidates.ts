@@ -1,7 +1,7 @@
 // Selects the nodes that can be SLURM's controller (voters and learners with slurmctld), in order of preference. Pure.
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import { reportOf } from '../../joins.ts';
-import { controllersMax } from '../../limits.ts';
+import { controllersMax } from '../limits.ts';
 import { service } from '../names.ts';
 import { releaseOf, versionOf } from './versions.ts';
 

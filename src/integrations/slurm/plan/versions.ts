@@ -1,6 +1,6 @@
 // Checks whether the SLURM versions that members report are compatible. Pure.
 import type { ViewNode } from '../../cluster-view.ts';
-import { olderSlurmdMonthsMax } from '../../limits.ts';
+import { olderSlurmdMonthsMax } from '../limits.ts';
 
 /** The installed version, such as `22.05.8`; undefined when the machine does not report one. */
 export function versionOf(node: Pick<ViewNode, 'capabilities'> | undefined): string | undefined {

@@ -3,10 +3,11 @@
 // only after slurmctld has saved the new job.
 import { textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { commandTimeoutMs, jobNameLengthMax, offerTimeoutMs } from '../../limits.ts';
+import { commandTimeoutMs } from '../../limits.ts';
 import { oneLine } from '../../service-error.ts';
 import { squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
+import { jobNameLengthMax, offerTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { startProblem } from './guarded-start.ts';
 import type { RecoveredJob } from './job-records.ts';

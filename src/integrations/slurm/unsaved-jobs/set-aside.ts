@@ -3,7 +3,7 @@
 // unknown format.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { jobIdGap, jobIdMax } from '../../limits.ts';
+import { jobIdGap, jobIdMax } from '../limits.ts';
 import { folders } from '../names.ts';
 import { formerIdIn, type JobRequest, jobRequestFrom } from './job-request.ts';
 import { requestVariable } from './job-submit.ts';

@@ -1,5 +1,5 @@
 // Reads slurmctld's binary files: the next job ID in job_state, and the environment of a job. Pure.
-import { jobIdMax } from '../../limits.ts';
+import { jobIdMax } from '../limits.ts';
 
 const mark = 'PROTOCOL_VERSION';
 /**

@@ -1,10 +1,10 @@
 // Repairs a compute node that slurmctld has drained with "Duplicate jobid". After a failover, slurmctld may not know that a job has just
 // started, so it starts the job again. slurmd refuses to run the job twice, so slurmctld drains the node and holds the job.
 import type { Host } from '../../host.ts';
-import { registrationPollMs, stepsEndTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { scontrol, squeue } from '../commands.ts';
+import { registrationPollMs, stepsEndTimeoutMs } from '../limits.ts';
 
 /** The drain reason that slurmctld sets (22.05 and 24.11). */
 export const duplicateJobReason = 'Duplicate jobid';

@@ -1,7 +1,7 @@
 // Finds the GPUs that SLURM can assign to jobs on this machine. Only GPUs with a device file qualify.
 import { confMark, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { gpusPerMachineMax } from '../../limits.ts';
+import { gpusPerMachineMax } from '../limits.ts';
 
 export interface GpuDevice {
   /** The type that SLURM shows for the GPU: its vendor. */

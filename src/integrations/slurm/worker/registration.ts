@@ -1,12 +1,12 @@
 // Registers a running slurmd with slurmctld, so that jobs can use the node.
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
-import { memoryToleranceShare, registrationPollMs, registrationTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, type Step, waiting } from '../../step.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol } from '../commands.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';
+import { memoryToleranceShare, registrationPollMs, registrationTimeoutMs } from '../limits.ts';
 import { ownNode } from '../plan/candidates.ts';
 import { duplicateJobReason, restartDuplicateJobs } from './duplicate-jobs.ts';
 
