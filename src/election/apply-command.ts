@@ -54,13 +54,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       const { [command.node]: drain, ...drains } = state.drains;
       return drain ? { drains } : 'not-drained';
     }
-    case 'override-voter': {
-      const { node, override } = command;
-      if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-      const { [node]: _former, ...others } = state.voting.overrides;
-      const overrides = override === 'none' ? others : { ...others, [node]: override };
-      return { voting: { ...state.voting, overrides } };
-    }
+    case 'override-voter':
+      return overrideVoter(state, command);
     case 'want-voters':
       return { voting: { ...state.voting, wanted: command.count } };
     case 'raise-level':
@@ -71,12 +66,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return { settings: { ...state.settings, [service]: { version: index, settings } } };
     }
     case 'secret':
-    case 'replace-secret': {
-      const isKnown = Object.hasOwn(state.secrets, command.name);
-      if (command.kind === 'secret' && isKnown) return 'secret-exists';
-      if (command.kind === 'replace-secret' && !isKnown) return 'no-such-secret';
-      return { secrets: { ...state.secrets, [command.name]: command.sealed } };
-    }
+    case 'replace-secret':
+      return saveSecret(state, command);
     case 'restore':
       return restoreSettings(state, command, index);
     case 'replace-cluster-key':
@@ -89,14 +80,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return { approval: { ...state.approval, required: command.required } };
     case 'approve':
       return approveNode(state, command.node);
-    case 'assign': {
-      const { service, role, node } = command;
-      if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-      const isTarget = (each: Assignment) =>
-        each.service === service && each.role === role && each.node === node;
-      const others = state.assignments.filter(each => !isTarget(each));
-      return { assignments: [...others, { service, role, node, token: index }] };
-    }
+    case 'assign':
+      return assignRole(state, command, index);
     case 'move':
       return moveRole(state, command, index);
     case 'revoke':
@@ -178,6 +163,20 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   };
 }
 
+function overrideVoter(state: ClusterState, { node, override }: CommandOf<'override-voter'>): Change {
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  const { [node]: _former, ...others } = state.voting.overrides;
+  const overrides = override === 'none' ? others : { ...others, [node]: override };
+  return { voting: { ...state.voting, overrides } };
+}
+
+function saveSecret(state: ClusterState, command: CommandOf<'secret' | 'replace-secret'>): Change {
+  const isKnown = Object.hasOwn(state.secrets, command.name);
+  if (command.kind === 'secret' && isKnown) return 'secret-exists';
+  if (command.kind === 'replace-secret' && !isKnown) return 'no-such-secret';
+  return { secrets: { ...state.secrets, [command.name]: command.sealed } };
+}
+
 function restoreSettings(state: ClusterState, command: CommandOf<'restore'>, index: number): Change {
   const restored = Object.entries(command.settings).map(
     ([service, settings]) => [service, { version: index, settings }] as const,
@@ -191,6 +190,17 @@ function restoreSettings(state: ClusterState, command: CommandOf<'restore'>, ind
     settings: { ...state.settings, ...Object.fromEntries(restored) },
     secrets: { ...state.secrets, ...command.secrets },
   };
+}
+
+function assignRole(
+  state: ClusterState,
+  { service, role, node }: CommandOf<'assign'>,
+  index: number,
+): Change {
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  const isTarget = (each: Assignment) => each.service === service && each.role === role && each.node === node;
+  const others = state.assignments.filter(each => !isTarget(each));
+  return { assignments: [...others, { service, role, node, token: index }] };
 }
 
 /** Moves an exclusive role to `node`, if the current holder's token is still `from`. */

@@ -27,7 +27,10 @@ export class LogStoreError extends Error {
 }
 
 type Meta = Omit<Saved, 'entries' | 'snapshot'> & { readonly lastIndex: number };
+/** The range of entries on disk. */
+type Extent = Pick<Meta, 'base' | 'lastIndex'>;
 
+const noEntries: Extent = { base: noBase, lastIndex: 0 };
 const metaKey = 'meta';
 const snapshotKey = 'snapshot';
 const entryKey = (index: number) => `entry/${String(index).padStart(16, '0')}`;
@@ -63,14 +66,12 @@ export async function openLogStore(folder: string): Promise<LogStore> {
     await rm(folder, { recursive: true });
     return openLevel(folder, false);
   });
-  let base = noBase;
-  let lastIndex = 0;
+  let extent = noEntries;
   return {
     load: async () => {
       try {
         const saved = await load(db, begun);
-        base = saved.base;
-        lastIndex = base.index + saved.entries.length;
+        extent = { base: saved.base, lastIndex: saved.base.index + saved.entries.length };
         return saved;
       } catch (error) {
         if (error instanceof NewerFormat)
@@ -83,23 +84,8 @@ export async function openLogStore(folder: string): Promise<LogStore> {
       }
     },
     async save(save) {
-      const { clusterId, term, votedFor, commitIndex, entries, truncateFrom, compaction } = save;
       const batch = db.batch();
-      for (let index = truncateFrom; truncateFrom > 0 && index <= lastIndex; index++)
-        batch.del(entryKey(index));
-      if (truncateFrom > 0) lastIndex = truncateFrom - 1;
-      if (compaction) {
-        // Write the snapshot and delete the entries it covers in a single batch.
-        for (let index = base.index + 1; index <= Math.min(lastIndex, compaction.base.index); index++)
-          batch.del(entryKey(index));
-        base = compaction.base;
-        lastIndex = Math.max(lastIndex, base.index);
-        batch.put(snapshotKey, sealed(compaction.snapshot));
-      }
-      for (const entry of entries) batch.put(entryKey(entry.index), sealed(entry));
-      lastIndex = entries.at(-1)?.index ?? lastIndex;
-      const meta: Meta = { clusterId, term, votedFor, commitIndex, lastIndex, base };
-      batch.put(metaKey, sealed(meta));
+      extent = addSave(batch, save, extent);
       try {
         await batch.write({ sync: true });
         if (!begun) await touch(marker);
@@ -125,11 +111,30 @@ export async function openLogStore(folder: string): Promise<LogStore> {
         keys.map(key => ({ type: 'del', key })),
         { sync: true },
       );
-      base = noBase;
-      lastIndex = 0;
+      extent = noEntries;
     },
     close: () => db.close(),
   };
+}
+
+/** Adds the writes for `save` to `batch`. Returns the range of entries after the batch is written. */
+function addSave(batch: ReturnType<Level['batch']>, save: Save, { base, lastIndex }: Extent): Extent {
+  const { clusterId, term, votedFor, commitIndex, entries, truncateFrom, compaction } = save;
+  for (let index = truncateFrom; truncateFrom > 0 && index <= lastIndex; index++) batch.del(entryKey(index));
+  if (truncateFrom > 0) lastIndex = truncateFrom - 1;
+  if (compaction) {
+    // Write the snapshot and delete the entries it covers in a single batch.
+    for (let index = base.index + 1; index <= Math.min(lastIndex, compaction.base.index); index++)
+      batch.del(entryKey(index));
+    base = compaction.base;
+    lastIndex = Math.max(lastIndex, base.index);
+    batch.put(snapshotKey, sealed(compaction.snapshot));
+  }
+  for (const entry of entries) batch.put(entryKey(entry.index), sealed(entry));
+  lastIndex = entries.at(-1)?.index ?? lastIndex;
+  const meta: Meta = { clusterId, term, votedFor, commitIndex, lastIndex, base };
+  batch.put(metaKey, sealed(meta));
+  return { base, lastIndex };
 }
 
 async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {

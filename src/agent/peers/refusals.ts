@@ -51,6 +51,16 @@ export function refusalFrom(error: Partial<ServiceError> & Error, hasTicket: boo
 }
 
 /**
+ * Any node with the cluster key could claim that a later boot of this node is running. A signed record of that boot proves the claim,
+ * because only this node's key can sign it. Returns a protocol error if the claim has no such proof.
+ */
+export function checkedRefusal(refusal: Refusal, isLaterBoot: (proof: SignedClaim) => boolean): Refusal {
+  const { reason, detail, proof } = refusal;
+  if (reason !== 'superseded' || (proof && isLaterBoot(proof))) return refusal;
+  return { reason: 'protocol', detail: `${detail}, but the peer provided no proof` };
+}
+
+/**
  * Returns what is wrong with a peer's certificate; undefined if a TLS handshake failed for another reason. @param error OpenSSL message or
  * code
  */

@@ -34,7 +34,7 @@ import type { KnownMembers } from './known-members.ts';
 import { type Listener, listen } from './listener.ts';
 import { credentialsOf, type NodeCredentials } from './node-credentials.ts';
 import { openStream, PeerStream, type StreamSide } from './peer-stream.ts';
-import { refusalFrom, refuse } from './refusals.ts';
+import { checkedRefusal, refusalFrom, refuse } from './refusals.ts';
 import { probeTcp } from './tcp-probe.ts';
 
 export interface PeerTransportOptions {
@@ -284,18 +284,11 @@ export class GrpcPeerTransport implements PeerTransport {
   #unreachable(address: string, error: unknown, id = ''): void {
     if (this.#closed) return;
     const { members, identity, keys } = this.#options;
-    const { reason, detail, proof } = refusalFrom(error as Error, keys.isTicket);
-    // Any node with the cluster key could claim that a later boot of this node is running. A signed record of that boot proves the claim,
-    // because only this node's key can sign it.
-    const isFalse =
-      reason === 'superseded' && !(proof && members.provenEpoch(identity.id, proof) > this.#greeting.epoch);
-    this.#onEvent({
-      kind: 'unreachable',
-      address,
-      reason: isFalse ? 'protocol' : reason,
-      detail: isFalse ? `${detail}, but the peer provided no proof` : detail,
-      id,
-    });
+    const { reason, detail } = checkedRefusal(
+      refusalFrom(error as Error, keys.isTicket),
+      proof => members.provenEpoch(identity.id, proof) > this.#greeting.epoch,
+    );
+    this.#onEvent({ kind: 'unreachable', address, reason, detail, id });
   }
 
   #accept(call: ServerDuplexStream<Frame__Output, Frame>): void {
@@ -367,9 +360,17 @@ export class GrpcPeerTransport implements PeerTransport {
       } else refuse(call, 'duplicate', 'a stream between these two nodes is already open');
       return;
     }
+    this.#adopt(stream, former);
+    if (!dialledByUs) call.write(this.#hello);
+    this.#onEvent({ kind: 'up', id, address: dialledByUs ? address : listens, epoch });
+  }
+
+  /** Makes `stream` the stream to its peer, in place of `former`. */
+  #adopt(stream: PeerStream, former: PeerStream | undefined): void {
+    const { id } = stream.side;
     if (former) {
       this.#end(former);
-      this.#onEvent({ kind: 'down', id, reason: former.epoch === epoch ? 'closed' : 'reset' });
+      this.#onEvent({ kind: 'down', id, reason: former.epoch === stream.epoch ? 'closed' : 'reset' });
     }
     this.#streams.set(id, stream);
     stream.listen({
@@ -380,8 +381,6 @@ export class GrpcPeerTransport implements PeerTransport {
         if (!this.#closed) this.#onEvent({ kind: 'down', id, reason });
       },
     });
-    if (!dialledByUs) call.write(this.#hello);
-    this.#onEvent({ kind: 'up', id, address: dialledByUs ? address : listens, epoch });
   }
 
   /** Closes a stream without emitting an event. */

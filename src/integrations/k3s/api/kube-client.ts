@@ -101,7 +101,10 @@ type Access = RequestOptions & { readonly server: string };
 export type Kube = ReturnType<typeof kubeClient>;
 
 /** @param root folder that contains the k3s files */
-export function kubeClient(root = '') {
+export const kubeClient = (root = '') => ({ ...kubernetesCalls(root), ...datastoreCalls(root) });
+
+/** Requests to the Kubernetes API. */
+function kubernetesCalls(root: string) {
   const api = <Value = unknown>(what: string, shape?: z.ZodType<Value>, body?: object) =>
     ask(() => administratorIn(root), what, { shape, body });
   const remove = async (path: string) => {
@@ -162,6 +165,12 @@ export function kubeClient(root = '') {
     /** Deletes the password that k3s requires from a machine that joins under this node name. Succeeds even if there is no password. */
     deleteNodePassword: (node: string): Promise<void> =>
       remove(`/api/v1/namespaces/kube-system/secrets/${node}.node-password.k3s`),
+  };
+}
+
+/** Requests that read or change the datastore itself, through k3s or etcd. */
+function datastoreCalls(root: string) {
+  return {
     /**
      * Re-encrypts the bootstrap data for joining servers with a new server token. Each server must then restart with the new token.
      * Succeeds even if the token has already been replaced and this server is still using the old one.
