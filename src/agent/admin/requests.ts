@@ -8,7 +8,6 @@ import {
 } from '@grpc/grpc-js';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
-import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';
 import { sendAll } from '../send-all.ts';
 import { backup, restore } from './backup.ts';
 import { authorise, type Caller } from './caller.ts';
@@ -28,8 +27,8 @@ import {
   rotateKey,
   showService,
 } from './services.ts';
+import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
-import { cancelJob } from './workload.ts';
 
 /**
  * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
@@ -54,12 +53,7 @@ export const requests: {
   Voting: ['viewer', showVoting],
   ShowService: ['viewer', showService],
   ShowSettings: ['viewer', showSettings],
-  RecoveredJobs: [
-    'viewer',
-    async ({ agent }, { service }) => ({
-      jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === service)),
-    }),
-  ],
+  RecoveredJobs: ['viewer', recoveredJobs],
   Workload: ['viewer', ({ workload }) => workload()],
   CancelJob: ['viewer', cancelJob],
   Operations: ['viewer', async ({ agent }) => operationsOf(agent)],

@@ -5,12 +5,11 @@ import { freemem, loadavg } from 'node:os';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
-import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts';
 import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
 import { isReachable } from '../../membership/member.ts';
 import { peerNamed } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { denied, rejected, unavailable } from './refusal.ts';
+import type { AdminContext } from './handler.ts';
+import { unavailable } from './refusal.ts';
 import { exclusiveOf } from './services.ts';
 
 type Asking = Pick<AdminContext, 'agent' | 'peers'>;
@@ -74,7 +73,11 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
 }
 
 /** Queries the member that holds the exclusive role for `service`. @throws Error with a message for the operator */
-async function askHolder({ agent, peers }: Asking, service: string, question: string): Promise<string> {
+export async function askHolder(
+  { agent, peers }: Asking,
+  service: string,
+  question: string,
+): Promise<string> {
   const holder = exclusiveOf(agent, service)?.node;
   if (holder === undefined) throw unavailable('no-role', `${service} is not running`);
   return await peers.ask(peerNamed(agent, holder), service, question).catch((error: ServiceError) => {
@@ -82,21 +85,3 @@ async function askHolder({ agent, peers }: Asking, service: string, question: st
     throw isSilent ? unavailable('unreachable', `${agent.nameOf(holder)} is not responding`) : error;
   });
 }
-
-/** Cancels a SLURM job. A viewer can cancel only their own jobs. */
-export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
-  const { name, grantee, role, account } = admin.caller;
-  const isLimited = role === 'viewer';
-  if (isLimited && account === '')
-    throw denied(
-      grantee === ''
-        ? `${name} cannot cancel jobs: run "scancel ${id}" as the job's owner`
-        : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
-    );
-  await askHolder(admin, 'slurm', cancelQuestion(id, isLimited ? account : '')).catch(
-    ({ message }: Error) => {
-      throw rejected('not-cancelled', message);
-    },
-  );
-  return {};
-};

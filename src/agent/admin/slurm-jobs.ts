@@ -1,0 +1,29 @@
+// Handles the admin API requests that are only about SLURM jobs.
+import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts';
+import { service } from '../../integrations/slurm/names.ts';
+import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';
+import type { Handler } from './handler.ts';
+import { denied, rejected } from './refusal.ts';
+import { askHolder } from './workload.ts';
+
+export const recoveredJobs: Handler<'RecoveredJobs'> = async ({ agent }, request) => ({
+  jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === request.service)),
+});
+
+/** Cancels a SLURM job. A viewer can cancel only their own jobs. */
+export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
+  const { name, grantee, role, account } = admin.caller;
+  const isLimited = role === 'viewer';
+  if (isLimited && account === '')
+    throw denied(
+      grantee === ''
+        ? `${name} cannot cancel jobs: run "scancel ${id}" as the job's owner`
+        : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
+    );
+  await askHolder(admin, service, cancelQuestion(id, isLimited ? account : '')).catch(
+    ({ message }: Error) => {
+      throw rejected('not-cancelled', message);
+    },
+  );
+  return {};
+};
