@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { isTailnetAddress } from '../api/tailnet-range.ts';
 import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
 import type { FoundingPolicy } from '../election/bootstrap.ts';
+import { definitions } from '../integrations/registry.ts';
 import { nearestName } from '../integrations/settings-file.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
 import { tagProblem } from '../membership/claim-codec.ts';
@@ -35,8 +36,8 @@ const tags = z
     if (problem !== undefined) issues.push({ code: 'custom', input: value, message: problem });
   });
 
-/** The settings with their types, defaults and descriptions. docs/reference.md lists them. */
-const settings = {
+/** The agent's own settings, with their types, defaults and descriptions. docs/reference.md lists them. */
+const ownSettings = {
   name: z
     .string()
     .min(1, 'must not be empty')
@@ -90,17 +91,18 @@ const settings = {
   'integrations.tailscale.requireTag': trueOrFalse
     .default(true)
     .describe('Accept only devices that have the tag in `integrations.tailscale.tag`.'),
-  'integrations.slurm.enabled': toggle.describe('`auto` uses SLURM if it is installed.'),
-  'integrations.slurm.accounting': trueOrFalse
-    .default(false)
-    .describe(
-      'Enable job accounting when SLURM starts for the first time, if `slurmdbd` and MariaDB are installed.',
-    ),
-  'integrations.k3s.enabled': toggle.describe('`auto` uses `/usr/local/bin/k3s` if it exists.'),
 };
 
-export type SettingName = keyof typeof settings;
-type Values = { readonly [Name in SettingName]: z.infer<(typeof settings)[Name]> };
+type DeclaredName = `integrations.${string}.${string}`;
+const settings: typeof ownSettings & Record<DeclaredName, z.ZodType> = { ...ownSettings };
+for (const { name, software, flags = {} } of definitions) {
+  if (software) settings[`integrations.${name}.enabled`] = toggle.describe(software.aboutEnabled);
+  for (const [flag, about] of Object.entries(flags))
+    settings[`integrations.${name}.${flag}`] = trueOrFalse.default(false).describe(about);
+}
+
+export type SettingName = keyof typeof ownSettings | DeclaredName;
+type Values = Readonly<z.infer<z.ZodObject<typeof ownSettings>> & Record<DeclaredName, unknown>>;
 
 export interface Config {
   readonly values: Values;
@@ -119,7 +121,7 @@ function ownAddress(): string {
 
 export const settingNames = Object.keys(settings) as SettingName[];
 
-export const aboutSetting = (name: SettingName): string => settings[name].description ?? '';
+export const aboutSetting = (name: SettingName): string => settings[name]?.description ?? '';
 
 /** Returns the environment variable for a setting: CLUSTEROS_ADMIN_SOCKET for `admin.socket`, CLUSTEROS_DATA_DIR for `dataDir`. */
 export function variableOf(name: string): string {
@@ -155,9 +157,9 @@ export async function loadConfig({ file, environment, flags }: ConfigInputs): Pr
   }
   for (const { name, value, flag } of flags)
     put(name, typeof value === 'string' ? settingFrom(name, value) : value, flag);
-  const values = settingNames.map(name => {
+  const values = Object.entries<z.ZodType>(settings).map(([name, schema]) => {
     const { value, source } = given.get(name) ?? {};
-    const result = settings[name].safeParse(value);
+    const result = schema.safeParse(value);
     if (result.success) return [name, result.data];
     const why = result.error.issues[0]?.message ?? 'not valid';
     throw usageError(`invalid value ${JSON.stringify(value)} for setting ${name} (from ${source}): ${why}`);

@@ -7,7 +7,10 @@ import {
   machineCapabilityLengthMax,
   versionQueryTimeoutMs,
 } from './limits.ts';
+import { definitions } from './registry.ts';
 import { machineIdentity } from './tailscale/enrolment.ts';
+
+type Fact = readonly [name: string, value: string | number | undefined];
 
 interface Gpu {
   readonly vendor: string;
@@ -17,20 +20,21 @@ interface Gpu {
 
 /** Returns sorted strings such as `arch=x86_64`, `cores=8`, `gpu=nvidia:NVIDIA A100-SXM4-40GB`, `gpus=2` and `kernel=6.1.0-18-amd64`. */
 export async function machineCapabilities(host: Host): Promise<string[]> {
-  const [cpuinfo, meminfo, kernel, arch, machine, link, slurm, k3s, nvidia, pci] = await Promise.all([
+  const [cpuinfo, meminfo, kernel, arch, machine, link, versions, nvidia, pci] = await Promise.all([
     fileText(host, '/proc/cpuinfo'),
     fileText(host, '/proc/meminfo'),
     fileText(host, '/proc/sys/kernel/osrelease'),
     outputOf(host, 'uname', ['-m'], versionQueryTimeoutMs),
     machineIdentity(host),
     linkKind(host),
-    slurmVersion(host),
-    outputOf(host, 'k3s', ['--version'], versionQueryTimeoutMs),
+    Promise.all(
+      definitions.map(async ({ name, software }): Promise<Fact> => [name, await software?.version(host)]),
+    ),
     gpusByDriver(host),
     gpusOnPci(host),
   ]);
   const gpus = nvidia.length > 0 ? [...nvidia, ...pci.filter(({ vendor }) => vendor !== 'nvidia')] : pci;
-  const facts: [string, string | number | undefined][] = [
+  const facts: Fact[] = [
     ['cores', cpuinfo.match(/^processor\s*:/gm)?.length],
     ['memory-mib', Math.floor(Number(/^MemTotal:\s+(\d+) kB/m.exec(meminfo)?.[1] ?? 0) / 1024)],
     ['arch', arch],
@@ -38,9 +42,8 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
     ['machine', machine],
     ['link', link],
     ['gpus', gpus.length],
-    ['slurm', slurm],
-    ['k3s', /^k3s version (v\d\S*)/m.exec(k3s)?.[1]],
-    ...gpus.map(({ vendor, model }): [string, string] => ['gpu', `${vendor}:${model}`]),
+    ...versions,
+    ...gpus.map(({ vendor, model }): Fact => ['gpu', `${vendor}:${model}`]),
   ];
   const texts = facts.flatMap(([name, value]) => {
     const cleaned = printable(String(value || ''));
@@ -61,16 +64,6 @@ async function linkKind(host: Host): Promise<'wired' | 'wireless' | undefined> {
   const facts = await host.listFolder(`/sys/class/net/${device}`);
   if (facts.some(fact => fact === 'wireless' || fact === 'phy80211')) return 'wireless';
   return facts.includes('device') ? 'wired' : undefined;
-}
-
-/** The installed SLURM version, such as `22.05.8`. */
-async function slurmVersion(host: Host): Promise<string | undefined> {
-  for (const program of ['slurmd', 'slurmctld', 'scontrol']) {
-    const text = await outputOf(host, program, ['-V'], versionQueryTimeoutMs);
-    const version = /^slurm\S* (\d+\.\S*)/m.exec(text)?.[1];
-    if (version !== undefined) return version;
-  }
-  return undefined;
 }
 
 /** The NVIDIA GPUs, with the names that their driver reports; empty if nvidia-smi is missing or fails. */

@@ -76,7 +76,7 @@ test('the volume is not changed before GlusterFS has noticed that a machine is o
 });
 
 test('a member is not removed while the other copies are incomplete', () => {
-  const home = homeIntegration({ fencingFile: '/unused', retry: {} as Retry });
+  const home = homeIntegration({ dataDir: '/unused', retry: {} as Retry });
   const harm = (reports: Readonly<Record<string, Partial<ServiceReport>>>, state: MemberState = 'alive') =>
     home.removalHarm?.(viewOf('b', { a: state }, reports), 'a') ?? '';
   assert.equal(harm({}), '');

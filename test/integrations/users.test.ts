@@ -8,7 +8,7 @@ import { usersIntegration } from '../../src/integrations/users/users.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBqz ada@laptop';
-const integration = usersIntegration('/var/lib/clusteros/accounts.json');
+const integration = usersIntegration({ configDir: '/var/lib/clusteros' });
 
 function complete(value: unknown): UserSettings {
   const settings = settingsFrom(value);

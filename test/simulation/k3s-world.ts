@@ -256,14 +256,15 @@ export class K3sWorld {
   #integration(name: string): Integration {
     const machine = [...this.k3s.machines.values()].find(each => each.name === name);
     assert.ok(machine);
-    const integration = k3sIntegration({
-      fencingFile: '/var/lib/clusteros/fencing.json',
-      markFile: '/var/lib/clusteros/k3s.json',
-      retry: attempt => attempt(),
-      counterparts: this.#counterparts(name),
-      kube: clientOn(this.k3s, machine),
-      wallMs: this.k3s.nowMs,
-    });
+    const integration = k3sIntegration(
+      {
+        dataDir: '/var/lib/clusteros',
+        retry: attempt => attempt(),
+        counterparts: this.#counterparts(name),
+        wallMs: this.k3s.nowMs,
+      },
+      clientOn(this.k3s, machine),
+    );
     this.#answering.set(name, integration);
     const roleGroups = integration.roleGroups.map(group => this.#heard(group));
     return {

@@ -2,8 +2,8 @@
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { StatusReply__Output } from '../../api/gen/clusteros/v1/StatusReply.ts';
+import type { Definition } from '../../integrations/definition.ts';
 import type { Host } from '../../integrations/host.ts';
-import { folders, isImageArchive } from '../../integrations/k3s/names.ts';
 import { hostOf, portOf } from '../address.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
@@ -95,14 +95,35 @@ export async function leaderFinding(agent: AgentInputs, waitingFor: string): Pro
   }
 }
 
-/** Checks this node's reported status for a service. munge has its own stage, because SLURM depends on it. */
-export function serviceFinding(stage: 'munge' | 'slurm' | 'k3s', own: Member__Output | undefined): Finding {
-  const service = stage === 'munge' ? 'slurm' : stage;
-  const reports = (own?.services ?? []).filter(each => each.service === service);
+/** Checks an optional integration: first each of its prerequisites, then the service itself. */
+export async function* serviceFindings(
+  host: Host,
+  { name, software }: Definition,
+  own: Member__Output | undefined,
+): AsyncGenerator<Finding> {
+  if (!software) return;
+  const { prerequisites = [] } = software;
+  const reports = (own?.services ?? []).filter(({ service }) => service === name);
+  for (const stage of prerequisites) yield stageFinding(name, stage, reports, step => step === stage);
+  const finding = stageFinding(name, name, reports, step => !prerequisites.includes(step));
+  const isRunning = finding.state === 'ok' || finding.state === 'note';
+  const warnings = (isRunning && (await software.warnings?.(host, doctorTimeoutMs))) || [];
+  const text = [finding.text, ...warnings.map(([each]) => each)].join('; ');
+  const fixes = [finding.fix, ...warnings.map(([, fix]) => fix)].filter(each => each !== '');
+  yield warnings.length === 0 ? finding : note(name, text, fixes.join('; '));
+}
+
+/** Checks this node's reports for the steps that belong to one stage of a service. */
+function stageFinding(
+  service: string,
+  stage: string,
+  reports: Member__Output['services'],
+  hasStep: (step: string) => boolean,
+): Finding {
   if (reports.length === 0) return skipped(stage, `this node has no role in ${service}`);
   const absent = reports.find(({ state }) => state === 'absent');
   if (absent) return skipped(stage, absent.detail);
-  const inStage = reports.filter(({ step }) => (step === 'munge') === (stage === 'munge'));
+  const inStage = reports.filter(({ step }) => hasStep(step));
   const failing = inStage.find(({ state }) => state === 'failing');
   if (failing) {
     // The detail has the form "problem: fix" or "problem: fix (line of a log)".
@@ -115,39 +136,9 @@ export function serviceFinding(stage: 'munge' | 'slurm' | 'k3s', own: Member__Ou
   }
   const starting = inStage.find(({ state }) => state === 'starting');
   if (starting) return note(stage, `${starting.role}: ${starting.detail || 'starting'}`);
-  if (stage === 'munge') return ok(stage, 'munge is running');
+  if (stage !== service) return ok(stage, `${stage} is running`);
   const warned = inStage.find(({ reason }) => reason !== '');
   return warned
     ? note(stage, `${warned.role}: ${warned.detail}`)
     : ok(stage, reports.map(({ role, state }) => `${role} ${state}`).join(', '));
-}
-
-/**
- * Checks k3s, including its requirements for air-gapped operation. Reports missing images or a missing default route only as a note,
- * because k3s runs without them until a pod needs them.
- */
-export async function kubernetesFinding(host: Host, own: Member__Output | undefined): Promise<Finding> {
-  const finding = serviceFinding('k3s', own);
-  if (finding.state !== 'ok' && finding.state !== 'note') return finding;
-  const lacks: [text: string, fix: string][] = [];
-  const options = { timeoutMs: doctorTimeoutMs };
-  const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], options);
-  // A line that does not begin with "default" is a route that rejects packets.
-  if (exitCode === 0 && !/^default/m.test(stdout))
-    lacks.push([
-      'no default route, so service addresses may be unreachable',
-      'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
-    ]);
-  const images = await host.listFolder(folders.images).catch(() => []);
-  // k3s imports image archives automatically, and registries.yaml may name a private registry.
-  const registries = await host.readFile(`${folders.etc}/registries.yaml`).catch(() => undefined);
-  if (!images.some(isImageArchive) && registries === undefined)
-    lacks.push([
-      `no container images in ${folders.images}, so k3s will download them`,
-      `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${folders.images}`,
-    ]);
-  if (lacks.length === 0) return finding;
-  const text = [finding.text, ...lacks.map(([lack]) => lack)].join('; ');
-  const fixes = [finding.fix, ...lacks.map(([, fix]) => fix)].filter(each => each !== '');
-  return note('k3s', text, fixes.join('; '));
 }

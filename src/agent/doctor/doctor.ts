@@ -2,16 +2,16 @@
 // works without a running agent.
 
 import { AdminError } from '../../api/admin-client.ts';
+import { definitions } from '../../integrations/registry.ts';
 import { addressOf } from '../address.ts';
 import { peerPort } from '../limits.ts';
 import {
   type AgentInputs,
   agentFinding,
-  kubernetesFinding,
   leaderFinding,
   peersFinding,
   portFinding,
-  serviceFinding,
+  serviceFindings,
 } from './cluster-checks.ts';
 import type { Finding } from './finding.ts';
 import {
@@ -47,9 +47,7 @@ async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator
     yield peersFinding(status, members);
     yield await leaderFinding(agent, status.waitingFor);
     const own = members.find(({ id }) => id === status.id);
-    yield serviceFinding('munge', own);
-    yield serviceFinding('slurm', own);
-    yield await kubernetesFinding(machine.host, own);
+    for (const definition of definitions) yield* serviceFindings(machine.host, definition, own);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;
     // Another program on the agent's port prevents the agent from starting, so check the port first. Skip this check if the agent is hung,

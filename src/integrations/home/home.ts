@@ -1,9 +1,10 @@
 // The home integration: gives all members the same home folders, from an NFS server or from copies on three members.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
+import type { Context, Definition } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, SettingsChecker } from '../integration.ts';
-import { type Retry, reconcile } from '../reconciler.ts';
+import { reconcile } from '../reconciler.ts';
 import { serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
 import { filesToHeal } from './gluster.ts';
@@ -15,14 +16,10 @@ import { noStorage, service, settingsFrom, settingsIn } from './settings.ts';
 import { evidenceOn, storageReconciler } from './storage.ts';
 import { systemctl } from './systemctl.ts';
 
-export interface HomeOptions {
-  /** File with the fencing tokens that this node has accepted. Its folder must exist. */
-  readonly fencingFile: string;
-  readonly retry: Retry;
-}
+export const home: Definition = { name: service, create: homeIntegration };
 
-export function homeIntegration({ fencingFile, retry }: HomeOptions): Integration {
-  const fence = fenceIn(fencingFile);
+export function homeIntegration({ dataDir, retry }: Pick<Context, 'dataDir' | 'retry'>): Integration {
+  const fence = fenceIn(`${dataDir}/fencing-home.json`);
   let last: ServiceReport | undefined;
   return {
     name: service,

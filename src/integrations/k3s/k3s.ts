@@ -1,8 +1,7 @@
 // The Kubernetes integration: wires up its components and handles requests from other members.
-import type { Counterparts } from '../counterparts.ts';
+import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Integration } from '../integration.ts';
-import type { Retry } from '../reconciler.ts';
 import type { ServiceCommands } from '../service-commands.ts';
 import { type Workload, workloadQuestion } from '../workload.ts';
 import type { Kube } from './api/kube-client.ts';
@@ -18,20 +17,6 @@ import { NodeRoles } from './node-roles.ts';
 import { calleesOf, operatorAnswer } from './operator-requests.ts';
 import { holdersOf } from './view.ts';
 
-export interface K3sOptions {
-  /** File that stores the fencing tokens for the latest role assignments. Its folder must exist. */
-  readonly fencingFile: string;
-  /** File that stores this machine's installation record. Its folder must exist. */
-  readonly markFile: string;
-  readonly retry: Retry;
-  /** Sends requests to this integration on any node, including this one. */
-  readonly counterparts: Counterparts;
-  /** Client for the Kubernetes API on this machine. */
-  readonly kube: Kube;
-  /** Wall clock. */
-  readonly wallMs: () => number;
-}
-
 const commands: ServiceCommands = {
   idleReason,
   forgetHarm,
@@ -45,9 +30,14 @@ const commands: ServiceCommands = {
   },
 };
 
-export function k3sIntegration(options: K3sOptions): Integration {
-  const { fencingFile, markFile, retry, counterparts, kube, wallMs } = options;
-  const fence = fenceIn(fencingFile);
+/** @param kube client for the Kubernetes API on this machine */
+export function k3sIntegration(
+  { dataDir, retry, counterparts, wallMs }: Pick<Context, 'dataDir' | 'retry' | 'counterparts' | 'wallMs'>,
+  kube: Kube,
+): Integration {
+  // Stores this machine's installation record.
+  const markFile = `${dataDir}/k3s.json`;
+  const fence = fenceIn(`${dataDir}/fencing-k3s.json`);
   const coordinator = new Coordinator(kube, fence, wallMs);
   const nodeRoles = new NodeRoles({ counterparts, markFile, restarts: new Restarts() }, kube, fence, retry);
   return {

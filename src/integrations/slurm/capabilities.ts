@@ -1,6 +1,7 @@
-// Detects which SLURM roles this machine supports.
+// Detects which SLURM roles this machine supports, and which SLURM version it has.
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
+import { versionQueryTimeoutMs } from '../limits.ts';
 import { hasSystemd } from '../systemd.ts';
 
 /**
@@ -22,4 +23,14 @@ export async function slurmCapabilities(host: Host): Promise<string[]> {
 async function canConfine(host: Host): Promise<boolean> {
   const controllers = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).trim().split(' ');
   return (await hasSystemd(host)) && ['cpuset', 'cpu', 'memory'].every(each => controllers.includes(each));
+}
+
+/** The installed SLURM version, such as `22.05.8`. */
+export async function slurmVersion(host: Host): Promise<string | undefined> {
+  for (const program of ['slurmd', 'slurmctld', 'scontrol']) {
+    const { exitCode, stdout } = await host.run(program, ['-V'], { timeoutMs: versionQueryTimeoutMs });
+    const version = /^slurm\S* (\d+\.\S*)/m.exec(stdout)?.[1];
+    if (exitCode === 0 && version !== undefined) return version;
+  }
+  return undefined;
 }

@@ -11,12 +11,6 @@ const parts: Readonly<Record<string, readonly string[]>> = {
   accounting: ['database', 'slurmdbd'],
 };
 export const partsOf = (role: string): readonly string[] => parts[role] ?? [];
-/** Standby nodes copy the controller's state folder, except for the heartbeat file and any files that slurmctld is still writing. */
-export const copiedState = {
-  service,
-  role: 'controller',
-  rules: { excluded: (name: string) => name.endsWith('.new') || name === 'heartbeat', formerSuffix: '.old' },
-} as const;
 export const controllerPort = 6817;
 export const workerPort = 6818;
 export const accountingPort = 6819;

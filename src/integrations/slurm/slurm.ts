@@ -1,11 +1,10 @@
 // Assembles the SLURM integration from its components.
-import type { Assignment, ClusterView, ServiceRecord, ServiceReport } from '../cluster-view.ts';
-import type { Copies } from '../copies.ts';
-import type { Counterparts } from '../counterparts.ts';
+import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
+import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, RoleGroup } from '../integration.ts';
-import { maintain, type Reconciler, type Retry, reconcile } from '../reconciler.ts';
+import { maintain, type Reconciler, reconcile } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import type { MaintenanceStep, Step } from '../step.ts';
@@ -41,17 +40,11 @@ import { decideSlurm } from './plan/decide.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
-export interface SlurmOptions {
+export interface SlurmOptions extends Pick<Context, 'retry' | 'copies' | 'counterparts' | 'record'> {
   /** File with the fencing tokens that this node has accepted. Its folder must exist. */
   readonly fencingFile: string;
-  readonly retry: Retry;
-  /** Copies the controller's state folder (StateSaveLocation) between the nodes that can be the controller. */
-  readonly copies: Copies;
-  /** Sends requests to the SLURM integration on other nodes. */
-  readonly counterparts: Counterparts;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
-  readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
   /** Whether a new cluster records jobs for sacct(1) by default. */
   readonly startsAccounting?: boolean;
 }

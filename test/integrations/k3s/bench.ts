@@ -68,20 +68,21 @@ export class K3sBench {
 
   #agentOn(machine: MemoryMachine, id: string): InOnePass {
     return inOnePass(
-      k3sIntegration({
-        fencingFile: '/var/lib/clusteros/fencing.json',
-        markFile,
-        retry: attempt => attempt(),
-        counterparts: {
-          ask: async (peer, question) => {
-            const asked = this.nodes.find(each => each.id === peer.id);
-            if (!asked?.k3s.answer || asked.state === 'dead') return undefined;
-            return asked.k3s.answer(asked.machine.host, question, id).catch(() => undefined);
+      k3sIntegration(
+        {
+          dataDir: '/var/lib/clusteros',
+          retry: attempt => attempt(),
+          counterparts: {
+            ask: async (peer, question) => {
+              const asked = this.nodes.find(each => each.id === peer.id);
+              if (!asked?.k3s.answer || asked.state === 'dead') return undefined;
+              return asked.k3s.answer(asked.machine.host, question, id).catch(() => undefined);
+            },
           },
+          wallMs: () => this.wallMs,
         },
-        kube: clientOn(this.k3s, machine),
-        wallMs: () => this.wallMs,
-      }),
+        clientOn(this.k3s, machine),
+      ),
     );
   }
 

@@ -1,0 +1,42 @@
+// Declares the Kubernetes integration to the agent.
+import type { Definition, Warning } from '../definition.ts';
+import type { Host } from '../host.ts';
+import { versionQueryTimeoutMs } from '../limits.ts';
+import { kubeClient } from './api/kube-client.ts';
+import { k3sIntegration } from './k3s.ts';
+import { folders, isImageArchive, service } from './names.ts';
+
+export const k3s: Definition = {
+  name: service,
+  software: {
+    aboutEnabled: '`auto` uses `/usr/local/bin/k3s` if it exists.',
+    notInstalled: 'no usable k3s binary was found: copy the k3s binary to /usr/local/bin',
+    async version(host) {
+      const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
+      return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
+    },
+    warnings: airGapWarnings,
+  },
+  create: context => k3sIntegration(context, kubeClient()),
+};
+
+/** Checks the requirements for air-gapped operation. k3s runs without images or a default route until a pod needs them. */
+async function airGapWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
+  const warnings: Warning[] = [];
+  const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], { timeoutMs });
+  // A line that does not begin with "default" is a route that rejects packets.
+  if (exitCode === 0 && !/^default/m.test(stdout))
+    warnings.push([
+      'no default route, so service addresses may be unreachable',
+      'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
+    ]);
+  const images = await host.listFolder(folders.images).catch(() => []);
+  // k3s imports image archives automatically, and registries.yaml may name a private registry.
+  const registries = await host.readFile(`${folders.etc}/registries.yaml`).catch(() => undefined);
+  if (!images.some(isImageArchive) && registries === undefined)
+    warnings.push([
+      `no container images in ${folders.images}, so k3s will download them`,
+      `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${folders.images}`,
+    ]);
+  return warnings;
+}

@@ -1,0 +1,32 @@
+// Declares the SLURM integration to the agent.
+import type { Definition } from '../definition.ts';
+import { slurmVersion } from './capabilities.ts';
+import { service } from './names.ts';
+import { slurmIntegration } from './slurm.ts';
+
+export const slurm: Definition = {
+  name: service,
+  software: {
+    aboutEnabled: '`auto` uses SLURM if it is installed.',
+    notInstalled: 'slurmctld and slurmd are not installed: run "apt-get install slurm-wlm munge"',
+    prerequisites: ['munge'],
+    version: slurmVersion,
+  },
+  flags: {
+    accounting:
+      'Enable job accounting when SLURM starts for the first time, if `slurmdbd` and MariaDB are installed.',
+  },
+  copiedState: {
+    role: 'controller',
+    title: 'the SLURM queue',
+    // Do not copy the heartbeat file, or files that slurmctld is still writing.
+    rules: { excluded: name => name.endsWith('.new') || name === 'heartbeat', formerSuffix: '.old' },
+  },
+  create: context =>
+    slurmIntegration({
+      ...context,
+      fencingFile: `${context.dataDir}/fencing.json`,
+      takenFile: `${context.dataDir}/slurm-taken`,
+      startsAccounting: context.flag('accounting'),
+    }),
+};
