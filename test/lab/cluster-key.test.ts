@@ -154,6 +154,7 @@ test('secrets do not appear in logs, arguments, environment variables, the repli
     [
       ['backup', '-'],
       ['events', '-o', 'json'],
+      ['events', '--local', '-o', 'json'],
       ['members', '-o', 'json'],
       ['status', '-o', 'json'],
       ['doctor'],
@@ -166,7 +167,7 @@ test('secrets do not appear in logs, arguments, environment variables, the repli
   for (const each of cluster.hosts) {
     // grep reads the secrets from a file, because it would otherwise find them in its own arguments.
     each.writeFile('/run/canaries', canaries.join('\n'), { mode: 0o600 });
-    const own = ['cluster.key', 'cluster.keys', 'next-cluster-keys'].map(name => `! -name ${name}`).join(' ');
+    const own = ['cluster.key', 'cluster.keys'].map(name => `! -name ${name}`).join(' ');
     const found = await each.run(
       [
         'bash',

@@ -98,14 +98,16 @@ test('k3s tokens do not appear in arguments, logs, member records, or files that
     // grep reads the tokens from a file, because it would otherwise find them in its own arguments.
     host.writeFile('/run/canaries', canaries.join('\n'), { mode: 0o600 });
     const search = (script: string) => host.run(['bash', '-c', script], { timeoutMs: 30_000 });
-    const places = '/var/log/*.log /var/log/clusteros/* /var/lib/clusteros/table/*';
-    const reported = await search(
-      `cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ ${places} 2>/dev/null | grep --text --count --file /run/canaries`,
+    // Errors are expected here, because processes may exit during the search.
+    const passed = await search(
+      'cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | grep --text --count --file /run/canaries',
     );
-    assert.equal(
-      reported.stdout.trim(),
-      '0',
-      `a token appears in a log, an argument or the member table on ${host.name}`,
+    assert.equal(passed.stdout.trim(), '0', `a token appears in an argument or a variable on ${host.name}`);
+    const places = '/var/log/*.log /var/log/clusteros/* /var/lib/clusteros/members/*';
+    assert.deepEqual(
+      await search(`grep --recursive --files-with-matches --file /run/canaries ${places}`),
+      { exitCode: 1, stdout: '', stderr: '' },
+      `a token appears in a log or the member table on ${host.name}, or one of them is missing`,
     );
     const open = await search(
       'find /etc/rancher /var/lib/rancher /var/lib/clusteros /run/clusteros -type f -perm /077 -exec grep --files-with-matches --file /run/canaries {} +',

@@ -33,10 +33,11 @@ function onDisk(title: string, work: (disk: LoopDisk) => Promise<void>, sizeMib?
 
 const modeOf = (path: string) => (lstatSync(path).mode & 0o7777).toString(8);
 const tableOf = (disk: LoopDisk) => execFileSync('sgdisk', ['--print', disk.path], { encoding: 'utf8' });
+/** Returns the mounts of the disk, and the mounts on the installer's own mount points. */
 const mountsOf = (disk: LoopDisk) =>
   readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')
-    .filter(line => line.includes(disk.path) || line.includes('cluster-os-install'));
+    .filter(line => line.includes(disk.path) || / \/mnt\/(system|disk)[ /]/.test(line));
 
 /** Checks that the disk contains the complete system, without identities. */
 function assertInstalled(disk: LoopDisk): void {
