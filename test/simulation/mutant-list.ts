@@ -4,19 +4,13 @@
 export interface Mutant {
   readonly name: string;
   readonly file: string;
+  /** Code to replace, written as if it were on one line: without trailing commas or comments. */
   readonly from: string;
   readonly to: string;
   /** Name of a scenario, or file name of an interaction script. */
   readonly caughtBy: string;
   /** Invariant that the failure must name. Without it, any failure counts as detection. */
   readonly saying?: string;
-}
-
-/** Finds the places in `text` that match `from`, ignoring white space. */
-export function placesOf(text: string, from: string): readonly RegExpExecArray[] {
-  const tokens = from.match(/[\w$]+|[^\s\w$]/g) ?? [];
-  const pattern = tokens.map(token => token.replace(/[^\w]/g, '\\$&')).join('\\s*');
-  return [...text.matchAll(new RegExp(pattern, 'g'))];
 }
 
 const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
@@ -30,8 +24,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'a candidate requests votes before its own vote is saved',
       caughtBy: 'S3',
-      from: 'this.#votedFor = votedFor;\n  }\n\n  /** Votes for',
-      to: "this.#votedFor = votedFor;\n    if (votedFor !== '') this.#savedVote = this.#vote;\n  }\n\n  /** Votes for",
+      from: 'this.term = term; this.#votedFor = votedFor;',
+      to: "this.term = term; this.#votedFor = votedFor; if (votedFor !== '') this.#savedVote = this.#vote;",
     },
     {
       name: 'a node votes twice in a term',
@@ -327,8 +321,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'k3s: the marker file is written after k3s has started',
       caughtBy: 'S60d',
-      from: "await writeMark(host, markFile, {\n          clusterId: view.clusterId,\n          kind: 'server',\n          token: assignment.token,\n          startedWith,\n          recovered: mark?.recovered,\n        });\n        restarts.started(life);\n        await startK3s(host, 'server');",
-      to: "restarts.started(life);\n        await startK3s(host, 'server');\n        await writeMark(host, markFile, {\n          clusterId: view.clusterId,\n          kind: 'server',\n          token: assignment.token,\n          startedWith,\n          recovered: mark?.recovered,\n        });",
+      from: "await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered }); restarts.started(life); await startK3s(host, 'server');",
+      to: "restarts.started(life); await startK3s(host, 'server'); await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered });",
     },
   ],
   'src/integrations/k3s/datastore/release-role.ts': [

@@ -7,7 +7,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { mutants, placesOf } from './mutant-list.ts';
+import { mutants } from './mutant-list.ts';
+import { placesOf, unwrap } from './mutant-places.ts';
 
 const root = new URL('../..', import.meta.url).pathname;
 const words = process.argv.slice(2);
@@ -48,6 +49,7 @@ for (const mutant of chosen) {
     for (const part of ['src', 'test', 'proto', 'package.json', 'tsconfig.json'])
       cpSync(join(root, part), join(copy, part), { recursive: true });
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
+    unwrap(copy, [mutant.file]);
     const path = join(copy, mutant.file);
     const text = readFileSync(path, 'utf8');
     const [place] = placesOf(text, mutant.from);
