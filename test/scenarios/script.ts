@@ -43,35 +43,18 @@ export class Script {
       case 'campaign':
         this.#campaign(name);
         break;
-      case 'elect': {
-        // Elects a node without printing each message.
-        this.#campaign(name);
-        this.#deliver([]);
-        const { role, term } = this.#node(name).raft;
-        this.#lines = [`${name} is ${role} in term ${term}`];
+      case 'elect':
+        this.#elect(name);
         break;
-      }
       case 'deliver':
         this.#deliver(words);
         break;
       case 'step':
         this.#step(words);
         break;
-      case 'says': {
-        // "says b a 3" sends an acknowledgement of the entries up to 3 from b to a, as if b had received only some of a's entries.
-        const [, to = '', matchIndex] = words;
-        const { term } = this.#node(to).raft;
-        const reply = {
-          kind: 'append-reply',
-          clusterId,
-          term,
-          success: true,
-          conflictIndex: 0,
-          round: 0,
-        } as const;
-        this.#queue.push({ from: name, to, message: { ...reply, matchIndex: Number(matchIndex) } });
+      case 'says':
+        this.#acknowledge(words);
         break;
-      }
       case 'drop':
         this.#queue = this.#queue.filter(flight => !matches(flight, words));
         break;
@@ -139,6 +122,28 @@ export class Script {
     const { raft } = this.#node(id);
     this.#nowMs = Math.max(this.#nowMs, raft.nextWakeMs());
     this.#on(id, each => each.tick(this.#nowMs));
+  }
+
+  /** Elects a node without printing each message. */
+  #elect(id: string): void {
+    this.#campaign(id);
+    this.#deliver([]);
+    const { role, term } = this.#node(id).raft;
+    this.#lines = [`${id} is ${role} in term ${term}`];
+  }
+
+  /** "says b a 3" sends an acknowledgement of the entries up to 3 from b to a, as if b had received only some of a's entries. */
+  #acknowledge([from = '', to = '', matchIndex]: readonly string[]): void {
+    const { term } = this.#node(to).raft;
+    const reply = {
+      kind: 'append-reply',
+      clusterId,
+      term,
+      success: true,
+      conflictIndex: 0,
+      round: 0,
+    } as const;
+    this.#queue.push({ from, to, message: { ...reply, matchIndex: Number(matchIndex) } });
   }
 
   #restart(id: string): void {

@@ -1,8 +1,9 @@
 // Steps that many scenarios share: form a cluster, write to it, and wait until every node has the result.
 import assert from 'node:assert/strict';
 import type { Command } from '../../src/election/command.ts';
+import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
-import { type Machine, World, type WorldOptions } from './world.ts';
+import { World, type WorldOptions } from './world.ts';
 
 const formLimitMs = 20_000;
 

@@ -16,7 +16,8 @@ import {
   write,
   writeThrough,
 } from './acts.ts';
-import type { Machine, World } from './world.ts';
+import type { Machine } from './machine.ts';
+import type { World } from './world.ts';
 
 inCluster('S26: an agent exits when a write to its log fails', 3, 40, async world => {
   const former = leaderOf(world);

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { inCluster } from './acts.ts';
 import { type Operation, whyNotLinearizable } from './linearizable.ts';
+import type { Machine } from './machine.ts';
 import { RegisterClient } from './register-client.ts';
-import type { Machine, World } from './world.ts';
+import type { World } from './world.ts';
 
 inCluster('I10: the history of reads and writes is linearizable', 5, 8, async world => {
   const writers = ['a', 'b', 'c'].map(name => new RegisterClient(name, world, 0.6));

@@ -15,16 +15,26 @@ export interface Target {
   readonly last: number;
 }
 
-export function hostileMessage(
+export function hostileMessage(random: () => number, target: Target): PeerMessage {
+  const values = boundaryValues(random, target);
+  return random() < 0.8
+    ? { layer: 'election', message: electionMessage(values, target) }
+    : { layer: 'membership', message: membershipMessage(values, random) };
+}
+
+type BoundaryValues = ReturnType<typeof boundaryValues>;
+
+/** Returns functions that choose random values for the fields of a message. */
+function boundaryValues(
   random: () => number,
   { self, leader, term: present, clusterId, nodes, last }: Target,
-): PeerMessage {
+) {
   const pick = <Value>(...values: readonly Value[]) => values[Math.floor(random() * values.length)] as Value;
   const term = () => pick(0, 1, present - 1, present, present + 1, 2 ** 31, Number.MAX_SAFE_INTEGER);
   const index = () => pick(0, 1, last - 1, last, last + 1, last + 1000, Number.MAX_SAFE_INTEGER);
   const flag = () => random() < 0.5;
   const id = () => pick(self, leader || self, ...nodes);
-  const envelope = () => ({ clusterId: clusterId, term: term() });
+  const envelope = () => ({ clusterId, term: term() });
   const entries = (after: number) =>
     Array.from({ length: Math.floor(random() * 3) }, (_, at) => ({
       index: after + 1 + at,
@@ -43,6 +53,11 @@ export function hostileMessage(
     const prevLogIndex = index();
     return { prevLogIndex, prevLogTerm: term(), entries: entries(prevLogIndex), commitIndex: index() };
   };
+  return { pick, term, index, flag, id, envelope, snapshot, appended };
+}
+
+function electionMessage(values: BoundaryValues, { clusterId }: Target): ElectionMessage {
+  const { pick, term, index, flag, id, envelope, snapshot, appended } = values;
   const kinds: {
     readonly [Kind in ElectionMessage['kind']]: () => Extract<ElectionMessage, { kind: Kind }>;
   } = {
@@ -84,22 +99,29 @@ export function hostileMessage(
     }),
     'snapshot-request': () => ({
       kind: 'snapshot-request',
-      clusterId: clusterId,
+      clusterId,
       ...snapshot(),
       offset: index(),
     }),
     'snapshot-chunk': () => ({
       kind: 'snapshot-chunk',
-      clusterId: clusterId,
+      clusterId,
       ...snapshot(),
       offset: pick(0, 1, 65_536),
       data: new Uint8Array(pick(0, 1, 100)),
     }),
     'commit-notice': () => ({ kind: 'commit-notice', ...envelope(), commitIndex: index(), leader: id() }),
-    'fetch-request': () => ({ kind: 'fetch-request', clusterId: clusterId, nextIndex: index() }),
-    'fetch-reply': () => ({ kind: 'fetch-reply', clusterId: clusterId, ...appended() }),
+    'fetch-request': () => ({ kind: 'fetch-request', clusterId, nextIndex: index() }),
+    'fetch-reply': () => ({ kind: 'fetch-reply', clusterId, ...appended() }),
   };
-  const membership: readonly (() => MembershipMessage)[] = [
+  return pick(...Object.values(kinds))();
+}
+
+function membershipMessage(
+  { pick, index, flag, id }: BoundaryValues,
+  random: () => number,
+): MembershipMessage {
+  const kinds: readonly (() => MembershipMessage)[] = [
     () => ({
       kind: 'ping',
       seq: index(),
@@ -115,7 +137,5 @@ export function hostileMessage(
     () => ({ kind: 'records', records: [], buckets: Array.from({ length: pick(0, 1, 32, 200) }, index) }),
     () => ({ kind: 'duplicate-identity', epoch: index(), address: '100.64.9.9:7443' }),
   ];
-  return random() < 0.8
-    ? ({ layer: 'election', message: pick(...Object.values(kinds))() } as const)
-    : ({ layer: 'membership', message: pick(...membership)() } as const);
+  return pick(...kinds)();
 }

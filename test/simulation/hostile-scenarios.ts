@@ -5,7 +5,8 @@ import { admissionBurst } from '../../src/election/limits.ts';
 import { carried, claimOf } from '../membership/records.ts';
 import { decideThrough, haveVoters, inCluster } from './acts.ts';
 import { hostileMessage } from './hostile-messages.ts';
-import type { Machine, World } from './world.ts';
+import type { Machine } from './machine.ts';
+import type { World } from './world.ts';
 
 const attackerId = 'ba'.repeat(16);
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { folders } from '../../src/integrations/k3s/names.ts';
 import { decideThrough, leaderOf } from './acts.ts';
 import { K3sWorld } from './k3s-world.ts';
+import type { Machine } from './machine.ts';
 import { type Finished, scenario } from './scenario.ts';
-import type { Machine } from './world.ts';
 
 scenario('S60: a Kubernetes cluster grows from one machine to five', 20, async seed => {
   const { world } = await grown(new K3sWorld(seed, 1));

@@ -11,7 +11,8 @@ import { clientOn } from '../integrations/k3s/memory-kube.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { MemoryK3s, type MemoryMachine } from '../integrations/memory-k3s.ts';
 import { leaderOf } from './acts.ts';
-import { type Machine, World } from './world.ts';
+import type { Machine } from './machine.ts';
+import { World } from './world.ts';
 
 /** Duration of a command or a file write. */
 const effectMs = 5;

@@ -19,8 +19,8 @@ import {
   writeThrough,
 } from './acts.ts';
 import { afterSave } from './disk.ts';
+import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
-import type { Machine } from './world.ts';
 
 inCluster('S33: a removed voter that boots again learns this and exits', 4, 25, async world => {
   await world.run(2000);

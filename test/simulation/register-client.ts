@@ -2,7 +2,8 @@
 // and its value is the last role that was assigned for this service.
 import type { Agent } from '../../src/agent/agent.ts';
 import type { Operation } from './linearizable.ts';
-import type { Machine, World } from './world.ts';
+import type { Machine } from './machine.ts';
+import type { World } from './world.ts';
 
 export const registers = ['x', 'y'] as const;
 

@@ -6,8 +6,9 @@ import type { MemberRecord } from '../../src/membership/member.ts';
 import { CopyWorld, MemoryCopies } from '../integrations/memory-copies.ts';
 import { MemoryHost, SlurmWorld } from '../integrations/memory-host.ts';
 import { allAdmitted, clusterIdOf, decideThrough, leaderOf } from './acts.ts';
+import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
-import { type Machine, World } from './world.ts';
+import { World } from './world.ts';
 
 /** Defines a scenario with `nodes` machines, on which munge and SLURM are installed but not running. */
 function withSlurm(

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { identityFrom } from '../../src/agent/identity/identity.ts';
-import type { TransportEvent } from '../../src/agent/runtime/environment.ts';
+import type { Environment, TransportEvent } from '../../src/agent/runtime/environment.ts';
 import type { CarriedRecord, MemberDescription } from '../../src/membership/member.ts';
 import { Membership } from '../../src/membership/membership.ts';
-import type { MembershipInput, MembershipMessage } from '../../src/membership/messages.ts';
+import type { MembershipEffect, MembershipInput, MembershipMessage } from '../../src/membership/messages.ts';
 import { type SavedRecord, savedFrom } from '../../src/membership/table-store.ts';
 import { VirtualNetwork } from './network.ts';
 import { randomFrom } from './random.ts';
@@ -106,42 +106,7 @@ export class Swarm implements Finished {
     };
     const step = (input: MembershipInput): void => {
       if (cell.core !== core) return;
-      for (const effect of core.step(input, this.timeline.nowMs)) {
-        switch (effect.kind) {
-          case 'send':
-            cell.messages += 1;
-            cell.bytes += framingBytes + bytesOf(effect.message);
-            transport.send(effect.to, { layer: 'membership', message: effect.message });
-            break;
-          case 'dial':
-            transport.dial(effect.address);
-            break;
-          case 'tcp-probe':
-            transport.probeTcp(effect.address);
-            break;
-          case 'disconnect':
-            transport.disconnect(effect.id);
-            break;
-          case 'save':
-            for (const record of effect.records) cell.disk.set(record.id, savedFrom(record));
-            break;
-          case 'forget':
-            cell.disk.delete(effect.id);
-            break;
-          case 'changed': {
-            const { before, after } = effect;
-            if (before?.state === after.state) break;
-            this.events.push({
-              nowMs: this.timeline.nowMs,
-              on: cell.name,
-              event: after.state,
-              member: after.id,
-              message: after.name,
-            });
-            break;
-          }
-        }
-      }
+      for (const effect of core.step(input, this.timeline.nowMs)) this.#perform(effect, cell, transport);
       cell.streamsMax = Math.max(cell.streamsMax, core.connected().size);
       cancel();
       // Like the agent's timers, wait for a whole number of milliseconds, and for at least one.
@@ -149,30 +114,50 @@ export class Swarm implements Finished {
       cancel = this.timeline.after(delayMs, () => step({ kind: 'tick' }));
     };
     const onEvent = (event: TransportEvent): void => {
-      switch (event.kind) {
-        case 'message':
-          if (event.message.layer === 'membership')
-            step({ kind: 'message', from: event.from, message: event.message.message });
-          break;
-        case 'unreachable':
-          step({ kind: 'unreachable', address: event.address, refused: event.reason === 'refused' });
-          break;
-        case 'up':
-        case 'down':
-        case 'tcp-probed':
-        case 'own-address':
-          step(event);
-          break;
-        case 'duplicate-identity':
-        case 'outdated':
-        case 'turned-away':
-          break;
-      }
+      const input = inputFrom(event);
+      if (input) step(input);
     };
     cell.tell = step;
     const greeting = { epoch: cell.epoch, boot: '', name: cell.name, address: cell.address };
     void transport.open(greeting, onEvent);
     step({ kind: 'candidates', addresses: peers });
+  }
+
+  #perform(effect: MembershipEffect, cell: Cell, transport: Environment['transport']): void {
+    switch (effect.kind) {
+      case 'send':
+        cell.messages += 1;
+        cell.bytes += framingBytes + bytesOf(effect.message);
+        transport.send(effect.to, { layer: 'membership', message: effect.message });
+        break;
+      case 'dial':
+        transport.dial(effect.address);
+        break;
+      case 'tcp-probe':
+        transport.probeTcp(effect.address);
+        break;
+      case 'disconnect':
+        transport.disconnect(effect.id);
+        break;
+      case 'save':
+        for (const record of effect.records) cell.disk.set(record.id, savedFrom(record));
+        break;
+      case 'forget':
+        cell.disk.delete(effect.id);
+        break;
+      case 'changed': {
+        const { before, after } = effect;
+        if (before?.state === after.state) break;
+        this.events.push({
+          nowMs: this.timeline.nowMs,
+          on: cell.name,
+          event: after.state,
+          member: after.id,
+          message: after.name,
+        });
+        break;
+      }
+    }
   }
 
   /** Advances time by `durationMs`. */
@@ -231,6 +216,26 @@ export class Swarm implements Finished {
 
   streams(): readonly number[] {
     return this.running().map(({ core }) => core?.connected().size ?? 0);
+  }
+}
+
+/** Returns the core's input for an event; undefined if the event does not concern the core. */
+function inputFrom(event: TransportEvent): MembershipInput | undefined {
+  switch (event.kind) {
+    case 'message':
+      if (event.message.layer !== 'membership') return undefined;
+      return { kind: 'message', from: event.from, message: event.message.message };
+    case 'unreachable':
+      return { kind: 'unreachable', address: event.address, refused: event.reason === 'refused' };
+    case 'up':
+    case 'down':
+    case 'tcp-probed':
+    case 'own-address':
+      return event;
+    case 'duplicate-identity':
+    case 'outdated':
+    case 'turned-away':
+      return undefined;
   }
 }
 

@@ -7,17 +7,15 @@ import { Cores } from '../../src/agent/cores.ts';
 import { identityFrom } from '../../src/agent/identity/identity.ts';
 import { sealerFrom } from '../../src/agent/identity/sealing.ts';
 import type { AgentOptions } from '../../src/agent/runtime/context.ts';
-import type { Environment } from '../../src/agent/runtime/environment.ts';
 import type { ClusterEvent } from '../../src/agent/runtime/event-log.ts';
 import type { FoundingPolicy } from '../../src/election/bootstrap.ts';
 import type { Host } from '../../src/integrations/host.ts';
 import type { Integration } from '../../src/integrations/integration.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
-import { Checkers, type Watched } from './checkers.ts';
+import { Checkers } from './checkers.ts';
 import { VirtualDisk } from './disk.ts';
+import { environmentOf, Machine } from './machine.ts';
 import { VirtualNetwork } from './network.ts';
 import { randomFrom } from './random.ts';
-import { sealOf } from './seal.ts';
 import { Timeline } from './timeline.ts';
 
 export interface WorldOptions {
@@ -28,50 +26,6 @@ export interface WorldOptions {
   readonly integrations?: (name: string) => readonly Integration[];
   /** Creates the host of a machine, which continues to run when the agent crashes. */
   readonly host?: (name: string, ip: string) => Host;
-}
-
-export class Machine implements Watched {
-  readonly id: string;
-  readonly name: string;
-  address: string;
-  /** The cluster key. Machines with different keys refuse each other. */
-  key = 'the cluster key';
-  epoch = 0;
-  readonly disk: VirtualDisk;
-  readonly host: Host | undefined;
-  agent: Agent | undefined;
-  /** The error with which the last agent process exited; undefined if it is running or was stopped. */
-  fatal: unknown;
-  /** Latest cluster version that the agent supports; default: the current version. */
-  level: number | undefined;
-  /** Difference between the machine's wall clock and the correct time. */
-  wallOffsetMs = 0;
-  /** Configured peer addresses; default: the addresses of all other machines. */
-  peers: readonly string[] | undefined;
-  crash: () => void = () => {};
-  /** Timers and events that wait while the process is frozen; undefined while it runs. */
-  backlog: { readonly timers: (() => void)[]; readonly events: (() => void)[] } | undefined;
-
-  constructor(id: string, name: string, address: string, disk: VirtualDisk, host: Host | undefined) {
-    this.id = id;
-    this.name = name;
-    this.address = address;
-    this.disk = disk;
-    this.host = host;
-  }
-
-  /** True while the node believes that it is the leader. */
-  get leads(): boolean {
-    return this.agent?.leadership.role === 'leader';
-  }
-  /** The current term, as far as the node knows; undefined while the node is off. */
-  get term(): number | undefined {
-    return this.agent?.leadership.term;
-  }
-  /** The voters, as far as the node knows; empty while the node is off. */
-  get voters(): readonly string[] {
-    return this.agent?.configuration.voters ?? [];
-  }
 }
 
 export class World {
@@ -136,38 +90,7 @@ export class World {
       id => machine.agent?.isRemoved(id) ?? false,
     );
     machine.backlog = undefined;
-    const environment: Environment = {
-      nowMs: () => this.timeline.nowMs,
-      wallMs: () => 1_700_000_000_000 + Math.floor(this.timeline.nowMs) + machine.wallOffsetMs,
-      random: this.random,
-      secretBytes: count => Uint8Array.from({ length: count }, () => Math.floor(this.random() * 256)),
-      setTimer: (delayMs, run) => {
-        let due = true;
-        const fire = () => {
-          if (!alive || !due) return;
-          if (machine.backlog) machine.backlog.timers.push(fire);
-          else run();
-        };
-        const cancel = this.timeline.after(delayMs, fire);
-        return () => {
-          due = false;
-          cancel();
-        };
-      },
-      seal: sealOf(machine.id),
-      transport: {
-        ...transport,
-        open: (greeting, onEvent) =>
-          transport.open(greeting, event => {
-            if (machine.backlog) machine.backlog.events.push(() => alive && onEvent(event));
-            else onEvent(event);
-          }),
-      },
-      tableStore: machine.disk.tableStore(),
-      logStore: machine.disk.logStore(),
-      logDisk: machine.disk.logDisk(),
-      host: whileAlive(machine.host ?? new MemoryHost(), () => alive),
-    };
+    const environment = environmentOf(machine, this, transport, () => alive);
     machine.crash = () => {
       alive = false;
       machine.disk.crash();
@@ -383,20 +306,4 @@ export class World {
 /** Waits for one turn of the real event loop, so that the callbacks of all settled promises have run. */
 function settle(): Promise<void> {
   return new Promise(resolve => setImmediate(resolve));
-}
-
-/** Wraps the host for one agent process. Once the process is dead, calls do nothing and never return. */
-function whileAlive(host: Host, isAlive: () => boolean): Host {
-  const never = new Promise<never>(() => {});
-  return new Proxy(host, {
-    get(target, property) {
-      const value: unknown = Reflect.get(target, property, target);
-      if (typeof value !== 'function') return value;
-      return async (...args: unknown[]) => {
-        if (!isAlive()) return never;
-        const result: unknown = await Reflect.apply(value, target, args);
-        return isAlive() ? result : never;
-      };
-    },
-  });
 }
