@@ -21,20 +21,7 @@ await endWithBuildError(async () => {
   const settings = imageSettings(root, process.env);
   const { out, epoch, distribution, architecture, suite, formats, clusterKey, authorizedKeys, k3s } =
     settings;
-  requirePrograms({
-    ...programsForPackages(architecture),
-    mmdebstrap: 'mmdebstrap',
-    mke2fs: 'e2fsprogs',
-    'mkfs.vfat': 'dosfstools',
-    mcopy: 'mtools',
-    sgdisk: 'gdisk',
-    unshare: 'util-linux',
-    ...(formats.includes('qcow2') ? { 'qemu-img': 'qemu-utils' } : {}),
-    ...(formats.includes('raw.gz') ? { pigz: 'pigz' } : {}),
-    ...(process.getuid?.() === 0 ? {} : { newuidmap: 'uidmap' }),
-    // mmdebstrap uses arch-test to check the emulation.
-    ...(architecture === ownArchitecture ? {} : { 'arch-test': 'arch-test' }),
-  });
+  requireTools(architecture, formats);
   requireEmulator(architecture);
   const warnOfKey = () => {
     if (clusterKey !== undefined)
@@ -74,22 +61,31 @@ await endWithBuildError(async () => {
     made.push(file);
   }
   for (const file of made) chmodSync(file, clusterKey === undefined ? 0o644 : 0o600);
-  mkdirSync(out, { recursive: true });
-  // Remove output from earlier builds, including the stick image, because it no longer matches the new image.
-  for (const old of globSync([`${basename(image)}.*`, usbNameOf(architecture)], { cwd: out }))
-    rmSync(join(out, old));
-  // Use mv instead of a rename, because the output folder may be on another file system.
-  run('mv', ['--force', '--target-directory', out, ...made]);
-  await updateSums(
-    out,
-    made.map(file => join(out, basename(file))),
-  );
+  await replaceOutput(out, architecture, made);
   rmSync(work, { recursive: true });
   console.log(
     `Created ${made.map(file => basename(file)).join(', ')} in ${out}. To build a USB stick image, run "make usb" (deploy/image/README.md).`,
   );
   warnOfKey();
 });
+
+/** @throws BuildError if a program that the build needs is missing */
+function requireTools(architecture: ArchitectureName, formats: readonly Format[]): void {
+  requirePrograms({
+    ...programsForPackages(architecture),
+    mmdebstrap: 'mmdebstrap',
+    mke2fs: 'e2fsprogs',
+    'mkfs.vfat': 'dosfstools',
+    mcopy: 'mtools',
+    sgdisk: 'gdisk',
+    unshare: 'util-linux',
+    ...(formats.includes('qcow2') ? { 'qemu-img': 'qemu-utils' } : {}),
+    ...(formats.includes('raw.gz') ? { pigz: 'pigz' } : {}),
+    ...(process.getuid?.() === 0 ? {} : { newuidmap: 'uidmap' }),
+    // mmdebstrap uses arch-test to check the emulation.
+    ...(architecture === ownArchitecture ? {} : { 'arch-test': 'arch-test' }),
+  });
+}
 
 /** The build runs binaries for the target architecture. @throws BuildError if this machine cannot run them */
 function requireEmulator(architecture: ArchitectureName): void {
@@ -106,6 +102,24 @@ function makeRaw(build: ImageBuild): void {
   const inside = join(root, 'deploy/image/inside.ts');
   const argv = [...user, ...namespaceFlags, process.execPath, inside, JSON.stringify(build)];
   run('unshare', argv, { timeoutMs: programTimeoutMs, isShown: true });
+}
+
+/** Moves the new files to the output folder, and updates its checksums. */
+async function replaceOutput(
+  out: string,
+  architecture: ArchitectureName,
+  files: readonly string[],
+): Promise<void> {
+  mkdirSync(out, { recursive: true });
+  // Remove output from earlier builds, including the stick image, because it no longer matches the new image.
+  for (const old of globSync([`${imageNameOf(architecture)}.*`, usbNameOf(architecture)], { cwd: out }))
+    rmSync(join(out, old));
+  // Use mv instead of a rename, because the output folder may be on another file system.
+  run('mv', ['--force', '--target-directory', out, ...files]);
+  await updateSums(
+    out,
+    files.map(file => join(out, basename(file))),
+  );
 }
 
 function convert(raw: string, file: string, format: Exclude<Format, 'raw'>): void {
