@@ -9,6 +9,7 @@ import { clusterctl, clusterctlText, peerAddress, untilCluster } from './agent-h
 import type { Child } from './child.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForLab } from './requirements.ts';
+import { waitFor } from './wait-for.ts';
 
 const attackMs = 1000 * Number(process.env.ATTACK_SECONDS ?? 20);
 const test = testUnless(missingForLab(), 200_000 + attackMs);
@@ -43,7 +44,12 @@ test('a machine can join while an attacker without the cluster key attacks all a
     ...cluster.hosts.map(peerAddress),
   ]);
   attacks.push(attack);
-  await new Promise(resolve => setTimeout(resolve, 20_000));
+  const burstsAt = (address: string) => attack.stdout.filter(line => line === address).length;
+  await waitFor(() => cluster.hosts.every(host => burstsAt(peerAddress(host)) >= 400), {
+    timeoutMs: 90_000,
+    what: '400 bursts to reach each agent',
+    explain: () => attack.stderr.join('\n'),
+  });
   await cluster.add('node-e');
   await untilCluster(first, 60, 'members=4', 'leader');
   const grown = cluster.hosts.map(({ name }, at) => memoryOf(name) - (before[at] ?? 0));

@@ -14,6 +14,7 @@ import {
 } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import type { Machine } from './machine.ts';
+import { untilProbeRounds } from './probe-rounds.ts';
 import { missingForLab } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -67,7 +68,7 @@ test('an agent that was stopped for four seconds is not suspected, and after eig
   await new Promise(resolve => setTimeout(resolve, 8000));
   victim.kill('SIGCONT');
   await victim.untilEvent('member.refuted');
-  await new Promise(resolve => setTimeout(resolve, 3000));
+  await untilProbeRounds(cluster.hosts, 5);
   for (const { name } of cluster.hosts)
     assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed member`);
   assert.deepEqual(
@@ -99,7 +100,8 @@ test('if the link between two members is cut, both report it, and no member is m
     what: 'node-c and node-d to report the cut link, and all others to report working links',
     explain: async () => JSON.stringify(await links()),
   });
-  await new Promise(resolve => setTimeout(resolve, 12_000));
+  // An unconfirmed suspicion expires after at most 12 s.
+  await untilProbeRounds(cluster.hosts, 13);
   for (const { name } of cluster.hosts)
     assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed member`);
   await cluster.lab.heal();

@@ -7,6 +7,7 @@ import { clusterctl, clusterctlProgram, type MemberRow, membersOn, untilCluster 
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { PortWatch } from './port-watch.ts';
+import { untilProbeRounds } from './probe-rounds.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, serves, untilStandbys } from './slurm-controller.ts';
 import { jobText, queueKept, runAsUser, submit, untilEndedOnce } from './slurm-queue.ts';
@@ -118,13 +119,13 @@ test('after the controller loses power, the new controller has the same queue, a
   await cluster.restart(former);
   const back = cluster.lab.host(former);
   await waitFor(
-    async () => (await membersOn(one)).some(row => row.name === former && row.services.length > 0),
+    async () => (await membersOn(one)).some(row => row.name === former && serves(row, 'worker')),
     {
       timeoutMs: 40_000,
-      what: `${former} to report its services again`,
+      what: `${former} to be a worker again`,
     },
   );
-  await new Promise(resolve => setTimeout(resolve, 3000));
+  await untilProbeRounds(cluster.hosts, 5);
   assert.equal(
     (await back.run(['pgrep', '-x', 'slurmctld'])).exitCode,
     1,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { clusterctl } from './agent-host.ts';
 import type { Host } from './host.ts';
+import { shell } from './machine.ts';
 import { waitFor } from './wait-for.ts';
 
 /** Runs a command as the ordinary user "games", which exists on every Debian system. */
@@ -62,14 +63,26 @@ export async function queueKept(holder: Host, job: string, standbys: number): Pr
     },
     { timeoutMs: 30_000, what: 'slurmctld to save its queue' },
   );
+  await untilCopied(holder, savedAt * 1000, standbys);
+}
+
+/** Waits until this number of standbys have a copy of everything that is now in the state folder on `holder`. */
+export async function stateCopied(holder: Host, standbys: number): Promise<void> {
+  // A marker file forces a new copy. Do this twice, because the agent may have started to read the first copy before this call.
+  for (let copies = 0; copies < 2; copies++) {
+    const markedAtMs = await shell(holder, 'date +%s%3N | tee /var/lib/slurm/slurmctld/marker');
+    await untilCopied(holder, Number(markedAtMs), standbys);
+  }
+}
+
+async function untilCopied(holder: Host, sinceMs: number, standbys: number): Promise<void> {
   let last: unknown;
   await waitFor(
     async () => {
       last = await clusterctl(holder, ['service', 'show', 'slurm']);
       const { parts } = last as { readonly parts: readonly Part[] };
       const have = parts.filter(
-        ({ role, copy, copiedAtMs }) =>
-          role === 'standby' && copy === 'current' && copiedAtMs >= savedAt * 1000,
+        ({ role, copy, copiedAtMs }) => role === 'standby' && copy === 'current' && copiedAtMs >= sinceMs,
       );
       return have.length >= standbys;
     },

@@ -2,14 +2,14 @@
 // job ID may be reused.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { testUnless } from '../test-unless.ts';
 import { clusterctl, clusterctlText, untilCluster } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, untilStandbys } from './slurm-controller.ts';
-import { jobText, queueKept, runAsUser, submit, untilEndedOnce } from './slurm-queue.ts';
+import { jobText, queueKept, runAsUser, stateCopied, submit, untilEndedOnce } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 interface Recovered {
@@ -76,8 +76,9 @@ test('jobs are submitted right before the controller loses power', async () => {
   });
   assert.equal(withArguments.exitCode, 0, withArguments.stderr);
   for (const id of [plain, array, dependent, lines, withArguments.stdout.trim()]) now.set(id, id);
-  // Wait until the changes have reached the standbys. slurmctld does not save its queue again in this time.
-  await pause(700);
+  // Freeze slurmctld, so that it cannot save its queue while the standbys copy the files of the new jobs.
+  await shell(cluster.lab.host(former), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
+  await stateCopied(cluster.lab.host(former), 2);
   await cluster.lab.powerOff(former);
 
   await controllerSeenBy(one, {

@@ -68,6 +68,15 @@ export abstract class Headscale {
     return key;
   }
 
+  /** Creates a key for a user, and waits until it has expired. */
+  async createExpiredKey(): Promise<string> {
+    const answer = await this.ask(['preauthkeys', 'create', '--expiration', '1s', '--user', '1']);
+    const { key, expiration } = JSON.parse(answer) as { key: string; expiration: { seconds: number } };
+    // `seconds` is rounded down.
+    await waitFor(() => Date.now() / 1000 > expiration.seconds + 1, { what: 'the key to expire' });
+    return key;
+  }
+
   async nodes(): Promise<ControlNode[]> {
     const nodes = JSON.parse(await this.ask(['nodes', 'list'])) as
       | { id: number | string; given_name: string; ip_addresses: string[] }[]

@@ -148,8 +148,7 @@ test('a used key and an expired key are reported with a hint', async () => {
     what: 'the phone to need a login',
     timeoutMs: seenTimeoutMs,
   });
-  const expired = await tailnet.control.createKey({ life: '1s' });
-  await new Promise(resolve => setTimeout(resolve, 1200));
+  const expired = await tailnet.control.createExpiredKey();
   for (const [key, words] of [
     [usedKey, /already used\nhint: create a new key/],
     [expired, /expired\nhint: create a new key/],
