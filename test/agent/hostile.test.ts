@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { hostOf, portOf } from '../../src/agent/address.ts';
 import { strangerSocketsMax } from '../../src/agent/limits.ts';
 import { waitFor } from '../lab/wait-for.ts';
+import { nextPublished } from '../next-published.ts';
 import { openLoopback } from './loopback.ts';
 
 /** The first bytes of a TLS handshake record that announces 512 bytes (RFC 8446, section 5.1). */
@@ -50,13 +52,15 @@ test('a connection that closes before its device is known is not reported', asyn
     return answer.promise;
   };
   const agent = await openLoopback(t, 'a', { gate: { device: '', refusalOf, mismatchOf: () => '' } });
+  const accepted = nextPublished('net.server.socket');
   const [socket] = await flood(t, agent.address, '127.0.0.66', 1);
   socket?.write(beginning);
   await asked.promise;
   socket?.resetAndDestroy();
-  await new Promise(resolve => setTimeout(resolve, 50));
+  const { socket: agentSide } = await accepted;
+  await waitFor(() => agentSide.destroyed, { what: 'the agent to notice the reset' });
   answer.resolve('unknown device');
-  await new Promise(resolve => setTimeout(resolve, 50));
+  await setImmediate();
   assert.deepEqual(agent.events, []);
 });
 

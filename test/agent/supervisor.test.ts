@@ -1,11 +1,12 @@
 // Tests notifications to systemd with a fake systemd-notify.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { systemdNotifierFrom } from '../../src/agent/commands/systemd-notify.ts';
 import { waitFor } from '../lab/wait-for.ts';
+import { nextPublished } from '../next-published.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 /** Puts a fake systemd-notify first in the PATH. `calls` returns the arguments of its calls. */
@@ -59,8 +60,9 @@ test('systemd-notify does not run without systemd, and its failure is reported o
   systemd.ready();
   await until(() => problems.length === 1);
   assert.equal(calls().length, 1);
+  const started = nextPublished('child_process');
   systemd.status('again');
-  await until(() => calls().length === 2);
-  await sleep(50);
+  await once((await started).process, 'close');
+  assert.equal(calls().length, 2);
   assert.equal(problems.length, 1);
 });

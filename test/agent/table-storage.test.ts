@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { Level } from 'level';
 import { tableWriter } from '../../src/agent/effects/table-writer.ts';
 import { openStores } from '../../src/agent/storage/data-folder.ts';
@@ -115,9 +116,11 @@ test('if the disk is full, the member table is written when there is space again
     return () => {};
   };
   const writer = tableWriter({ tableStore: store, setTimer }, error => failures.push(error));
+  const save = t.mock.method(store, 'save');
   const fire = async () => {
     timers.shift()?.();
-    await new Promise(resolve => setTimeout(resolve, 50));
+    await Promise.allSettled(save.mock.calls.map(({ result }) => result));
+    await setImmediate();
   };
   for (let number = 1; number <= 40; number++) writer.put(idOf(number), coreOf(number).self());
   for (let round = 0; round < 3; round++) await fire();

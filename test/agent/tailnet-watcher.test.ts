@@ -1,7 +1,6 @@
 // Tests the tailnet watcher with a fake tailscaled.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type TailnetListener, TailnetWatcher } from '../../src/agent/tailnet/tailnet-watcher.ts';
 import { tailscaleLocalApi } from '../../src/integrations/tailscale/local-api.ts';
 import { device, FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
@@ -13,6 +12,8 @@ async function linked(t: TestContext, { requireTag = true } = {}) {
   fake.peers = [device('borea', 2, { Tags: [tag] }), device('phone', 9)];
   const bound = new Set(['100.64.0.1']);
   let nowMs = 0;
+  /** The watcher sets a timer at the end of each poll. */
+  let timer = Promise.withResolvers<() => void>();
   const link = new TailnetWatcher({
     api: tailscaleLocalApi(fake.socket),
     tag,
@@ -22,9 +23,9 @@ async function linked(t: TestContext, { requireTag = true } = {}) {
     enrolment: async () => 'unknown',
     nowMs: () => nowMs,
     wallMs: () => Date.now(),
-    setTimer: (delayMs, run) => {
-      const timer = setTimeout(run, Math.min(delayMs, 20));
-      return () => clearTimeout(timer);
+    setTimer: (_delayMs, run) => {
+      timer.resolve(run);
+      return () => {};
     },
   });
   t.after(async () => {
@@ -44,8 +45,16 @@ async function linked(t: TestContext, { requireTag = true } = {}) {
     for (const name of ['stage', 'address', 'device', 'peers', 'warnings'] as const)
       if (`${now[name]}` !== `${before[name]}`) reported.push(`${name} ${now[name]}`);
   };
+  const poll = async (times: number) => {
+    for (let i = 0; i < times; i++) {
+      const run = await timer.promise;
+      timer = Promise.withResolvers();
+      run();
+      await timer.promise;
+    }
+  };
   const until = async (text: string) => {
-    for (let i = 0; i < 300 && !reported.includes(text); i++) await sleep(10);
+    for (let i = 0; i < 10 && !reported.includes(text); i++) await poll(1);
     assert.ok(reported.includes(text), `${text} in ${reported}`);
   };
   const pass = (ms: number) => {
@@ -55,7 +64,7 @@ async function linked(t: TestContext, { requireTag = true } = {}) {
     link.listen(listener);
     link.start();
   };
-  return { fake, link, bound, reported, start, until, pass };
+  return { fake, link, bound, reported, start, poll, until, pass };
 }
 
 test('the watcher reports the address and device of this machine, and the addresses of peers with the tag', async t => {
@@ -88,12 +97,12 @@ test('the address of a machine without the required tag is reported only after i
 });
 
 test('if tailscaled stops while the watcher waits for an address, this is reported only once', async t => {
-  const { fake, start, bound, reported, until } = await linked(t);
+  const { fake, start, bound, reported, poll, until } = await linked(t);
   bound.clear();
   start();
   await until('stage no-address');
   await fake.stop();
-  await sleep(300);
+  await poll(15);
   assert.ok(reported.filter(each => each.startsWith('stage ')).length <= 3, reported.join());
 });
 
@@ -119,13 +128,13 @@ test('a new address of this machine is reported', async t => {
 });
 
 test('a relayed connection is reported only if it persists', async t => {
-  const { fake, start, reported, until, pass } = await linked(t);
+  const { fake, start, reported, poll, until, pass } = await linked(t);
   const relayed = device('borea', 2, { Tags: [tag], Active: true });
   fake.peers = [relayed];
   start();
   await until('stage ready');
   pass(30_000);
-  await sleep(200);
+  await poll(10);
   assert.ok(!reported.join().includes('relay-only'));
   pass(30_000);
   await until('warnings relay-only');

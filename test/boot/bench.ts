@@ -20,6 +20,8 @@ export class Bench {
   readonly tailscaled: FakeTailscaled;
   readonly api: FakeApi;
   readonly envFile: string;
+  /** Additional environment variables for every run. */
+  readonly env: Record<string, string> = {};
   /** The process of the last run. */
   child: ChildProcess | undefined;
 
@@ -99,7 +101,7 @@ export class Bench {
   /** @param env added to a minimal environment */
   async run(program: string, args: readonly string[], env: Record<string, string> = {}): Promise<Run> {
     const places = ['--socket', this.tailscaled.socket, '--config', this.nodeYaml];
-    const { child, ended } = start(program, [...places, ...args], env);
+    const { child, ended } = start(program, [...places, ...args], { ...this.env, ...env });
     this.child = child;
     const run = await ended;
     const passed = this.tailscaled.commands.flat().join(' ');

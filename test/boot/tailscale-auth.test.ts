@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { device } from '../integrations/tailscale/fake-tailscaled.ts';
+import { waitFor } from '../lab/wait-for.ts';
 import { onBench, staticKey } from './bench.ts';
 import { client, complaint, goodToken, mintedKey } from './fake-api.ts';
 import { permanent, temporary, withKey } from './sign-in-errors.ts';
@@ -207,8 +208,14 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
   onBench('tailscale-auth waits until tailscaled has started', async bench => {
     bench.settings(withKey);
     await bench.tailscaled.stop();
+    bench.env.NODE_OPTIONS = `--import=${import.meta.resolve('./report-socket-errors.ts')}`;
     const run = bench.auth();
-    await new Promise(resolve => setTimeout(resolve, 800));
+    let stderr = '';
+    bench.child?.stderr?.on('data', text => (stderr += text));
+    await waitFor(() => stderr.split('connect ENOENT').length > 2, {
+      what: 'two attempts to reach tailscaled',
+      explain: () => stderr,
+    });
     await bench.tailscaled.listen();
     assert.equal((await run).exitCode, 0);
   });

@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { pollPauseMs } from '../../src/boot/tailnet/wait.ts';
 import type { Status } from '../../src/integrations/tailscale/schemas.ts';
 import { device } from '../integrations/tailscale/fake-tailscaled.ts';
+import { waitFor } from '../lab/wait-for.ts';
 import { type Bench, onBench as onAnyBench } from './bench.ts';
 
 /** A device whose addresses exist on every machine. */
@@ -19,7 +20,7 @@ const onBench = (title: string, run: (bench: Bench) => Promise<void>) =>
 /** Waits for two more requests to tailscaled, because the first may have been sent before the state changed. */
 async function untilAsked({ tailscaled }: Bench): Promise<void> {
   const wanted = tailscaled.asked.length + 2;
-  while (tailscaled.asked.length < wanted) await new Promise(resolve => setTimeout(resolve, 20));
+  await waitFor(() => tailscaled.asked.length >= wanted, { what: 'two more requests to tailscaled' });
 }
 
 const wait = (bench: Bench, ...args: string[]) => bench.run('wait-for-tailscale', args);

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { device, FakeTailscaled } from '../integrations/tailscale/fake-tailscaled.ts';
 import { isInstalled } from '../lab/requirements.ts';
+import { waitFor } from '../lab/wait-for.ts';
 import { start } from './program.ts';
 
 const settingsFor = (ssid: string) => `WIFI_SSID=${ssid}\nWIFI_KEY=canary-${ssid}\n`;
@@ -69,10 +70,7 @@ class Bench {
   }
   /** Waits until this network is in use. */
   async untilOn(network: string): Promise<void> {
-    for (let looks = 0; this.network !== network; looks += 1) {
-      assert.ok(looks < 1000, `never on ${network}`);
-      await new Promise(resolve => setTimeout(resolve, 50));
-    }
+    await waitFor(() => this.network === network, { timeoutMs: 50_000, what: `the network ${network}` });
   }
 
   async set(ssid: string, ...args: readonly string[]) {
@@ -149,7 +147,10 @@ describe('wifi-setup', { concurrency: 3 }, () => {
       await bench.untilOn('nowhere');
       bench.member.close();
       bench.child?.kill('SIGHUP');
-      await new Promise(resolve => setTimeout(resolve, 300));
+      // The first check may have started before the signal. The third shows that the trial has continued after the second.
+      const checks = () => bench.tailscaled.asked.filter(path => path.startsWith('status')).length;
+      const wanted = checks() + 3;
+      await waitFor(() => checks() >= wanted, { what: 'the trial to continue' });
       assert.equal(bench.network, 'nowhere');
       bench.child?.kill('SIGTERM');
       const { exitCode, said } = await run;

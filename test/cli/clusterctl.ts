@@ -15,11 +15,11 @@ export interface Result {
 
 /**
  * Runs one command line in this process.
- * @param options environment variables, and a function that answers questions, as if there were a terminal
+ * @param options environment variables, a function that answers questions as if there were a terminal, and a replacement for stderr
  */
 export async function clusterctl(
   args: string,
-  { env = {}, ...terminal }: Partial<Pick<Shell, 'env' | 'ask'>> = {},
+  { env = {}, ...terminal }: Partial<Pick<Shell, 'env' | 'ask' | 'stderr'>> = {},
 ): Promise<Result> {
   let stdout = '';
   let stderr = '';

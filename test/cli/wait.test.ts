@@ -42,9 +42,11 @@ for (const [condition, change, detail] of [
   });
 
 test('wait returns when a change meets the condition', async () => {
-  const replies = healthy();
-  setTimeout(() => replies.members.members.pop(), 300);
-  assert.equal((await clusterctlWith(replies, 'wait --for members=2 --timeout 20s')).code, 0);
+  const three = healthy().members;
+  const answers = [three, three, { ...three, members: three.members.slice(0, 2) }];
+  const replies = { ...healthy(), members: () => answers.shift() };
+  const { code } = await clusterctlWith(replies, 'wait --for members=2 --timeout 20s');
+  assert.deepEqual([code, answers], [0, []]);
 });
 
 test('wait also waits for the agent to start, and exits with 3 if it never starts', async t => {
@@ -53,8 +55,9 @@ test('wait also waits for the agent to start, and exits with 3 if it never start
   const { code, stderr } = await clusterctl(`${args} --timeout 100ms`);
   assert.equal(code, 3);
   assert.match(stderr, /error: cannot reach the agent .* \(no such file or directory\)/);
-  const waiting = clusterctl(`${args} --timeout 20s`);
-  await new Promise(resolve => setTimeout(resolve, 300));
+  const progress = Promise.withResolvers<string>();
+  const waiting = clusterctl(`${args} --timeout 20s`, { stderr: { write: progress.resolve } });
+  assert.match(await progress.promise, /^waiting for leader: /);
   await using _agent = await fakeAgent(healthy(), folder);
   assert.equal((await waiting).stdout, 'leader: atlas, term 7\n');
 });
@@ -78,8 +81,9 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
     late.stderr,
     /\nstart-slurmd 2\/2 \.\.\.\nerror: the recovery is still running after 200ms\nhint: run "clusterctl operations -w" to see its progress\n$/,
   );
-  setTimeout(() => operations.splice(0, 1, operation(40, 'atlas', 'done')), 300);
-  const done = await clusterctlWith(replies, 'k3s recover', { ask: async () => ' atlas ' });
+  const answers = [operations, [operation(40, 'atlas', 'done')]];
+  const finishing = { ...replies, operations: () => ({ operations: answers.shift() }) };
+  const done = await clusterctlWith(finishing, 'k3s recover', { ask: async () => ' atlas ' });
   assert.deepEqual([done.code, done.requests.length], [0, 1]);
   assert.match(done.stderr, /\nstart-slurmd 2\/2 \.\.\.\nhint: /);
 });

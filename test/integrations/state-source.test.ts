@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdir, rename, rm, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { stateScanMs } from '../../src/integrations/limits.ts';
+import { statePollMs, stateScanMs } from '../../src/integrations/limits.ts';
 import { type Disk, realDisk } from '../../src/integrations/state-copy/disk.ts';
 import type { Manifest } from '../../src/integrations/state-copy/manifest.ts';
 import { StateSource } from '../../src/integrations/state-copy/source.ts';
@@ -142,25 +142,31 @@ test('new and deleted folders are noticed, and excluded files create no generati
 
 test('a file is noticed at once, even if its new folder was still empty when it was read', async t => {
   let whenListed = async () => {};
+  let [polls, listedAtPoll] = [0, 0];
+  const changesIn: Disk['changesIn'] = path => {
+    polls += 1;
+    return realDisk.changesIn(path);
+  };
   const files: Disk['files'] = async path => {
+    listedAtPoll = polls;
     const listed = await realDisk.files(path);
     await whenListed();
     return listed;
   };
-  const { folder, source, shows } = await begin(t, { ...realDisk, files });
+  const { folder, source, shows } = await begin(t, { ...realDisk, changesIn, files });
   await mkdir(join(folder, 'hash.1'));
   await dance(folder, 'job_state', 'one');
   await source.start();
-  await new Promise(resolve => setTimeout(resolve, 500));
-  const startedMs = performance.now();
+  await waitFor(() => polls >= listedAtPoll + 2, { what: 'a poll that does not read the folder' });
+  const idleAtPoll = polls;
   whenListed = async () => {
     whenListed = async () => {};
     await writeFile(join(folder, 'hash.1/job.1/script'), 'sleep');
   };
   await mkdir(join(folder, 'hash.1/job.1'));
   await shows('hash.1/job.1/script', 'sleep');
-  const tookMs = performance.now() - startedMs;
-  assert.ok(tookMs < stateScanMs / 2, `${tookMs} ms`);
+  const needed = polls - idleAtPoll;
+  assert.ok(needed < stateScanMs / statePollMs / 2, `the file was noticed only after ${needed} polls`);
 });
 
 test('folders that are deleted while the state folder is listed cause no error', async t => {
