@@ -68,8 +68,7 @@ test('three agents form a cluster, and SLURM runs a job on all three hosts', asy
 });
 
 test('after the leader is killed, the others elect a new leader, the running job continues, and new jobs start', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const former = await leaderSeenBy(first);
   const survivors = cluster.hosts.filter(({ name }) => name !== former.name);
   const [one] = survivors;
@@ -145,8 +144,7 @@ test('an agent with a different cluster key does not join, and reports which mem
 });
 
 test('after all agents were killed, they form the same cluster again, even without peer settings', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const before = await membersOn(first);
   await Promise.all(agents().map(agent => agent.crash()));
   for (const name of ['node-c', 'node-a', 'node-b']) await cluster.restart(name);
@@ -169,8 +167,7 @@ test('after all agents were killed, they form the same cluster again, even witho
 });
 
 test('a host that loses power is marked dead, and returns as the same member', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const leader = await leaderSeenBy(first);
   const { name } = cluster.hosts.find(host => host.name !== leader.name && host.name !== 'node-a') ?? first;
   const watcher = cluster.lab.host(leader.name);

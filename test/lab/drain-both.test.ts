@@ -17,7 +17,6 @@ const test = testUnless(missingForK3s() ?? missingForSlurm(), 900_000);
 const cluster = new LabCluster({}, { PATH: k3sPath });
 after(() => cluster.stop());
 
-const first = (): Host => cluster.lab.host('node-a');
 /** The member that is drained. It is neither the SLURM controller nor a k3s server. */
 let worker: Host;
 let server: Host;
@@ -36,16 +35,16 @@ const podNames = async () =>
   );
 /** Returns the worker's states in SLURM and Kubernetes, such as `slurm:drained`. */
 async function fares(): Promise<readonly string[]> {
-  const own = (await membersOn(first())).find(({ name }) => name === worker.name)?.services ?? [];
+  const own = (await membersOn(cluster.first)).find(({ name }) => name === worker.name)?.services ?? [];
   return own.map(({ service, state }) => `${service}:${state}`).sort();
 }
 
 test('five machines run SLURM and Kubernetes at the same time', async () => {
   await cluster.start(5);
-  await done(first(), ['wait', '--for', 'healthy', '--timeout', '800s'], 810_000);
-  await untilRoles(first(), { server: 3, agent: 2 });
-  const controller = await controllerSeenBy(first());
-  const parts = await partsOn(first());
+  await done(cluster.first, ['wait', '--for', 'healthy', '--timeout', '800s'], 810_000);
+  await untilRoles(cluster.first, { server: 3, agent: 2 });
+  const controller = await controllerSeenBy(cluster.first);
+  const parts = await partsOn(cluster.first);
   const agent = parts.find(({ role, member }) => role === 'agent' && member !== controller);
   const coordinator = parts.find(({ role }) => role === 'coordinator');
   assert.ok(agent && coordinator);
@@ -55,21 +54,21 @@ test('five machines run SLURM and Kubernetes at the same time', async () => {
 });
 
 test('draining a member waits for its jobs and pods, and lists those that are still running at the deadline', async () => {
-  job = await submit(first(), 'sleep 1000', '-w', worker.name);
-  await untilJob(first(), job, /JobState=RUNNING/);
-  await runAsUser(first(), ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
+  job = await submit(cluster.first, 'sleep 1000', '-w', worker.name);
+  await untilJob(cluster.first, job, /JobState=RUNNING/);
+  await runAsUser(cluster.first, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
   const file = '/run/pod.json';
   server.writeFile(file, pod('lone'));
   await kubectl(server, ['apply', '-f', file]);
   await waitFor(async () => (await podNames()).includes('lone'), { what: 'the pod to be created' });
 
   const drain = ['member', 'drain', worker.name, '--reason', 'new fans'];
-  const late = await ctl(first(), [...drain, '--deadline', '20s'], 60_000);
+  const late = await ctl(cluster.first, [...drain, '--deadline', '20s'], 60_000);
   assert.equal(late.exitCode, 7, late.stderr);
   assert.match(late.stderr, new RegExp(`slurm still running: job ${job} \\(games\\)`));
   assert.match(late.stderr, /k3s pods still on this node: .*default\/lone/);
   assert.deepEqual(await fares(), ['k3s:draining', 'slurm:draining']);
-  const { stdout } = await first().run(['scontrol', '-o', 'show', 'node', worker.name]);
+  const { stdout } = await cluster.first.run(['scontrol', '-o', 'show', 'node', worker.name]);
   assert.match(stdout, /State=\S*DRAIN.* Reason=ClusterOS: new fans /);
   const node = (await nodesOn(server)).find(({ metadata }) => metadata.name === worker.name);
   assert.equal(node?.spec.unschedulable, true);
@@ -78,7 +77,7 @@ test('draining a member waits for its jobs and pods, and lists those that are st
 
 test('with --requeue, jobs and pods leave the member, and SLURM and Kubernetes report it as drained', async () => {
   const said = await done(
-    first(),
+    cluster.first,
     ['member', 'drain', worker.name, '--reason', 'new fans', '--requeue', '--timeout', '280s'],
     300_000,
   );
@@ -86,13 +85,13 @@ test('with --requeue, jobs and pods leave the member, and SLURM and Kubernetes r
   assert.deepEqual(await fares(), ['k3s:drained', 'slurm:drained']);
   assert.deepEqual(await podNames(), []);
   assert.doesNotMatch(
-    await jobText(first(), job),
+    await jobText(cluster.first, job),
     new RegExp(`JobState=RUNNING .* NodeList=${worker.name} `),
   );
 });
 
 test('a resumed member gets jobs and pods again', async () => {
-  await done(first(), ['member', 'resume', worker.name]);
+  await done(cluster.first, ['member', 'resume', worker.name]);
   await waitFor(async () => (await fares()).join() === 'k3s:ready,slurm:ready', {
     what: 'SLURM and Kubernetes to be ready',
     timeoutMs: 120_000,
@@ -103,7 +102,7 @@ test('a resumed member gets jobs and pods again', async () => {
       true,
     { what: 'the node to accept pods', timeoutMs: 120_000 },
   );
-  const srun = await runAsUser(first(), ['srun', '-w', worker.name, 'hostname'], { timeoutMs: 60_000 });
+  const srun = await runAsUser(cluster.first, ['srun', '-w', worker.name, 'hostname'], { timeoutMs: 60_000 });
   assert.equal(srun.stdout.trim(), worker.name, srun.stderr);
-  await runAsUser(first(), ['scancel', job]);
+  await runAsUser(cluster.first, ['scancel', job]);
 });

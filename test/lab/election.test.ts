@@ -38,8 +38,7 @@ async function besideLeader(): Promise<{ readonly host: Machine; readonly leader
 
 test('every node reports a leader that a majority has confirmed, and the reason for each voting role', async () => {
   await cluster.start(4);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 30, 'members=4', 'leader');
   const three = async () => (await voting(first)).filter(isVoting).length === 3;
   await waitFor(three, { timeoutMs: 20_000, what: 'three voters' });

@@ -33,8 +33,7 @@ async function durationOf(act: () => Promise<unknown>): Promise<number> {
 
 test('a machine can join while an attacker without the cluster key attacks all agents', async () => {
   await cluster.start(3, async () => {}, 2);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 60, 'members=3', 'leader');
   const before = cluster.hosts.map(({ name }) => memoryOf(name));
   const attacker = fileURLToPath(new URL('fixtures/attacker.ts', import.meta.url));
@@ -57,8 +56,7 @@ test('a machine can join while an attacker without the cluster key attacks all a
 });
 
 test('agents that restart during the attack can elect a leader', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const names = [...cluster.hosts.map(({ name }) => name), 'node-e'];
   await Promise.all(names.map(name => cluster.agentOn(name).crash()));
   await Promise.all(names.map(name => cluster.restart(name)));

@@ -9,6 +9,7 @@ import type { Host } from './host.ts';
 import { joinToken, killK3s, startByHand, untilNodes } from './k3s-by-hand.ts';
 import { k3sPath } from './k3s-cluster.ts';
 import { Lab } from './lab.ts';
+import { must } from './machine.ts';
 import { missingForK3s } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -22,9 +23,7 @@ let lab: Lab | undefined;
 after(() => lab?.stop());
 
 async function run(host: Host, argv: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(argv, { env, timeoutMs: 240_000 });
-  assert.equal(exitCode, 0, `${host.name}: ${argv.join(' ')}: ${stderr}${stdout}`);
-  return stdout.trim();
+  return (await must(host, argv, { env, timeoutMs: 240_000 })).trim();
 }
 
 /**

@@ -25,15 +25,14 @@ const cluster = k3sCluster();
 after(() => cluster.stop());
 
 const names = ['node-a', 'node-b', 'node-c'];
-const first = (): Host => cluster.lab.host('node-a');
 
 async function untilAllWell(): Promise<void> {
-  await untilRoles(first(), { server: 3, agent: 0 });
-  await untilWhole(first(), cluster.lab.hosts);
+  await untilRoles(cluster.first, { server: 3, agent: 0 });
+  await untilWhole(cluster.first, cluster.lab.hosts);
 }
 
 async function aCoordinator(): Promise<Host> {
-  const [coordinator = ''] = await membersWith('coordinator', first());
+  const [coordinator = ''] = await membersWith('coordinator', cluster.first);
   return cluster.lab.host(coordinator);
 }
 
@@ -60,17 +59,21 @@ for (const [what, cut] of [
   ['all servers', names],
 ] as const)
   test(`after a power cut of ${what}, the cluster recovers with its data`, async () => {
-    await kubectl(first(), ['create', 'configmap', `before-${cut.length}`]);
+    await kubectl(cluster.first, ['create', 'configmap', `before-${cut.length}`]);
     await powerCut(cut);
     await untilAllWell();
-    assert.ok(await has(first(), `before-${cut.length}`));
+    assert.ok(await has(cluster.first, `before-${cut.length}`));
   });
 
 test('a server that was off during a restore joins the restored cluster', async () => {
   const coordinator = await aCoordinator();
   const away = names.find(name => name !== coordinator.name && name !== 'node-a') ?? '';
-  await done(first(), ['k3s', 'snapshot', 'save', '--name', 'then', '--server', coordinator.name], 120_000);
-  const list = JSON.parse(await done(first(), ['k3s', 'snapshot', 'list', '-o', 'json'])) as readonly {
+  await done(
+    cluster.first,
+    ['k3s', 'snapshot', 'save', '--name', 'then', '--server', coordinator.name],
+    120_000,
+  );
+  const list = JSON.parse(await done(cluster.first, ['k3s', 'snapshot', 'list', '-o', 'json'])) as readonly {
     readonly name: string;
     readonly member: string;
   }[];
@@ -78,13 +81,13 @@ test('a server that was off during a restore joins the restored cluster', async 
   await kubectl(coordinator, ['create', 'configmap', 'after-the-snapshot']);
   await cluster.lab.powerOff(away);
   const on = ['--server', coordinator.name, '--yes'];
-  const unknown = await ctl(first(), ['k3s', 'restore', '--snapshot', 'nothing', ...on]);
+  const unknown = await ctl(cluster.first, ['k3s', 'restore', '--snapshot', 'nothing', ...on]);
   assert.equal(unknown.exitCode, 5);
-  await waitFor(async () => (await ctl(first(), ['members'])).stdout.match(/dead/), {
+  await waitFor(async () => (await ctl(cluster.first, ['members'])).stdout.match(/dead/), {
     what: `${away} to be marked dead`,
     timeoutMs: 60_000,
   });
-  await done(first(), ['k3s', 'restore', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
+  await done(cluster.first, ['k3s', 'restore', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
   await cluster.lab.powerOn(away);
   await number(cluster.lab.host(away));
   await cluster.restart(away);
@@ -105,13 +108,18 @@ test('after two of three servers lose their datastores, the remaining server rec
     const script = 'pkill -KILL k3s-server; rm -rf /var/lib/rancher/k3s/server/db/etcd';
     await cluster.lab.host(name).run(['bash', '-c', script]);
   }
-  await untilPart(first(), survivor, ({ state }) => state !== 'ready', 'to report that it is not ready');
-  const plan = await ctl(first(), ['k3s', 'recover', '--dry-run']);
+  await untilPart(
+    cluster.first,
+    survivor,
+    ({ state }) => state !== 'ready',
+    'to report that it is not ready',
+  );
+  const plan = await ctl(cluster.first, ['k3s', 'recover', '--dry-run']);
   assert.equal(plan.exitCode, 0, plan.stderr);
   assert.match(plan.stdout, new RegExp(`^${survivor} `));
-  const asked = await ctl(first(), ['k3s', 'recover']);
+  const asked = await ctl(cluster.first, ['k3s', 'recover']);
   assert.equal(asked.exitCode, 2, 'the command did not ask for confirmation');
-  await done(first(), ['k3s', 'recover', '--yes'], 600_000);
+  await done(cluster.first, ['k3s', 'recover', '--yes'], 600_000);
   await untilAllWell();
   assert.ok(await has(host, 'kept'));
   assert.ok((await nodesOn(host)).every(isReady));

@@ -19,6 +19,7 @@ import {
   untilRoles,
   untilWhole,
 } from './k3s-cluster.ts';
+import { shell } from './machine.ts';
 import { missingForK3s } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -27,13 +28,8 @@ const test = testUnless(missing, 1_200_000);
 const cluster = k3sCluster();
 after(() => cluster.stop());
 
-const first = (): Host => cluster.lab.host('node-a');
-const having = (role: string) => membersWith(role, first());
-const run = async (host: Host, script: string) => {
-  const { exitCode, stdout, stderr } = await host.run(['bash', '-c', script], { timeoutMs: 60_000 });
-  assert.equal(exitCode, 0, `${script}: ${stderr}`);
-  return stdout.trim();
-};
+const having = (role: string) => membersWith(role, cluster.first);
+const run = (host: Host, script: string) => shell(host, script, { timeoutMs: 60_000 });
 
 /** Returns a server that is neither the coordinator nor node-a, where the tests run clusterctl. */
 async function aServer(): Promise<string> {
@@ -42,12 +38,12 @@ async function aServer(): Promise<string> {
 }
 
 async function untilAllWell(): Promise<void> {
-  await untilRoles(first(), { server: 3, agent: 1 });
-  await untilWhole(first(), cluster.lab.hosts);
+  await untilRoles(cluster.first, { server: 3, agent: 1 });
+  await untilWhole(cluster.first, cluster.lab.hosts);
 }
 
 async function idOf(name: string): Promise<string> {
-  const members = JSON.parse((await ctl(first(), ['members', '-o', 'json'])).stdout) as readonly {
+  const members = JSON.parse((await ctl(cluster.first, ['members', '-o', 'json'])).stdout) as readonly {
     readonly id: string;
     readonly name: string;
   }[];
@@ -98,7 +94,7 @@ test('an agent reports why k3s cannot start, and starts it once the problem is f
   host.writeFile(site, 'flannel-iface: missing0\n', { mode: 0o600 });
   await run(host, 'pkill -KILL k3s-agent');
   const part = await untilPart(
-    first(),
+    cluster.first,
     agent,
     ({ reason }) => reason === 'interface-missing',
     'to report the missing interface',

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { k3sVersion, olderK3sVersion } from '../k3s/build.ts';
-import type { Host } from './host.ts';
 import { killK3s } from './k3s-by-hand.ts';
 import {
   done,
@@ -25,8 +24,6 @@ const options = missing === undefined ? { timeout: 1_200_000 } : { skip: missing
 const cluster = k3sCluster(pathWith(olderK3sVersion));
 after(() => cluster.stop());
 
-const first = (): Host => cluster.lab.host('node-a');
-
 /** Installs a k3s release on a machine and restarts the agent, as an operator would. The old k3s keeps running. */
 async function install(name: string, version = k3sVersion): Promise<void> {
   cluster.agentOn(name).kill('SIGTERM');
@@ -35,7 +32,7 @@ async function install(name: string, version = k3sVersion): Promise<void> {
 }
 
 async function releaseOf(name: string): Promise<string | undefined> {
-  const server = cluster.lab.host((await membersWith('server', first()))[0] ?? '');
+  const server = cluster.lab.host((await membersWith('server', cluster.first))[0] ?? '');
   const node = (await nodesOn(server)).find(({ metadata }) => metadata.name === name);
   return node?.status.nodeInfo.kubeletVersion;
 }
@@ -52,52 +49,52 @@ function untilRunning(name: string, version = k3sVersion): Promise<true> {
 
 test('three servers and an agent run the older release', options, async () => {
   await cluster.start(4);
-  await untilRoles(first(), { server: 3, agent: 1 });
-  await untilWhole(first(), cluster.lab.hosts);
+  await untilRoles(cluster.first, { server: 3, agent: 1 });
+  await untilWhole(cluster.first, cluster.lab.hosts);
   for (const { name } of cluster.lab.hosts) assert.equal(await releaseOf(name), olderK3sVersion);
-  await kubectl(first(), ['create', 'configmap', 'before', '--from-literal=release=old']);
-  await done(first(), ['k3s', 'snapshot', 'save', '--name', 'before-upgrade'], 120_000);
+  await kubectl(cluster.first, ['create', 'configmap', 'before', '--from-literal=release=old']);
+  await done(cluster.first, ['k3s', 'snapshot', 'save', '--name', 'before-upgrade'], 120_000);
 });
 
 test(
   'an agent with a newer k3s than the servers waits for their upgrade, and reports why',
   options,
   async () => {
-    const [agent = ''] = await membersWith('agent', first());
+    const [agent = ''] = await membersWith('agent', cluster.first);
     await install(agent);
     await restartK3s(agent);
     const isNewer = ({ reason, detail }: Part) =>
       reason === 'version-skew' && /update the servers first/.test(detail);
-    await untilPart(first(), agent, isNewer, 'to report why it is waiting');
+    await untilPart(cluster.first, agent, isNewer, 'to report why it is waiting');
   },
 );
 
 test('after the servers have been upgraded one at a time, the agent starts', options, async () => {
-  const [agent = ''] = await membersWith('agent', first());
-  const servers = await membersWith('server', first());
+  const [agent = ''] = await membersWith('agent', cluster.first);
+  const servers = await membersWith('server', cluster.first);
   for (const name of servers) {
     await install(name);
     await restartK3s(name);
     await untilRunning(name);
-    await untilPart(first(), name, ({ state }) => state === 'ready', 'to be ready after its upgrade');
+    await untilPart(cluster.first, name, ({ state }) => state === 'ready', 'to be ready after its upgrade');
   }
   await untilRunning(agent);
-  await untilRoles(first(), { server: 3, agent: 1 });
-  await untilWhole(first(), cluster.lab.hosts);
+  await untilRoles(cluster.first, { server: 3, agent: 1 });
+  await untilWhole(cluster.first, cluster.lab.hosts);
   const release = ['get', 'configmap', 'before', '-o', 'jsonpath={.data.release}'];
   for (const name of servers) assert.equal((await kubectl(cluster.lab.host(name), release)).trim(), 'old');
 });
 
 test('installing the old program and restoring a snapshot downgrades k3s', options, async () => {
-  const [agent = ''] = await membersWith('agent', first());
-  await kubectl(first(), ['create', 'configmap', 'after']);
+  const [agent = ''] = await membersWith('agent', cluster.first);
+  await kubectl(cluster.first, ['create', 'configmap', 'after']);
   for (const { name } of cluster.lab.hosts) await install(name, olderK3sVersion);
-  await done(first(), ['k3s', 'restore', '--snapshot', 'before-upgrade', '--yes'], 600_000);
-  await untilRoles(first(), { server: 3, agent: 1 });
+  await done(cluster.first, ['k3s', 'restore', '--snapshot', 'before-upgrade', '--yes'], 600_000);
+  await untilRoles(cluster.first, { server: 3, agent: 1 });
   await restartK3s(agent);
   for (const { name } of cluster.lab.hosts) await untilRunning(name, olderK3sVersion);
-  await untilWhole(first(), cluster.lab.hosts);
-  const [server = ''] = await membersWith('server', first());
+  await untilWhole(cluster.first, cluster.lab.hosts);
+  const [server = ''] = await membersWith('server', cluster.first);
   const kept = await kubectl(cluster.lab.host(server), ['get', 'configmaps', '-o', 'name']);
   assert.deepEqual([kept.includes('configmap/before'), kept.includes('configmap/after')], [true, false]);
 });

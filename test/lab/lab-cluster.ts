@@ -53,6 +53,10 @@ export class LabCluster {
   get hosts(): readonly Host[] {
     return this.lab.hosts.slice(0, this.#members);
   }
+  /** The host on which most tests run clusterctl. */
+  get first(): Host {
+    return this.lab.host('node-a');
+  }
   /** The first host without an agent. */
   get bystander(): Host {
     const host = this.lab.hosts[this.#members];

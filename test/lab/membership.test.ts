@@ -35,8 +35,7 @@ after(() => cluster.stop());
 
 test('members report the capabilities of all machines, and tags that were set on another member', async () => {
   await cluster.start(4);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 30, 'members=4', 'leader');
   for (const { capabilities } of await membersOn(first)) {
     assert.ok(
@@ -79,8 +78,7 @@ test('an agent that was stopped for four seconds is not suspected, and after eig
 });
 
 test('if the link between two members is cut, both report it, and no member is marked dead', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await cluster.lab.cut('node-c', 'node-d');
   const seen = async () => (await show(first, 'node-c')).links.find(({ peer }) => peer === 'node-d');
   // Wait until all links have the expected state, because links to the agent that the previous test stopped may still count as lossy.

@@ -43,8 +43,7 @@ async function recover(on: Machine, ...flags: string[]) {
 
 test('a backup can be created on any node, and restoring an unchanged cluster changes nothing', async () => {
   await cluster.start(3);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 30, 'members=3', 'leader');
   const allVote = async () => (await votersAimedFor(first)) === 3;
   await waitFor(allVote, { timeoutMs: 20_000, what: 'three nodes to be admitted' });
@@ -78,8 +77,7 @@ test('a restore reverts changes that an operator made after the backup', async (
 });
 
 test('`node-agent recover` fails while the agent is running, and a dry run changes nothing', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const running = await recover(first, '--yes');
   assert.equal(running.exitCode, 1);
   assert.match(running.stderr, /is in use by another agent \(process \d+\): stop that agent/);

@@ -6,6 +6,7 @@ import { after } from 'node:test';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
+import { must } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -38,20 +39,14 @@ TreeWidth=65533
 PartitionName=main Nodes=ALL Default=YES MaxTime=INFINITE State=UP
 `;
 
-async function done(host: Host, argv: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(argv);
-  assert.equal(exitCode, 0, `${host.name}: ${argv.join(' ')}: ${stdout}${stderr}`);
-  return stdout;
-}
-
 async function startMunge(host: Host, key: Uint8Array): Promise<void> {
-  const [uid = 0, gid = 0] = (await done(host, ['stat', '--format=%u %g', '/var/lib/munge']))
+  const [uid = 0, gid = 0] = (await must(host, ['stat', '--format=%u %g', '/var/lib/munge']))
     .split(' ')
     .map(Number);
   host.writeFile('/etc/munge/munge.key', key, { mode: 0o400, owner: { uid, gid } });
-  await done(host, ['install', '-d', '-o', 'munge', '-g', 'munge', '-m', '0755', '/run/munge']);
+  await must(host, ['install', '-d', '-o', 'munge', '-g', 'munge', '-m', '0755', '/run/munge']);
   const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-groups'];
-  await done(host, [...asMunge, 'munged', '--origin', '127.0.0.1']);
+  await must(host, [...asMunge, 'munged', '--origin', '127.0.0.1']);
 }
 
 test('a job can run on three hosts at the same time if they are dynamic SLURM nodes', async () => {
@@ -60,15 +55,15 @@ test('a job can run on three hosts at the same time if they are dynamic SLURM no
   const key = randomBytes(1024);
   await Promise.all(lab.hosts.map(host => startMunge(host, key)));
   controller.writeFile('/etc/slurm/slurm.conf', slurmConf(controller));
-  await done(controller, ['slurmctld']);
+  await must(controller, ['slurmctld']);
   await waitFor(async () => (await controller.run(['timeout', '3', 'squeue', '-h'])).exitCode === 0, {
     what: 'slurmctld to respond',
   });
-  for (const host of lab.hosts) await done(host, ['slurmd', '-Z', '--conf-server', `${controller.ip}:6817`]);
-  await waitFor(async () => (await done(controller, ['sinfo', '-h', '-o', '%D %t'])).trim() === '3 idle', {
+  for (const host of lab.hosts) await must(host, ['slurmd', '-Z', '--conf-server', `${controller.ip}:6817`]);
+  await waitFor(async () => (await must(controller, ['sinfo', '-h', '-o', '%D %t'])).trim() === '3 idle', {
     what: 'three idle nodes',
   });
-  const output = await done(lab.host('node-c'), ['srun', '-N3', '-l', 'hostname']);
+  const output = await must(lab.host('node-c'), ['srun', '-N3', '-l', 'hostname']);
   const names = output
     .trim()
     .split('\n')

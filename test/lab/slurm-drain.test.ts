@@ -30,8 +30,6 @@ const untilSlurmSays = (on: Host, node: string, pattern: RegExp) => {
 
 /** Returns a member that is neither the controller nor `except`. */
 async function aWorker(except: string): Promise<Host> {
-  const [first] = cluster.hosts;
-  assert.ok(first);
   const holder = await controllerSeenBy(cluster.lab.host(names.find(name => name !== except) ?? ''));
   const name = names.find(each => each !== holder && each !== except);
   return cluster.lab.host(name ?? '');
@@ -73,8 +71,7 @@ test('draining a member waits for its jobs and lists them, --requeue moves them,
 });
 
 test('draining the controller first moves its role to another member', async () => {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const former = await controllerSeenBy(first);
   const other = cluster.lab.host(names.find(name => name !== former) ?? '');
   await untilStandbys(other);

@@ -81,8 +81,7 @@ async function restartAgent(name: string): Promise<void> {
 let restarted: Promise<unknown> = Promise.resolve();
 
 async function failOver(): Promise<Run> {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const former = await settled(first);
   const others = cluster.hosts.filter(({ name }) => name !== former);
   const [one] = others;
@@ -156,8 +155,7 @@ try {
   await cluster.start(5, async () => {}, 1);
   const ips = cluster.hosts.map(({ ip }) => ip);
   const watch = await PortWatch.begin(cluster.bystander, 6817, ips);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 60, 'members=5');
   for (let n = 1; n <= runs; n++) {
     const run = await failOver();

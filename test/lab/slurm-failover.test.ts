@@ -30,8 +30,7 @@ async function settled(on: Host): Promise<string> {
 
 /** Returns the name of the controller (from `find`), all other hosts, and the first of these hosts. */
 async function hostsBy(find: (on: Host) => Promise<string>) {
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   const former = await find(first);
   const others = cluster.hosts.filter(({ name }) => name !== former);
   const [one] = others;

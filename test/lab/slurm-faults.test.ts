@@ -13,9 +13,9 @@ import {
   startAgent,
   untilCluster,
 } from './agent-host.ts';
-import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { compileShim, missingForShim } from './shim.ts';
 import { queueKept, runAsUser, submit, untilJob } from './slurm-queue.ts';
@@ -53,12 +53,6 @@ const alice = 3001;
 const hostOf = (name: string) => cluster.lab.host(name);
 /** Returns a host without faults, on which the tests run clusterctl. */
 const observer = () => hostOf(withoutSlurm);
-
-async function run(host: Host, script: string): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(['bash', '-c', script]);
-  assert.equal(exitCode, 0, `${host.name}: ${script}: ${stdout}${stderr}`);
-  return stdout.trim();
-}
 
 async function parts(): Promise<readonly Part[]> {
   // The exit code is 6 while there is no working controller.
@@ -167,14 +161,14 @@ function renumber(from: number, to: number): string {
 async function prepare(lab: Lab): Promise<void> {
   for (const name of workers) {
     const size = `size=${diskMegabytes}m,mode=755`;
-    await run(lab.host(name), `mount -t tmpfs -o ${size} tmpfs ${stateFolder}`);
+    await shell(lab.host(name), `mount -t tmpfs -o ${size} tmpfs ${stateFolder}`);
   }
   for (const host of lab.hosts) {
-    await run(host, 'cp /etc/passwd /run/passwd && mount --bind /run/passwd /etc/passwd');
-    await run(host, `echo alice:x:${alice}:60::/:/bin/sh >> /etc/passwd`);
+    await shell(host, 'cp /etc/passwd /run/passwd && mount --bind /run/passwd /etc/passwd');
+    await shell(host, `echo alice:x:${alice}:60::/:/bin/sh >> /etc/passwd`);
   }
   for (const program of ['munged', 'slurmctld', 'slurmd'])
-    await run(lab.host(withoutSlurm), `mount --bind /dev/null "$(command -v ${program})"`);
+    await shell(lab.host(withoutSlurm), `mount --bind /dev/null "$(command -v ${program})"`);
 }
 
 test('a member without SLURM does not make the cluster unhealthy', async () => {
@@ -193,7 +187,7 @@ test('a munged with a wrong key is reported, and then gets the right key', async
     'head -c 1024 /dev/urandom > /run/other.key && chown munge /run/other.key && chmod 400 /run/other.key; ' +
     'kill "$(cat /run/munge/munged.pid)"; sleep 0.2; rm -f /run/munge/munged.pid; ' +
     'setpriv --reuid munge --regid munge --clear-groups munged --key-file=/run/other.key --origin 127.0.0.1';
-  await run(hostOf(name), harm);
+  await shell(hostOf(name), harm);
   await untilReported(name, 'munge-key-differs');
   await jobRunsOn(others(name));
   await untilSaid(name, 'worker', 'ready');
@@ -202,11 +196,11 @@ test('a munged with a wrong key is reported, and then gets the right key', async
 
 test('a clock that is ten minutes ahead is reported with the difference', async () => {
   const name = await aWorker();
-  await run(hostOf(name), `echo 600 > ${clockFile}`);
+  await shell(hostOf(name), `echo 600 > ${clockFile}`);
   const { detail } = await untilSaid(name, 'worker', 'clock-skew');
   assert.match(detail, /^the clock on this machine is 10 min ahead of the clock on node-/);
   await jobRunsOn(others(name));
-  await run(hostOf(name), `rm ${clockFile}`);
+  await shell(hostOf(name), `rm ${clockFile}`);
   await untilSaid(name, 'worker', 'ready');
   await allWell();
   await jobRunsOn(workers);
@@ -215,7 +209,7 @@ test('a clock that is ten minutes ahead is reported with the difference', async 
 test('a user with different UIDs on two machines is reported with both UIDs and machines', async () => {
   const controller = await holder();
   const [name = ''] = others(controller);
-  await run(hostOf(name), renumber(alice, alice + 1));
+  await shell(hostOf(name), renumber(alice, alice + 1));
   const asAlice = ['setpriv', '--reuid', String(alice), '--regid', '60', '--clear-groups'];
   const sbatch = ['sbatch', '--parsable', '--mem', '10', '-D', '/tmp', '-o', '/dev/null'];
   const argv = [...asAlice, ...sbatch, '--wrap', 'sleep 1000'];
@@ -234,14 +228,14 @@ test('a user with different UIDs on two machines is reported with both UIDs and 
   const status = await observer().run([clusterctlProgram, 'status']);
   assert.equal(status.exitCode, 6, 'the exit code does not show that there is a warning');
   assert.match(status.stdout, /^slurm +warning +.*alice has/m);
-  await run(hostOf(controller), `scancel ${stdout.trim()}`);
-  await run(hostOf(name), renumber(alice + 1, alice));
+  await shell(hostOf(controller), `scancel ${stdout.trim()}`);
+  await shell(hostOf(name), renumber(alice + 1, alice));
   await jobRunsOn(workers);
 });
 
 test('a slurmctld that was stopped with SIGSTOP is continued', async () => {
   const name = await holder();
-  await run(hostOf(name), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
+  await shell(hostOf(name), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
   await untilReported(name, 'slurmctld-stopped');
   await untilSaid(name, 'controller', 'ready');
   await jobRunsOn(workers);
@@ -255,13 +249,13 @@ test('a job that ended just before slurmctld crashed does not count as running f
   const job = await submit(controller, `until [ -e ${end} ]; do sleep 0.1; done`, '-w', worker.name);
   await untilJob(controller, job, /JobState=RUNNING/);
   await queueKept(controller, job, 0);
-  await run(worker, `touch ${end}`);
+  await shell(worker, `touch ${end}`);
   await untilJob(controller, job, /JobState=COMPLETED/);
-  await run(controller, 'kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"');
+  await shell(controller, 'kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"');
   // slurmctld continues with the saved queue, in which the job is running.
   await untilSaid(controller.name, 'controller', 'ready');
   await untilJob(controller, job, /JobState=(?!RUNNING)/, 90_000);
-  await run(controller, `scancel ${job}`);
+  await shell(controller, `scancel ${job}`);
 });
 
 test('if another program uses the port of slurmctld, the problem is reported, and another node takes over', async () => {
@@ -271,7 +265,7 @@ test('if another program uses the port of slurmctld, the problem is reported, an
     const listen = () => createServer().on('error', () => setTimeout(listen, 5)).listen(6817, '0.0.0.0', () => console.log('taken'));
     listen();`;
   const thief = await host.spawn([process.execPath, '--eval', take]);
-  await run(host, 'kill -9 "$(cat /run/slurmctld/slurmctld.pid)"');
+  await shell(host, 'kill -9 "$(cat /run/slurmctld/slurmctld.pid)"');
   await waitFor(() => thief.stdout.includes('taken'), { what: 'the port to be taken' });
   await untilReported(name, 'port-in-use');
   const next = await waitFor(
@@ -291,7 +285,7 @@ test('a full disk is reported, and another node continues with the saved queue',
   const name = await holder();
   const host = hostOf(name);
   // Cancel all previous jobs. If slurmctld is killed before it has saved the end of a job, the job can stay in the queue forever.
-  await run(host, 'scancel --user games');
+  await shell(host, 'scancel --user games');
   const job = await submit(host, 'sleep 1000', '--mem', '10');
   await untilJob(host, job, /JobState=RUNNING/);
   await queueKept(host, job, 2);
@@ -301,8 +295,8 @@ test('a full disk is reported, and another node continues with the saved queue',
   await untilReported(name, 'state-disk-full');
   assert.notEqual(await holder(), name);
   await jobRunsOn(workers);
-  assert.match(await run(host, `squeue --noheader --jobs ${job} --format %T`), /RUNNING|PENDING/);
-  await run(host, `scancel ${job}; rm ${stateFolder}/filler`);
+  assert.match(await shell(host, `squeue --noheader --jobs ${job} --format %T`), /RUNNING|PENDING/);
+  await shell(host, `scancel ${job}; rm ${stateFolder}/filler`);
   await allWell();
 });
 
@@ -313,7 +307,7 @@ test('a machine that has lost its disk gets its name back, and SLURM has only on
   await cluster.lab.powerOff(name);
   await cluster.lab.powerOn(name);
   const disks = ['/var/lib/clusteros', '/var/lib/slurm', '/etc/slurm', '/etc/munge', '/var/spool/slurmd'];
-  await run(host, `find ${disks.join(' ')} -mindepth 1 -delete; mkdir -m 700 /var/lib/slurm/slurmctld`);
+  await shell(host, `find ${disks.join(' ')} -mindepth 1 -delete; mkdir -m 700 /var/lib/slurm/slurmctld`);
   await cluster.restart(name, { peers: cluster.hosts.map(peerAddress) });
   await waitFor(async () => ![undefined, before?.id].includes((await rowOf(name))?.id), {
     timeoutMs: 60_000,
@@ -332,9 +326,9 @@ test('a worker that restarts with a new address is still the same node', async (
   const before = await rowOf(name);
   const ip = host.ip.replace('100.64.0.', '100.64.1.');
   await cluster.agentOn(name).stop();
-  await run(host, `ip address add ${ip}/10 dev eth0`);
+  await shell(host, `ip address add ${ip}/10 dev eth0`);
   for (const other of cluster.lab.hosts.filter(each => each !== host))
-    await run(other, `ip neigh replace ${ip} lladdr ${host.port.mac} dev eth0 nud permanent`);
+    await shell(other, `ip neigh replace ${ip} lladdr ${host.port.mac} dev eth0 nud permanent`);
   await cluster.restart(name, { bind: `${ip}:7443` });
   await waitFor(async () => (await slurmSays(name)).includes(` NodeAddr=${ip} `), {
     timeoutMs: 60_000,

@@ -8,6 +8,7 @@ import type { ServiceReport } from '../../src/integrations/cluster-view.ts';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
+import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -63,20 +64,14 @@ async function pass(host: Host): Promise<readonly ServiceReport[]> {
 
 const statesOf = (said: readonly ServiceReport[]) => said.map(({ role, state }) => `${role} ${state}`);
 
-async function run(host: Host, script: string): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.run(['bash', '-c', script]);
-  assert.equal(exitCode, 0, `${host.name}: ${script}: ${stdout}${stderr}`);
-  return stdout.trim();
-}
-
 const pids = (host: Host, names = 'munged slurmctld slurmd') =>
-  run(
+  shell(
     host,
     `for name in ${names}; do cat /run/$name.pid /run/slurmctld/$name.pid /run/munge/$name.pid 2>/dev/null; done; true`,
   );
 
 async function runsOnAll(host: Host): Promise<void> {
-  const output = await run(host, 'srun -N3 -l hostname');
+  const output = await shell(host, 'srun -N3 -l hostname');
   const names = output.split('\n').map(line => line.replace(/^\d+: /, ''));
   assert.deepEqual(names.sort(), ['node-a', 'node-b', 'node-c']);
 }
@@ -93,9 +88,9 @@ test('three hosts form a SLURM cluster that runs a job on all of them', async ()
     ['worker ready'],
   ]);
   await runsOnAll(c);
-  assert.equal(await run(b, 'stat -c "%U:%G %a %s" /etc/munge/munge.key'), 'munge:munge 400 1024');
+  assert.equal(await shell(b, 'stat -c "%U:%G %a %s" /etc/munge/munge.key'), 'munge:munge 400 1024');
   assert.equal(
-    await run(a, 'sinfo -h -N -o "%n %o" | sort | uniq'),
+    await shell(a, 'sinfo -h -N -o "%n %o" | sort | uniq'),
     lab.hosts.map(h => `${h.name} ${h.ip}`).join('\n'),
   );
 });
@@ -116,7 +111,7 @@ test('a single pass fixes a killed munged, a changed key or a killed slurmd', as
     'head -c 1024 /dev/zero > /etc/munge/munge.key',
     'kill -9 $(cat /run/slurmd.pid)',
   ]) {
-    await run(b, harm);
+    await shell(b, harm);
     assert.deepEqual(statesOf(await pass(b)), ['worker ready'], harm);
     await runsOnAll(b);
   }
@@ -137,7 +132,7 @@ test('a node that was deleted from SLURM is registered again automatically', asy
 test('if slurmctld is killed, workers report it, and the node of the controller restarts it exactly once', async () => {
   const [a, b] = theLab().hosts;
   assert.ok(a && b);
-  await run(a, 'kill -9 $(cat /run/slurmctld/slurmctld.pid)');
+  await shell(a, 'kill -9 $(cat /run/slurmctld/slurmctld.pid)');
   const [worker] = await pass(b);
   assert.deepEqual([worker?.state, worker?.reason], ['failing', 'controller-unreachable']);
   // It can take some time until all nodes have registered with the new slurmctld.
@@ -145,7 +140,7 @@ test('if slurmctld is killed, workers report it, and the node of the controller 
     const ready = async () => statesOf(await pass(host)).every(state => state.endsWith(' ready'));
     await waitFor(ready, { what: `all roles on ${host.name} to be ready`, timeoutMs: 60_000 });
   }
-  const log = await run(a, 'cat /var/log/slurm/slurmctld.log');
+  const log = await shell(a, 'cat /var/log/slurm/slurmctld.log');
   assert.equal(log.match(/ started on cluster /g)?.length, 2);
   assert.doesNotMatch(log, /killing old slurmctld/);
 });
@@ -154,10 +149,10 @@ test('if slurmctld is killed, workers report it, and the node of the controller 
 test('a drained node is reported and stays drained', async () => {
   const [, b] = theLab().hosts;
   assert.ok(b);
-  await run(b, 'scontrol update nodename=node-b state=drain reason=disk');
+  await shell(b, 'scontrol update nodename=node-b state=drain reason=disk');
   const [drained] = await pass(b);
   assert.deepEqual([drained?.state, drained?.reason], ['failing', 'node-not-usable']);
-  await run(b, 'scontrol update nodename=node-b state=resume');
+  await shell(b, 'scontrol update nodename=node-b state=resume');
   assert.deepEqual(statesOf(await pass(b)), ['worker ready']);
 });
 
@@ -165,8 +160,8 @@ test('a state folder that belongs to a different cluster is reported and not cha
   const [a] = theLab().hosts;
   assert.ok(a);
   const name = '/var/lib/slurm/slurmctld/clustername';
-  await run(a, `kill -9 $(cat /run/slurmctld/slurmctld.pid); printf other > ${name}`);
+  await shell(a, `kill -9 $(cat /run/slurmctld/slurmctld.pid); printf other > ${name}`);
   const [controller] = await pass(a);
   assert.deepEqual([controller?.state, controller?.reason], ['failing', 'wrong-cluster-name']);
-  assert.equal(await run(a, `cat ${name}`), 'other');
+  assert.equal(await shell(a, `cat ${name}`), 'other');
 });

@@ -37,8 +37,7 @@ async function untilUsable(host: Host): Promise<void> {
 
 test('after `node-agent recover`, the remaining machine runs SLURM and its jobs continue', async () => {
   await cluster.start(3);
-  const [first] = cluster.hosts;
-  assert.ok(first);
+  const { first } = cluster;
   await untilCluster(first, 130, 'members=3', 'healthy');
   const former = await controllerSeenBy(first);
   const [left, other] = cluster.hosts.filter(({ name }) => name !== former);

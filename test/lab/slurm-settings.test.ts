@@ -7,6 +7,7 @@ import { testUnless } from '../test-unless.ts';
 import { clusterctlProgram, clusterctlText, untilCluster } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { must } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy } from './slurm-controller.ts';
 import { jobText, runAsUser, submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
@@ -20,18 +21,12 @@ let holder: Host;
 /** ID of a job that is running during all changes. */
 let long = '';
 
-const done = async (host: Host, argv: readonly string[]) => {
-  const { exitCode, stdout, stderr } = await host.run(argv);
-  assert.equal(exitCode, 0, `${host.name}: ${argv.join(' ')}: ${stdout}${stderr}`);
-  return stdout;
-};
-
 /** Gives the host its own /dev, with two device files that look like GPUs. */
 async function giveGpus(host: Host): Promise<void> {
   const script = `mkdir /run/dev && mount -t tmpfs -o mode=0755 tmpfs /run/dev && cd /run/dev &&
     cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty . && ln -s /proc/self/fd fd &&
     mkdir shm pts && mount -t tmpfs tmpfs shm && cp -a null nvidia0 && cp -a null nvidia1 && mount --rbind /run/dev /dev`;
-  await done(host, ['sh', '-c', script]);
+  await must(host, ['sh', '-c', script]);
 }
 
 /** Gives the host its own /etc, so that it can have its own users. */
@@ -40,7 +35,7 @@ async function giveUsers(host: Host): Promise<void> {
     for each in munge slurm clusteros; do mkdir /run/keep/$each && mount --bind /etc/$each /run/keep/$each || exit 1; done &&
     mount --bind /run/etc /etc &&
     for each in munge slurm clusteros; do mount --bind /run/keep/$each /etc/$each || exit 1; done`;
-  await done(host, ['sh', '-c', script]);
+  await must(host, ['sh', '-c', script]);
 }
 
 async function configure(settings: object, ...flags: string[]) {
@@ -72,21 +67,21 @@ test('three hosts run SLURM, one of them with two GPUs', async () => {
 });
 
 test('a job gets the number of GPUs that it has requested', async () => {
-  const shown = await done(holder, ['sinfo', '--noheader', '--Node', '--format', '%N %G']);
+  const shown = await must(holder, ['sinfo', '--noheader', '--Node', '--format', '%N %G']);
   assert.match(shown, /node-c gpu:nvidia:2/);
   const script = 'echo $(hostname) $CUDA_VISIBLE_DEVICES';
-  const ask = (gres: string) => done(holder, ['srun', '--mem=10', `--gres=${gres}`, 'sh', '-c', script]);
+  const ask = (gres: string) => must(holder, ['srun', '--mem=10', `--gres=${gres}`, 'sh', '-c', script]);
   assert.equal((await ask('gpu:1')).trim(), 'node-c 0');
   assert.equal((await ask('gpu:nvidia:2')).trim(), 'node-c 0,1');
 });
 
 test('if the device file of a GPU disappears, SLURM stops using the GPU, and slurmd keeps working', async () => {
   const host = cluster.lab.host('node-c');
-  await done(host, ['rm', '/dev/nvidia1']);
+  await must(host, ['rm', '/dev/nvidia1']);
   const nodes = ['sinfo', '--noheader', '--Node', '--format', '%N %G %t'];
   await untilShown(holder, nodes, /node-c gpu:nvidia:1 idle/);
-  assert.match(await done(holder, ['srun', '--mem=10', '--gres=gpu:1', 'hostname']), /^node-c$/m);
-  await done(host, ['cp', '-a', '/dev/null', '/dev/nvidia1']);
+  assert.match(await must(holder, ['srun', '--mem=10', '--gres=gpu:1', 'hostname']), /^node-c$/m);
+  await must(host, ['cp', '-a', '/dev/null', '/dev/nvidia1']);
   await untilShown(holder, nodes, /node-c gpu:nvidia:2 idle/);
 });
 
@@ -94,7 +89,7 @@ test('a job without a memory request leaves memory for other jobs', async () => 
   const one = await submit(holder, 'sleep 30', '-w', 'node-a', '-c', '1');
   const other = await submit(holder, 'sleep 30', '-w', 'node-a', '-c', '1');
   for (const job of [one, other]) await untilJob(holder, job, /JobState=RUNNING/, 20_000);
-  await done(holder, ['scancel', one, other]);
+  await must(holder, ['scancel', one, other]);
 });
 
 test('a partition contains all machines with its tags, even after the tags have changed', async () => {
@@ -104,10 +99,10 @@ test('a partition contains all machines with its tags, even after the tags have 
   assert.equal(stdout, 'partition fast is new: machines with site=east, time limit 60, PriorityTier=10\n');
   const shown = ['sinfo', '--noheader', '--partition', 'fast', '--format', '%N %l'];
   await untilShown(holder, shown, /^node-b 1:00:00$/m);
-  assert.equal((await done(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim(), 'node-b');
+  assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim(), 'node-b');
   await clusterctlText(holder, ['member', 'tag', 'node-a', 'site=east']);
   await untilShown(holder, shown, /^node-(\[a-b\]|a,node-b) 1:00:00$/m);
-  assert.equal((await done(holder, ['srun', '-p', 'fast', '-N2', '--mem=10', 'true'])).trim(), '');
+  assert.equal((await must(holder, ['srun', '-p', 'fast', '-N2', '--mem=10', 'true'])).trim(), '');
 });
 
 test('settings that SLURM cannot use are rejected with the reason', async () => {
@@ -142,7 +137,7 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   const { exitCode, stderr } = await configure(settings, '--yes');
   assert.equal(exitCode, 6, stderr);
   assert.match(stderr, /The settings are saved but not in use yet: .*slurmctld rejected/);
-  assert.equal((await done(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
+  assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);
 });
@@ -160,25 +155,25 @@ test('a partition with a running job is only removed with --force', async () => 
     dry.stdout,
     'partition fast is removed\nthis terminates 1 job in partition fast, which is being removed\n',
   );
-  await done(holder, ['scancel', job]);
+  await must(holder, ['scancel', job]);
   await waitFor(async () => !/JobState=(RUNNING|COMPLETING)/.test(await jobText(holder, job)), {
     timeoutMs: 30_000,
     what: 'the job to end',
   });
   assert.equal((await configure({ partitions: [main] }, '--yes')).exitCode, 0);
-  assert.doesNotMatch(await done(holder, ['sinfo', '--noheader', '--format', '%P']), /fast/);
+  assert.doesNotMatch(await must(holder, ['sinfo', '--noheader', '--format', '%P']), /fast/);
 });
 
 test('local settings of a machine are used and preserved', async () => {
   const own = '# mine\nKillWait=17\n';
   holder.writeFile('/etc/slurm/local.conf', own);
   await untilShown(holder, ['scontrol', 'show', 'config'], /^KillWait +=? *17 sec/m);
-  assert.equal(await done(holder, ['cat', '/etc/slurm/local.conf']), own);
+  assert.equal(await must(holder, ['cat', '/etc/slurm/local.conf']), own);
 });
 
 test('the job that ran during all changes was not restarted', async () => {
   assert.match(await jobText(holder, long), /JobState=RUNNING .*Restarts=0/);
-  await done(holder, ['scancel', long]);
+  await must(holder, ['scancel', long]);
   const short = await submit(holder, 'true', '--mem', '10');
   await untilEndedOnce(holder, short);
   assert.equal((await runAsUser(holder, ['srun', '--mem', '10', 'echo', 'fine'])).stdout, 'fine\n');
