@@ -1,5 +1,5 @@
-# Entry points for people. Each target calls an npm script or a TypeScript program.
-.PHONY: demo demo-stop test test-all test-lab test-k3s test-tailnet test-image test-package test-disk test-pods check package image usb cluster-key limits clean
+# Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
+.PHONY: demo demo-stop test test-all test-lab test-k3s test-tailnet test-image test-package test-disk test-pods check package image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -20,20 +20,21 @@ demo-stop: node_modules/.installed
 test: node_modules/.installed
 	@$(NODE) test/run.ts
 
-# Run all tests with all seeds. Takes hours on two cores. Each test target below runs some of these tests.
+# Run all tests with all seeds. Takes hours. Each of the other test-* targets runs some of these tests.
 test-all: node_modules/.installed
 	@$(NODE) test/run.ts --all
 
-# Run clusters with real SLURM in network namespaces, and break machines, agents and disks. Takes 35 to 45 minutes. SUITE=trixie uses the
+# Run clusters with real SLURM in network namespaces, and break machines, agents and disks. Takes about 45 minutes. SUITE=trixie uses the
 # programs of that Debian release.
 test-lab: node_modules/.installed
 	@$(NODE) $(if $(SUITE),test/lab/on-debian.ts $(SUITE),test/run.ts --tier lab)
 
-# Run Kubernetes with real k3s on lab hosts. Takes an hour. Compiles k3s first, once per machine (test/k3s/README.md).
+# Run Kubernetes with real k3s on lab hosts. Takes an hour. The first run also compiles k3s, which takes up to 45 minutes
+# (test/k3s/README.md).
 test-k3s: node_modules/.installed
 	@$(NODE) test/run.ts --tier k3s
 
-# Run the tests on a real tailnet. Takes 7 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
+# Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
 
@@ -41,7 +42,7 @@ test-tailnet: node_modules/.installed
 test-image: node_modules/.installed
 	@$(NODE) test/run.ts --tier image,disk
 
-# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root and mmdebstrap.
+# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 4 minutes. Needs root and mmdebstrap.
 test-package: node_modules/.installed
 	@$(NODE) test/run.ts --tier package
 
@@ -70,9 +71,11 @@ image: node_modules/.installed
 usb: node_modules/.installed
 	@$(NODE) deploy/image/usb.ts
 
+# Check the types, the format and the lint rules. Takes seconds.
 check: node_modules/.installed
 	@npm run --silent check
 
+# Create a cluster key in the file cluster.key, or in KEY=FILE. Never overwrites a key.
 cluster-key: node_modules/.installed
 	@$(NODE) src/cli/main.ts key create --out "$${KEY:-cluster.key}"
 
@@ -80,9 +83,18 @@ cluster-key: node_modules/.installed
 limits: node_modules/.installed
 	@$(NODE) test/simulation/limits-page.ts
 
+# Check that the simulator detects bugs that were added on purpose. Takes 11 minutes.
+mutants: node_modules/.installed
+	@npm run --silent sim:mutants
+
 node_modules/.installed: package.json package-lock.json
 	@deploy/dev/install-node-modules
 	@touch $@
 
+# Delete node_modules and everything that was built.
 clean:
 	rm -rf node_modules build dist
+
+# Print this list.
+help:
+	@awk '/^# / { text = text "   " substr($$0, 2) "\n"; next } /^[a-z0-9-]+:/ { printf "make %s\n%s", substr($$1, 1, length($$1) - 1), text } { text = "" }' Makefile
