@@ -2,6 +2,7 @@
 // Environment, so that the simulator can run the same class.
 
 import type { ClusterState } from '../election/cluster-state.ts';
+import type { Election } from '../election/election.ts';
 import type { Configuration } from '../election/quorum.ts';
 import type { ClusterView } from '../integrations/cluster-view.ts';
 import { isReachable, type MemberDescription, type MemberRecord } from '../membership/member.ts';
@@ -204,6 +205,10 @@ export class Agent {
     this.#context.membershipQueue.submit({ kind: 'describe', change });
   }
 
+  /**
+   * Queues an event for the core that handles it. The membership queue calls {@link Membership.step}, and passes each effect to
+   * {@link MembershipEffects.perform}. The election queue does the same with {@link Election.step} and {@link ElectionEffects.perform}.
+   */
   #onTransport(event: TransportEvent): void {
     if (this.#closed) return;
     const { membershipQueue, electionQueue } = this.#context;

@@ -14,6 +14,7 @@ import type { Frame, Frame__Output } from '../../api/gen/clusteros/v1/Frame.ts';
 import { protocolVersion, v1 } from '../../api/proto.ts';
 import type { TcpProbeOutcome } from '../../membership/prober.ts';
 import { hostOf } from '../address.ts';
+import type { Agent } from '../agent.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';
 import type { Identity } from '../identity/identity.ts';
 import { callsPerConnectionMax, handshakeBusyTimeoutMs, handshakeTimeoutMs } from '../limits.ts';
@@ -62,6 +63,7 @@ export class GrpcPeerTransport implements PeerTransport {
   readonly #accepted = new AcceptedSockets();
   readonly #handlers: UntypedServiceImplementation = {};
   #greeting: Greeting = { epoch: 0, boot: '', name: '', address: '' };
+  /** {@link Agent.start} sets this callback. */
   #onEvent: (event: TransportEvent) => void = () => {};
   #listener: Listener | undefined;
   #closed = false;

@@ -1,7 +1,9 @@
 // Runs the reconciler of one role group on this machine, after each change and periodically. Passes never overlap.
 import type { ClusterView, ServiceReport } from '../../integrations/cluster-view.ts';
 import type { RoleGroup } from '../../integrations/integration.ts';
+import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
+import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
 import { reconcileIntervalMs, reconcileSoonMs } from '../limits.ts';
 import type { AgentContext } from '../runtime/context.ts';
 
@@ -38,6 +40,7 @@ export function executorOf(
     if (isClosed) return;
     const onProgress = (report: ServiceReport) =>
       publish([...reports.filter(({ role }) => role !== report.role), report]);
+    /** Each integration defines `pass` in its `roleGroups`: see {@link slurmIntegration} or {@link k3sIntegration}. */
     publish(await group.pass(environment.host, view(), onProgress));
     if (isClosed) return;
     const isSettled =

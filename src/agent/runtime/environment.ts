@@ -69,7 +69,10 @@ export interface Greeting {
   readonly record?: SignedClaim;
 }
 
-/** Streams to peers over mTLS, at most one for each pair of nodes. Contract: test/contract/transport.suite.ts. */
+/**
+ * Streams to peers over mTLS, at most one for each pair of nodes. Implemented by `GrpcPeerTransport` in src/agent/peers/transport.ts, and
+ * tested by test/contract/transport.suite.ts.
+ */
 export interface PeerTransport {
   /** Starts listening and sending events. Rejects with a StartError if it cannot listen on the address. */
   open(greeting: Greeting, onEvent: (event: TransportEvent) => void): Promise<void>;

@@ -1,16 +1,20 @@
 // The input queue of the membership core or the election core. Takes one input at a time and performs its effects in order. Awaits each
 // effect, so that data is on disk before the messages that depend on it are sent. Wakes the core when one of its deadlines has passed.
+import type { Election } from '../../election/election.ts';
+import type { Membership } from '../../membership/membership.ts';
 import { inputsMax } from '../limits.ts';
 import type { Environment } from './environment.ts';
 
 type Tick = { readonly kind: 'tick' };
 
 export interface Core<Input, Effect> {
+  /** Implemented by {@link Membership.step} and {@link Election.step}. */
   step(input: Input | Tick, nowMs: number): Effect[];
   /** Time at which the core needs the next tick. */
   nextWakeMs(): number;
 }
 
+/** Implemented by `MembershipEffects` and `ElectionEffects`. The comment on `Agent.#onTransport` links to both. */
 export interface Performer<Effect> {
   /** Performs one effect. A returned promise is awaited before the next effect. */
   perform(effect: Effect): void | Promise<void>;
