@@ -26,7 +26,7 @@ export interface Architecture {
   readonly hasGrubSerial: boolean;
   /** CPU microcode packages. */
   readonly microcode: readonly string[];
-  /** e_machine in the ELF header of programs, elf(5). */
+  /** Value of the e_machine field in the ELF header of this architecture's programs (see elf(5)). */
   readonly elfMachine: number;
   /** Entry in /proc/sys/fs/binfmt_misc that runs these programs on other architectures. */
   readonly emulator: string;

@@ -136,7 +136,12 @@ function operationsCheck(status: StatusReply__Output, operations: readonly Opera
   const { operationsFailed, operationsRunning, decisionsDue } = status;
   if (operationsFailed > 0) {
     const texts = standingFailures(operations, ({ member }) => member).map(operationText);
-    return check('operations', 'failed', someOf(texts), 'Run "clusterctl operations".');
+    return check(
+      'operations',
+      'failed',
+      someOf(texts),
+      'Run "clusterctl operations" to see what failed and why.',
+    );
   }
   const running = operations.filter(({ outcome }) => outcome === 'running').map(operationText);
   if (operationsRunning > 0) return check('operations', 'running', someOf(running));

@@ -16,8 +16,9 @@ const program = newProgram(
   'Sign this machine in to its tailnet. Does nothing if the machine is already signed in with the right tags. If an OAuth client is configured, uses it to create a single-use key. Otherwise, or if that fails, uses TAILSCALE_AUTHKEY.',
   `
 Settings in the file (mode 0600), one NAME=VALUE per line:
-  TAILSCALE_OAUTH_CLIENT_ID      OAuth client with the auth_keys scope and the
-  TAILSCALE_OAUTH_CLIENT_SECRET  tags of this machine
+  TAILSCALE_OAUTH_CLIENT_ID      ID of an OAuth client that has the auth_keys
+                                 scope and this machine's tags
+  TAILSCALE_OAUTH_CLIENT_SECRET  secret of that OAuth client
   TAILSCALE_AUTHKEY              auth key, from the admin console or from
                                  "clusterctl tailnet-key create"
   TAILSCALE_TAGS                 tags of this machine (default: tag:cluster)

@@ -110,10 +110,7 @@ withPlaces(program.command('set'))
       stop: stop.signal,
     };
     if (!Number.isFinite(trial.timeoutMs))
-      throw BootError.usage(
-        'invalid value "infinity" for --timeout',
-        'use a duration such as 2m, after which the old settings are restored',
-      );
+      throw BootError.usage('invalid value "infinity" for --timeout', 'use a finite duration, such as 2m');
     if (flags.dryRun) {
       console.log(secrets.hide(await trialPlan(machine, trial)));
       return;

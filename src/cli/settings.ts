@@ -92,7 +92,7 @@ export function reportUse(
   { followed, detail }: SettingsReply__Output,
 ): number {
   if (followed) return exitCode.done;
-  note(shell, `The settings are saved but not in use yet: ${detail}`);
+  note(shell, `The settings are saved but not in use yet. Status of ${detail}`);
   hint(shell, `run "clusterctl service show ${service}" to see the progress`);
   return exitCode.unhealthy;
 }

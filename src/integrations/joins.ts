@@ -1,5 +1,5 @@
 // Tracks each role assignment as a join operation. The leader opens, advances and ends the operation according to the node's
-// reports. Pure and level-triggered.
+// reports. The functions in this file are pure: they depend only on the current state, not on earlier events.
 import type { Assignment, ClusterView, Decision, OperationView, ServiceReport } from './cluster-view.ts';
 import { joinHistoryMin } from './limits.ts';
 

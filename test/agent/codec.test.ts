@@ -130,7 +130,7 @@ test('malformed frames are rejected with a reason', () => {
     [overTheWire({ hello: { address: 'a:1', name: 'x'.repeat(5000) } }), /name is longer than/],
     [overTheWire({ ping: { loss: Number.NaN } }), /loss is not between 0 and 1/],
     [overTheWire({ buckets: { digests: Array(1000).fill(1) } }), /digests has more than/],
-    [append('{'), /log entry 5 is not JSON/],
+    [append('{'), /log entry 5 is not valid JSON/],
     [append('{"kind":"command","command":{"kind":"dance"}}'), /unknown command dance/],
     [append('{"kind":"command","command":{"kind":"admit","node":7}}'), /the command admit is malformed/],
     [append('{"kind":"noop"}', 9), /expected log entry 5, but received 9/],

@@ -259,7 +259,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['service settings slurm', { showSettings: settings }],
     [
       'service settings slurm -o json',
-      { showSettings: { ...settings, followed: false, detail: 'starting' } },
+      { showSettings: { ...settings, followed: false, detail: 'atlas: no confirmation yet' } },
     ],
     ['service configure slurm --file /dev/null --dry-run', { showSettings: settings, configure: changed }],
     ['service configure slurm --file /dev/null', { showSettings: settings, configure: changed }],

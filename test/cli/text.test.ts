@@ -39,10 +39,10 @@ for (const [pairs, expected] of [
     'Messages between ceres and all its peers are being lost: the problem is on ceres.',
   ],
   ['up/silent up/lossy', 'Messages between ceres and all its peers are being lost: the problem is on ceres.'],
-  ['silent/silent', 'Messages to or from b are being lost: check b and the network connection to ceres.'],
+  ['silent/silent', 'Messages between ceres and b are being lost: check b and the network between them.'],
   [
     'up/up silent/up up/lossy',
-    'Messages to or from c and d are being lost: check c and d and the network connection to ceres.',
+    'Messages between ceres and its peers c and d are being lost: check these peers and their connections to ceres.',
   ],
 ] as const)
   test(`member show says "${expected}" for the links "${pairs}"`, () => {

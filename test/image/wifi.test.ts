@@ -99,7 +99,7 @@ test('WiFi settings that work are kept', async () => {
   const text = `WIFI_COUNTRY=DE\nWIFI_SSID=${other.ssid}\nWIFI_KEY=${other.key}\n`;
   const { exitCode, stdout, stderr } = await set(text);
   assert.equal(exitCode, 0, `${stderr}\n${await journal()}`);
-  assert.match(stdout, /^kept: /);
+  assert.match(stdout, /^kept the new WiFi settings: /);
   assert.equal(await settingsNow(), text);
   assert.equal((await seatOf(machine))?.ssid, other.ssid);
 });

@@ -89,10 +89,10 @@ test('content with a wrong hash is rejected, and an incomplete copy is not commi
 test('a copy is never replaced by an older copy', async t => {
   const store = await open(t, await temporaryFolder(t));
   await commit(store, second);
-  await assert.rejects(commit(store, first), /at least as new/);
+  await assert.rejects(commit(store, first), /not newer than the existing copy/);
   await assert.rejects(
     commit(store, manifestOf(6, 99, { job_state: 'of an earlier role assignment' })),
-    /at least as new/,
+    /not newer than the existing copy/,
   );
   assert.deepEqual(nameOf(store.manifest), [7, 11]);
   await commit(store, manifestOf(8, 1, { job_state: 'of a later role assignment' }));

@@ -191,7 +191,7 @@ test('invalid settings are refused with the name of the field', () => {
     [{ users: [{ name: 'ada', shell: 'bash -i' }] }, /^users\.0\.shell: must be a path/],
     [{ users: [{ name: 'ada', sshKeys: ['AAAA'] }] }, /^users\.0\.sshKeys\.0: must be a public SSH key/],
     [{ users: [{ name: 'ada', sshKeys: [`${key}\ncommand="x" ${key}`] }] }, /^users\.0\.sshKeys\.0: /],
-    [{ users: [{ name: 'ada' }, { name: 'ada' }] }, /^ada is used more than once/],
+    [{ users: [{ name: 'ada' }, { name: 'ada' }] }, /^the name "ada" is used by more than one user or group/],
     [
       {
         users: [
@@ -199,7 +199,7 @@ test('invalid settings are refused with the name of the field', () => {
           { name: 'bea', uid: 2001 },
         ],
       },
-      /^2001 is used more than once/,
+      /^ID 2001 is used by more than one user or group/,
     ],
     [{ users: [{ name: 'ada', sshkeys: [] }] }, /unknown setting "sshkeys"; did you mean "sshKeys"\?$/],
   ] as const) {

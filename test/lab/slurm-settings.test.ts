@@ -136,7 +136,7 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   const settings = { partitions: [main, fast], extra: ['PriorityType=priority/none'] };
   const { exitCode, stderr } = await configure(settings, '--yes');
   assert.equal(exitCode, 6, stderr);
-  assert.match(stderr, /The settings are saved but not in use yet: .*slurmctld rejected/);
+  assert.match(stderr, /The settings are saved but not in use yet\. Status of .*slurmctld rejected/);
   assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);

@@ -34,7 +34,7 @@ export function backupFrom(text: string): Backup {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new Error('it is not JSON');
+    throw new Error('it is not valid JSON');
   }
   const { atMs, index, checksum, decided, ...rest } = (value ?? {}) as Record<string, unknown>;
   if (rest.format !== format) throw new Error(`it is not a ${format} file`);

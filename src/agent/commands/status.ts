@@ -20,8 +20,8 @@ export async function status(socket: string): Promise<StatusReply__Output | unde
 
 export function statusText(reply: StatusReply__Output): string {
   const { name, id, clusterId, clusterName, role, leader, term, uptimeMs, waitingFor } = reply;
-  const running = `${name} (${id}) is running, up ${Math.round(uptimeMs / 1000)} s`;
+  const running = `${name} (${id}) has been running for ${Math.round(uptimeMs / 1000)} s`;
   return clusterId === ''
-    ? `${running}, and has not joined a cluster yet: ${waitingFor}`
+    ? `${running} but has not joined a cluster yet: ${waitingFor}`
     : `${running}: ${role} in cluster ${clusterName}, term ${term}, leader ${leader || 'unknown'}`;
 }

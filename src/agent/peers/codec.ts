@@ -151,7 +151,7 @@ function entryIn({ index, term, payload: json }: LogEntry__Output): Entry {
   try {
     value = JSON.parse(json.toString());
   } catch {
-    throw new FrameError(`log entry ${index} is not JSON`);
+    throw new FrameError(`log entry ${index} is not valid JSON`);
   }
   const payload = payloadFrom(value);
   if ('refused' in payload)

@@ -80,7 +80,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   for (const card of await cardsOf(machine))
     if ((await textOrEmpty(host, `/sys/class/net/${card}/carrier`).catch(() => '')).trim() !== '1')
       say(`${card} has no link, so the new settings were not tested: the tailnet is using another interface`);
-  return 'kept: the tailnet works with the new WiFi settings';
+  return 'kept the new WiFi settings: the tailnet is reachable';
 }
 
 /** Resolves once the tailnet has been up for a few seconds. @throws BootError with the reason on timeout */

@@ -96,8 +96,10 @@ export function conclusionOf({ member, links }: ShowMemberReply__Output): string
   const peers = listed(faulty.map(({ peer }) => peer));
   if (faulty.length === links.length && links.length > 1)
     return `Messages between ${name} and all its peers are being lost: the problem is on ${name}.`;
-  if (faulty.length > 0)
-    return `Messages to or from ${peers} are being lost: check ${peers} and the network connection to ${name}.`;
+  if (faulty.length > 1)
+    return `Messages between ${name} and its peers ${peers} are being lost: check these peers and their connections to ${name}.`;
+  if (faulty.length === 1)
+    return `Messages between ${name} and ${peers} are being lost: check ${peers} and the network between them.`;
   return links.every(({ toPeer }) => has(toPeer, 'unknown'))
     ? `${name} is reachable from its peers, but did not respond to this request.`
     : `${name} and its peers can reach each other.`;

@@ -30,7 +30,7 @@ export function idleReason(view: ClusterView): string {
   const problems = able.map(member => versionProblem(view, member));
   const [first = ''] = problems;
   return problems.includes('')
-    ? 'the leader has not assigned any roles yet: run "clusterctl operations"'
+    ? 'the leader has not assigned any roles yet: run "clusterctl operations" to see its progress'
     : first;
 }
 

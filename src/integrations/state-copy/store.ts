@@ -89,7 +89,8 @@ export class CopyStore {
    */
   async commit(manifest: Manifest): Promise<void> {
     await this.#change(async () => {
-      if (!isNewer(manifest, this.#manifest)) throw new Error('the existing copy is at least as new');
+      if (!isNewer(manifest, this.#manifest))
+        throw new Error('cannot save the state copy: it is not newer than the existing copy');
       await checkManifest(manifest);
       const [file] = this.lacking(manifest);
       if (file) throw new Error(`the content of ${file.path} is not in the store`);

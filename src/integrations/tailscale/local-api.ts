@@ -103,7 +103,7 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     return shape.parse(JSON.parse(answer));
   } catch (error) {
     const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
-    const why = issue ? `${issue.path.join('.')}: ${issue.message}` : `not JSON: ${shown}`;
+    const why = issue ? `${issue.path.join('.')}: ${issue.message}` : `not valid JSON: ${shown}`;
     throw new LocalApiError(
       'not-answering',
       `unexpected response from tailscaled to ${what} (${why})`,

@@ -89,10 +89,11 @@ export function settingsFrom(
         gid: before.groups.find(former => former.name === each)?.gid ?? nextId(),
       })),
   ];
-  const twice =
-    duplicateIn([...users, ...groups].map(each => each.name)) ??
-    duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
-  if (twice !== undefined) return { refused: `${twice} is used more than once` };
+  const sharedName = duplicateIn([...users, ...groups].map(each => each.name));
+  if (sharedName !== undefined)
+    return { refused: `the name "${sharedName}" is used by more than one user or group` };
+  const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
+  if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
   // The added groups and IDs must be valid too. Otherwise, no member could read the settings.
   const complete = shape.safeParse({ users, groups, lastId });
   return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);

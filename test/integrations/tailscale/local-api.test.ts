@@ -7,7 +7,7 @@ import { FakeTailscaled } from './fake-tailscaled.ts';
 const answer = (body: string, status = 200) => ({ status, body });
 
 for (const [what, broken, stage, message] of [
-  ['not JSON', answer('<html>\n no\n</html>'), 'not-answering', /not JSON: <html> no <\/html>/],
+  ['not JSON', answer('<html>\n no\n</html>'), 'not-answering', /not valid JSON: <html> no <\/html>/],
   [
     'of an unknown state',
     answer('{"Version":"1","BackendState":"Dreaming"}'),
