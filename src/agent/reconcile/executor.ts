@@ -14,7 +14,11 @@ export interface Executor {
   close(): Promise<void>;
 }
 
-/** @param onReports receives all reports of the group after each change */
+/**
+ * @param group one of the `roleGroups` of an integration. To find the code behind `group.pass`, start at {@link slurmIntegration} or
+ * {@link k3sIntegration}
+ * @param onReports receives all reports of the group after each change
+ */
 export function executorOf(
   group: RoleGroup,
   { environment, onFatal }: AgentContext,
@@ -40,7 +44,6 @@ export function executorOf(
     if (isClosed) return;
     const onProgress = (report: ServiceReport) =>
       publish([...reports.filter(({ role }) => role !== report.role), report]);
-    /** Each integration defines `pass` in its `roleGroups`: see {@link slurmIntegration} or {@link k3sIntegration}. */
     publish(await group.pass(environment.host, view(), onProgress));
     if (isClosed) return;
     const isSettled =
