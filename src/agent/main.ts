@@ -17,7 +17,14 @@ const program = new Command('node-agent')
   .showSuggestionAfterError()
   .addHelpText(
     'after',
-    '\nExit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 agent not running, 4 permission denied or cluster key rejected.',
+    `
+Exit codes:
+  0    success
+  1    failure
+  2    invalid usage or settings
+  3    "node-agent status" found no running agent
+  4    permission denied, or this node cannot join: its cluster key was rejected,
+       it was removed, its agent is too old, or its identity is a duplicate`,
   );
 
 withSettings(program.command('start'))

@@ -1,6 +1,6 @@
 // Errors that an operator can fix. Each error has an exit code and a one-line message stating the problem and the fix.
 
-/** Exit codes of node-agent (docs/operations.md). */
+/** Exit codes of node-agent (described in its help text, in main.ts). */
 export const exitCode = { done: 0, failed: 1, usage: 2, notRunning: 3, denied: 4 } as const;
 
 export class StartError extends Error {

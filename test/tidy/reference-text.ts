@@ -1,4 +1,5 @@
 // Generates docs/reference.md from the code.
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -6,10 +7,11 @@ import { join } from 'node:path';
 import { aboutSetting, loadConfig, settingNames, variableOf } from '../../src/agent/config.ts';
 import { clusterMetrics } from '../../src/agent/http/cluster-metrics.ts';
 import { agentMetrics, metricsText } from '../../src/agent/http/metrics.ts';
-import { events } from '../../src/agent/runtime/event-log.ts';
+import { events, logOnlyEvents } from '../../src/agent/runtime/event-log.ts';
 import { exitCodeHelp } from '../../src/cli/exit.ts';
 import { quietAdmin, quietAgent } from '../agent/quiet-agent.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
+import { serviceSettings } from './service-settings.ts';
 
 const bin = new URL('../../bin/', import.meta.url).pathname;
 
@@ -50,14 +52,16 @@ async function clusterctlCommands(verbs = ''): Promise<(readonly [string, string
   return rows;
 }
 
-/** The programs other than clusterctl, with the first paragraph of their help texts. */
-function otherPrograms(): (readonly [string, string])[] {
+/** The help texts of the programs other than clusterctl, by name. */
+function otherHelps(): (readonly [string, string])[] {
   const names = readdirSync(bin).filter(name => !name.includes('.') && name !== 'clusterctl');
-  return names.flatMap(name => {
-    const { stdout } = spawnSync(join(bin, name), ['--help'], {
-      encoding: 'utf8',
-      env: { ...process.env, COLUMNS: '200' },
-    });
+  const env = { ...process.env, COLUMNS: '200' };
+  return names.map(name => [name, spawnSync(join(bin, name), ['--help'], { encoding: 'utf8', env }).stdout]);
+}
+
+/** The commands of the programs, or the first paragraph of the help text if a program has no commands. */
+function otherPrograms(helps: readonly (readonly [string, string])[]): (readonly [string, string])[] {
+  return helps.flatMap(([name, stdout]) => {
     const inner = commandsIn(stdout);
     if (inner.length > 0)
       return inner.map(
@@ -75,27 +79,28 @@ async function metrics(): Promise<readonly (readonly string[])[]> {
   return [...lines].map(([, name = '', help = '', type = '']) => [`\`${name}\``, type, help]);
 }
 
-/** Meanings of the exit codes: first for node-agent, then for the other programs. */
-const otherExitCodes: Readonly<Record<string, readonly [string, string]>> = {
-  0: ['success', 'success, or nothing to do'],
-  1: ['failure', 'temporary failure: try again'],
-  2: ['invalid usage or settings', 'invalid usage or settings'],
-  3: ['`status`: the agent is not running', ''],
-  4: [
-    'permission denied; cluster key refused; removed from the cluster; duplicate identity',
-    'permission denied, or refused permanently: an operator has to fix the cause',
-  ],
-  7: ['', 'timeout; `wifi-setup set`: the old settings were restored'],
-  130: ['', 'interrupted'],
-};
-const exitCodes = [...exitCodeHelp.matchAll(/^ +(\d+) +(.*)$/gm)].map(([, code = '', meaning = '']) => [
-  code,
-  meaning,
-  ...(otherExitCodes[code] ?? ['', '']),
-]);
+/** The exit codes at the end of a program's help text, as table rows. */
+function exitCodesIn(program: string, help: string): (readonly string[])[] {
+  const [, list = ''] = /^Exit codes:\n((?: .*\n?)+)/m.exec(help) ?? [];
+  const codes = [...list.matchAll(/^ {2}(\d+) +(.*(?:\n {3,}.*)*)/gm)];
+  assert.ok(codes.length > 0, `"${program} --help" lists no exit codes`);
+  return codes.map(([, code = '', meaning = ''], at) => [
+    at === 0 ? `\`${program}\`` : '',
+    code,
+    meaning.replace(/\s+/g, ' '),
+  ]);
+}
+
+const eventTable = (all: readonly (readonly [string, string])[]) =>
+  table(
+    ['event', 'meaning'],
+    all.map(([name, about]) => [`\`${name}\``, about]),
+  );
 
 export async function referenceText(): Promise<string> {
   const { values } = await loadConfig({ file: '/dev/null', environment: {}, flags: [] });
+  const helps = otherHelps();
+  const exitCodes = [['clusterctl', exitCodeHelp] as const, ...helps].flatMap(each => exitCodesIn(...each));
   const shown = (value: unknown) =>
     (typeof value === 'string' ? value : JSON.stringify(value))
       .replace(hostname(), 'the host name')
@@ -112,7 +117,7 @@ ${table(['command', 'what it does'], await clusterctlCommands())}
 
 Each of these programs affects only the machine where you run it:
 
-${table(['program', 'what it does'], otherPrograms())}
+${table(['program', 'what it does'], otherPrograms(helps))}
 
 ## Settings
 
@@ -128,18 +133,25 @@ ${table(
   ]),
 )}
 
+## Service settings
+
+These settings apply to the whole cluster. \`clusterctl service settings SERVICE\` prints them as YAML, and \`clusterctl service configure SERVICE --file FILE\` replaces them. \`[]\` in a name marks a list.
+
+${serviceSettings.map(([service, rows]) => `### ${service}\n\n${table(['setting', 'default', 'what it does'], rows)}`).join('\n\n')}
+
 ## Exit codes
 
-${table(['code', '`clusterctl`', '`node-agent`', 'other programs'], exitCodes)}
+${table(['program', 'code', 'meaning'], exitCodes)}
 
 ## Events
 
 \`clusterctl events\` shows these events. The agent also writes them to its log.
 
-${table(
-  ['event', 'meaning'],
-  Object.entries(events).map(([name, [, about]]) => [`\`${name}\``, about]),
-)}
+${eventTable(Object.entries(events).map(([name, [, about]]) => [name, about]))}
+
+These events appear only in the agent's log (\`journalctl -u node-agent\`):
+
+${eventTable(Object.entries(logOnlyEvents))}
 
 ## Metrics
 

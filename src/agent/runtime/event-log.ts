@@ -69,6 +69,16 @@ export const events = {
   'tailnet.warned': ['warn', 'Tailscale has a problem; the message contains the fix.'],
 } as const satisfies Readonly<Record<string, readonly [EventLevel, string]>>;
 
+/** Events that the agent only writes to its log, with their descriptions. docs/reference.md lists them too. */
+export const logOnlyEvents: Readonly<Record<string, string>> = {
+  'agent.started': 'The agent has started and is listening for peers.',
+  'supervisor.silent': 'The agent could not send its status to systemd.',
+  'http.failed':
+    'The agent could not listen on `http.bind`, and is running without the local web page and metrics.',
+  'table.rebuilt': 'The saved member table was damaged. The agent gets the missing records from its peers.',
+  'copy.failed': 'This node could not update its copy of the SLURM queue.',
+};
+
 export type EventLevel = 'info' | 'warn' | 'error';
 
 export type EventName = keyof typeof events;

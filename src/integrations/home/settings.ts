@@ -7,11 +7,7 @@ export const service = 'home';
 /** Where all members mount the home folders. */
 export const homeFolder = '/home';
 
-const shape = z.strictObject({
-  /**
-   * `none`: each member has its own home folders. `replicated`: three members store the home folders. SERVER:/PATH: an existing NFS server
-   * stores the home folders.
-   */
+export const shape = z.strictObject({
   storage: z
     .string()
     .max(1000)
@@ -19,6 +15,9 @@ const shape = z.strictObject({
       // The path is written to a systemd unit, so it must not contain white space, or a % that systemd would expand.
       /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*)$/,
       'must be none, replicated, or an NFS server such as fs1:/export/home',
+    )
+    .describe(
+      'Where the home folders are stored: `none` (each member has its own, as in a new cluster), `replicated` (on three members) or `SERVER:/PATH` (on an existing NFS server).',
     ),
 });
 export type HomeSettings = z.infer<typeof shape>;

@@ -24,28 +24,42 @@ const sshKey = z
   );
 const user = z
   .strictObject({
-    name,
-    /** The user's own group has the same name and ID. */
-    uid: id.optional(),
-    home: absolutePath.optional(),
-    shell: absolutePath.default('/bin/bash'),
-    /** Additional groups. */
+    name: name.describe('Login name.'),
+    uid: id
+      .optional()
+      .describe(
+        'User ID. Defaults to the next free ID. Each user also gets a group with the same name and ID.',
+      ),
+    home: absolutePath.optional().describe('Home folder. Defaults to `/home/NAME`.'),
+    shell: absolutePath.default('/bin/bash').describe('Login shell.'),
     groups: z
       .array(name)
       .max(groupsMax)
       .default([])
-      .transform(names => [...new Set(names)]),
-    /** Public keys as in authorized_keys, without options (sshd(8)). */
-    sshKeys: z.array(sshKey).max(sshKeysMax).default([]),
+      .transform(names => [...new Set(names)])
+      .describe('Additional groups.'),
+    sshKeys: z
+      .array(sshKey)
+      .max(sshKeysMax)
+      .default([])
+      .describe('Public SSH keys as in authorized_keys, without options.'),
   })
   .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
-/** The ID is used only on members that do not have this group yet. */
-const group = z.strictObject({ name, gid: id });
-const shape = z.strictObject({
-  users: z.array(user).max(usersMax).default([]),
-  groups: z.array(group).max(groupsMax).default([]),
-  /** The highest ID that has ever been used. IDs are never reused, because a removed user's files still carry that ID. */
-  lastId: z.int().min(0).max(userNumberMax).default(0),
+const group = z.strictObject({
+  name: name.describe('Name of the group.'),
+  gid: id.describe('Group ID. It is used only on members that do not have this group yet.'),
+});
+export const shape = z.strictObject({
+  users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
+  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
+  lastId: z
+    .int()
+    .min(0)
+    .max(userNumberMax)
+    .default(0)
+    .describe(
+      'Highest ID that has ever been used. ClusterOS updates this value. IDs are never reused, because the files of a removed user still carry that ID.',
+    ),
 });
 
 /** A user account. It has no password, so users log in with SSH keys. */

@@ -18,56 +18,87 @@ const tagName = z
 const tagValue = textual.pipe(tagName);
 /** A taint for the nodes of all members with these tags. */
 const taint = z.strictObject({
-  tags: z.record(tagName, tagValue).default({}),
+  tags: z
+    .record(tagName, tagValue)
+    .default({})
+    .describe('Selects the members that have all of these tags. If empty, selects all members.'),
   key: z
     .string()
     .regex(
       /^([a-z0-9]([a-z0-9.-]*[a-z0-9])?\/)?[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/,
       'expected a key such as site.example/gpu',
-    ),
+    )
+    .describe('Key of the taint.'),
   value: textual
     .pipe(z.string().regex(/^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/, 'expected a taint value'))
-    .default(''),
-  effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']).default('NoSchedule'),
+    .default('')
+    .describe('Value of the taint.'),
+  effect: z
+    .enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
+    .default('NoSchedule')
+    .describe('Effect of the taint.'),
 });
 const names = z.strictObject({
-  /** Number of servers. `auto` means three if the cluster has at least three nodes, and one otherwise. */
-  servers: z.literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5').default('auto'),
-  /** Operator-assigned roles, keyed by member name. The leader chooses the roles of all other members. */
-  roles: z.record(member, z.enum(['server', 'agent', 'none'])).default({}),
-  /** Members with an older k3s version are not assigned a role. Empty means no minimum. */
+  servers: z
+    .literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5')
+    .default('auto')
+    .describe(
+      'Number of servers: `auto`, 1, 3 or 5. `auto` means three if the cluster has at least three nodes, and one otherwise.',
+    ),
+  roles: z
+    .record(member, z.enum(['server', 'agent', 'none']))
+    .default({})
+    .describe(
+      'Roles by member name: `server`, `agent` or `none`. The leader chooses the roles of all other members.',
+    ),
   minimumVersion: z
     .string()
     .regex(/^(v1\.\d{1,3}\.\d{1,3})?$/, 'expected a version such as v1.33.13')
-    .default(''),
-  clusterCidr: cidr.default('10.42.0.0/16'),
-  serviceCidr: cidr.default('10.43.0.0/16'),
-  /** Default: the tenth address of the service range, as in k3s. */
-  clusterDns: ip.optional(),
-  clusterDomain: domain.default('cluster.local'),
-  flannelBackend: z.enum(['vxlan', 'host-gw', 'wireguard-native', 'none']).default('vxlan'),
-  /** Packaged k3s components to disable. */
+    .default('')
+    .describe('Members with an older k3s version are not assigned a role. Empty means no minimum.'),
+  clusterCidr: cidr.default('10.42.0.0/16').describe('Address range for pods.'),
+  serviceCidr: cidr.default('10.43.0.0/16').describe('Address range for services.'),
+  clusterDns: ip
+    .optional()
+    .describe('Address of the DNS service. Defaults to the tenth address of `serviceCidr`, as in k3s.'),
+  clusterDomain: domain.default('cluster.local').describe('DNS domain of the cluster.'),
+  flannelBackend: z
+    .enum(['vxlan', 'host-gw', 'wireguard-native', 'none'])
+    .default('vxlan')
+    .describe('How flannel carries traffic between pods.'),
   disable: z
     .array(z.enum(['coredns', 'servicelb', 'traefik', 'local-storage', 'metrics-server', 'runtimes']))
-    .default(['traefik', 'servicelb']),
-  secretsEncryption: z.boolean().default(false),
-  embeddedRegistry: z.boolean().default(false),
-  /** Additional host names and addresses to include in the API server certificate. */
+    .default(['traefik', 'servicelb'])
+    .describe('Packaged k3s components to disable.'),
+  secretsEncryption: z
+    .boolean()
+    .default(false)
+    .describe('Whether to encrypt Kubernetes secrets in the datastore.'),
+  embeddedRegistry: z
+    .boolean()
+    .default(false)
+    .describe('Whether to enable the registry mirror of k3s, which shares container images between nodes.'),
   tlsSans: z
     .array(z.string().regex(/^[A-Za-z0-9.:-]{1,253}$/, 'expected a host name or IP address'))
     .max(32)
-    .default([]),
-  taints: z.array(taint).max(taintsMax).default([]),
-  /** etcd snapshot schedule, in crontab(5) format, and the number of snapshots to keep. */
+    .default([])
+    .describe('Additional host names and addresses to include in the API server certificate.'),
+  taints: z
+    .array(taint)
+    .max(taintsMax)
+    .default([])
+    .describe('Taints for the nodes of members with certain tags.'),
   snapshots: z
     .strictObject({
       schedule: z
         .string()
         .refine(isSchedule, 'expected a five-field cron schedule such as "0 */12 * * *"')
-        .default('0 */12 * * *'),
-      keep: z.int().min(1).max(100).default(5),
+        .default('0 */12 * * *')
+        .describe('When to take a snapshot, in crontab(5) format.'),
+      keep: z.int().min(1).max(100).default(5).describe('Number of scheduled snapshots to keep.'),
     })
-    .default({ schedule: '0 */12 * * *', keep: 5 }),
+    .default({ schedule: '0 */12 * * *', keep: 5 })
+    .describe('Scheduled etcd snapshots.'),
 });
 
 /** Valid range for each crontab(5) field: minute, hour, day of the month, month, day of the week. */
@@ -114,7 +145,7 @@ function usualDns(serviceCidr: string): string {
   return [24, 16, 8, 0].map(shift => Math.floor(number / 2 ** shift) % 256).join('.');
 }
 
-const shape = names
+export const shape = names
   .transform(settings => ({
     ...settings,
     clusterDns: settings.clusterDns ?? usualDns(settings.serviceCidr),

@@ -25,12 +25,18 @@ const partition = z.strictObject({
   name: z
     .string()
     .regex(/^[A-Za-z0-9_-]{1,40}$/, 'must be 1 to 40 letters, digits, "_" or "-"')
-    .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"'),
-  /** True for the default partition, which runs jobs that do not specify one. */
-  default: z.boolean().default(false),
-  /** Selects the machines that have all of these tags; all machines when empty. */
-  tags: z.record(tagName, textual.pipe(tagName)).default({}),
-  /** `infinite`, minutes, or `[days-]hours:minutes:seconds`. */
+    .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"')
+    .describe('Name of the partition.'),
+  default: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Whether this partition runs the jobs that do not specify one. Exactly one partition must be the default.',
+    ),
+  tags: z
+    .record(tagName, textual.pipe(tagName))
+    .default({})
+    .describe('Selects the machines that have all of these tags. If empty, selects all machines.'),
   maxTime: textual
     .pipe(
       z
@@ -40,23 +46,27 @@ const partition = z.strictObject({
           'must be "infinite", a number of minutes, or [DAYS-]HH:MM:SS',
         ),
     )
-    .default('infinite'),
-  /** Additional keys for the PartitionName line of slurm.conf, such as `PriorityTier: "10"`. */
+    .default('infinite')
+    .describe('Time limit for jobs: `infinite`, a number of minutes, or `[DAYS-]HH:MM:SS`.'),
   options: z
     .record(z.string().regex(/^[A-Za-z]{1,40}$/, 'a slurm.conf key must contain only letters'), optionValue)
     .refine(options => !Object.keys(options).some(key => ownOptions.test(key)), {
       error: ({ input }) =>
         `${Object.keys(Object(input)).find(key => ownOptions.test(key))} is managed by ClusterOS and cannot be set`,
     })
-    .default({}),
+    .default({})
+    .describe('Additional keys for the PartitionName line of slurm.conf, such as `{PriorityTier: 10}`.'),
 });
-/** Job accounting by user and account (sacct(1)), with slurmdbd and a database on the controller's machine. */
 const accounting = z.strictObject({
-  enabled: z.boolean().default(false),
-  /** Number of months after which slurmdbd deletes records. */
-  keepMonths: z.int().min(1).max(accountingMonthsMax).default(accountingMonthsDefault),
+  enabled: z.boolean().default(false).describe('Whether to record jobs for `sacct`.'),
+  keepMonths: z
+    .int()
+    .min(1)
+    .max(accountingMonthsMax)
+    .default(accountingMonthsDefault)
+    .describe('Number of months after which slurmdbd deletes records.'),
 });
-const shape = z.strictObject({
+export const shape = z.strictObject({
   partitions: z
     .array(partition)
     .min(1)
@@ -66,13 +76,16 @@ const shape = z.strictObject({
       all => new Set(all.map(({ name }) => name.toLowerCase().replaceAll('-', '_'))).size === all.length,
       'two partitions have the same name ("-" and "_" count as the same character)',
     )
-    .refine(
-      all => all.filter(each => each.default).length === 1,
-      'exactly one partition must be the default',
+    .refine(all => all.filter(each => each.default).length === 1, 'exactly one partition must be the default')
+    .describe('Sets of machines, and the limits for jobs on them. A new cluster has one partition, `main`.'),
+  memoryPerCpuMib: z
+    .int()
+    .min(0)
+    .max(memoryPerCpuMibMax)
+    .default(0)
+    .describe(
+      'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a compute node has less per CPU.',
     ),
-  /** Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a worker has less per CPU. */
-  memoryPerCpuMib: z.int().min(0).max(memoryPerCpuMibMax).default(0),
-  /** Extra lines for slurm.conf on all machines. */
   extra: z
     .array(
       z
@@ -81,8 +94,11 @@ const shape = z.strictObject({
         .regex(/^[A-Za-z]+=[^\p{Cc}]+$/u, 'must be KEY=VALUE as in slurm.conf(5)'),
     )
     .max(extraLinesMax)
-    .default([]),
-  accounting: accounting.prefault({}),
+    .default([])
+    .describe('Additional lines for slurm.conf on all machines.'),
+  accounting: accounting
+    .prefault({})
+    .describe('Job accounting, with slurmdbd and a database on the controller machine.'),
 });
 
 export type Partition = z.infer<typeof partition>;
