@@ -6,7 +6,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../cache-folder.ts';
 
-const packages = [
+const commonPackages = [
   'ca-certificates',
   'crun',
   'curl',
@@ -31,8 +31,13 @@ const packages = [
   'systemd',
 ];
 
-/** Returns the folder with the Debian system. Creates it if it does not exist. @throws Error if mmdebstrap fails */
-export function debianTree(suite: string): string {
+/**
+ * Returns the folder with the Debian system. Creates it if it does not exist.
+ * @param more additional packages
+ * @throws Error if mmdebstrap fails
+ */
+export function debianTree(suite: string, more: readonly string[] = []): string {
+  const packages = [...commonPackages, ...more];
   const hash = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
   const tree = join(cacheFolder, 'debian', `${suite}-${hash}`);
   if (existsSync(tree)) return tree;

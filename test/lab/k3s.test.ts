@@ -2,6 +2,8 @@
 // nodes in Kubernetes with the members in ClusterOS.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { Guide, shellOn } from '../guide.ts';
+import { buildFolder } from '../k3s/build.ts';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
 import {
@@ -24,6 +26,7 @@ import { waitFor } from './wait-for.ts';
 const test = testUnless(missingForK3s(), 900_000);
 const cluster = k3sCluster();
 after(() => cluster.stop());
+const guide = new Guide('lab/k3s.test.ts');
 
 const first = (): Host => cluster.lab.host('node-a');
 
@@ -179,6 +182,15 @@ test('`k3s kubeconfig` creates credentials that also work on an agent', async ()
   const again = await ctl(host, ['k3s', 'kubeconfig', '--ttl', '12h']);
   assert.equal(again.exitCode, 0, again.stderr);
   assert.ok(again.stdout.includes('client-certificate-data'));
+});
+
+test('the documented kubectl commands create a service', async () => {
+  const kubeconfig = await done(first(), ['k3s', 'kubeconfig']);
+  first().writeFile('/run/home/kubeconfig', kubeconfig, { mode: 0o600 });
+  const output = await guide.follow('Use kubectl', shellOn(first(), '/run/home', `${buildFolder()}/bin`));
+  assert.match(output, /^hello +NodePort .* 80:3\d{4}\/TCP/m);
+  await kubectl(await aServer(), ['delete', 'deployment,service', 'hello']);
+  guide.assertFinished();
 });
 
 test('a snapshot can be saved and listed', async () => {

@@ -1,19 +1,18 @@
 // Follows docs/operations.md and docs/getting-started.md on machines with systemd. The commands come from the pages themselves, so a test
 // fails if a documented command stops working. The tests run in order on one cluster.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
+import { type FollowOptions, Guide, replaced, shellOn } from '../guide.ts';
 import { agentUnit, done, installAgents, until as untilOn } from '../image/agent-service.ts';
 import { checkoutPath } from '../image/checkout-disk.ts';
 import { testUnless } from '../test-unless.ts';
-import { documentedCommands, otherTestsOf } from '../tidy/documented-commands.ts';
+import { exampleOf, type runBy } from '../tidy/documented-commands.ts';
 import type { MemberRow } from './agent-host.ts';
 import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
-import { environment } from './machine.ts';
 import { missingForSystemd } from './requirements.ts';
 import { serves } from './slurm-controller.ts';
-import { control, startMembers } from './systemd-cluster.ts';
+import { allowSsh, control, startMembers } from './systemd-cluster.ts';
 
 const test = testUnless(missingForSystemd(), 600_000);
 let lab: Lab;
@@ -23,49 +22,24 @@ let c: Host;
 let d: Host;
 after(() => lab?.stop());
 
-const remaining = new Set(documentedCommands.filter(each => otherTestsOf(each).length === 0));
+const guide = new Guide('lab/operations.test.ts');
+type Entry = (typeof runBy)['lab/operations.test.ts'][number];
 
-interface Options {
+interface Options extends FollowOptions {
   /** Returns the machine for a command. Default: node-a. */
   readonly on?: (line: string) => Host;
-  /** Values for the placeholders of the page. By default, `atlas` is node-b. */
-  readonly values?: Readonly<Record<string, string>>;
-  /** Called before each command, for the steps that the page describes in its text. */
-  readonly before?: (line: string) => Promise<unknown> | undefined;
 }
 
-const replaced = (text: string, words: Readonly<Record<string, string>>) =>
-  text.replace(/\w+/g, word => words[word] ?? word);
-
-/** Runs the commands under a heading, and confirms their questions. Each command must succeed. Resolves with their output. */
-async function follow(task: string, { on = () => a, values = {}, before }: Options = {}): Promise<string> {
-  const commands = [...remaining].filter(each => each.task === task);
-  assert.notEqual(commands.length, 0, `the documentation has no commands under "${task}"`);
-  let output = '';
-  for (const command of commands) {
-    remaining.delete(command);
-    const line = replaced(command.line, { atlas: b.name, ...values });
-    await before?.(line);
-    const run = (script: string) =>
-      on(line).run(['bash', '-o', 'pipefail', '-c', `cd /root && ${script}`], {
-        env: { PATH: `${checkoutPath}/bin:${environment.PATH}` },
-        timeoutMs: 200_000,
-      });
-    const first = await run(line);
-    const asks = first.exitCode === 2 && /confirmation/.test(first.stderr);
-    const { exitCode, stdout, stderr } = asks ? await run(`${line} --yes`) : first;
-    output += `$ ${line}\n${stdout}${stderr}`;
-    assert.equal(exitCode, 0, output);
-  }
-  return output;
+/** By default, `atlas` is node-b. */
+function follow(entry: Entry, { on = () => a, values, ...options }: Options = {}): Promise<string> {
+  const shell = (line: string) => shellOn(on(line), '/root', `${checkoutPath}/bin`)(line);
+  return guide.follow(entry, shell, { ...options, values: { atlas: b.name, ...values } });
 }
 
 /** Like `follow`, but the editor replaces the file with the YAML example under the heading. */
-function followWithExample(task: string): Promise<string> {
-  const page = readFileSync(new URL('../../docs/operations.md', import.meta.url), 'utf8');
-  const [, example = ''] = /```yaml\n(.*?)```/s.exec(page.slice(page.indexOf(`## ${task}`))) ?? [];
-  const names: Readonly<Record<string, string>> = { atlas: b.name, ceres: c.name, dione: a.name };
-  a.writeFile('/root/example.yaml', replaced(example, names));
+function followWithExample(task: Entry): Promise<string> {
+  const names = { atlas: b.name, ceres: c.name, dione: a.name };
+  a.writeFile('/root/example.yaml', replaced(exampleOf(task), names));
   return follow(task, { values: { editor: 'cp example.yaml' } });
 }
 
@@ -80,7 +54,8 @@ const newKey = (file: string) => done(a, ['ssh-keygen', '-q', '-t', 'ed25519', '
 test('check the cluster', async () => {
   lab = await startMembers(4, 3);
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
-  await untilHealthy();
+  await follow('clusterctl wait --for healthy --timeout 5m');
+  await follow('node-agent doctor');
   const output = await follow('Check the cluster');
   assert.match(output, /3 members \(alive: 3\)/);
   assert.match(output, /srun --nodes 2 hostname\nnode-.\nnode-.\n/);
@@ -88,7 +63,9 @@ test('check the cluster', async () => {
 
 test('give people access', async () => {
   await follow('Give people access from their own computers');
+  await follow('clusterctl access grant tag:monitoring viewer');
   const list = await control(a, 'access', 'list');
+  assert.match(list, /tag:monitoring +viewer/);
   assert.match(list, /ada@example.com +administrator/);
   assert.doesNotMatch(list, /bob@/);
 });
@@ -163,9 +140,14 @@ test('add a user, and share the home folders', async () => {
   await newKey('/root/new');
   assert.match(await follow('Add a user'), /user list\n.*\nada +20000/);
   assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
+  a.writeFile('/home/ada/notes', 'from the local disk\n');
   await follow('Run jobs');
   await follow('Share the home folders');
   assert.equal(await done(c, ['stat', '-f', '-c', '%t', '/home/ada']), '65735546\n', 'not a FUSE mount');
+  await follow('mount --bind / /mnt');
+  await follow('tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x');
+  await done(a, ['umount', '/mnt']);
+  assert.equal(await done(c, ['runuser', '-u', 'ada', 'cat', '/home/ada/notes']), 'from the local disk\n');
 });
 
 test('choose the voters', async () => {
@@ -178,9 +160,7 @@ test('choose the voters', async () => {
 });
 
 test('add a machine with a ticket', async () => {
-  await newKey('/root/.ssh/id_ed25519');
-  a.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\n');
-  d.writeFile('/root/.ssh/authorized_keys', a.readFile('/root/.ssh/id_ed25519.pub'));
+  await allowSsh(a, d);
   a.writeFile('/root/secret', `tskey-client-${'x'.repeat(20)}`, { mode: 0o600 });
   // The agent stops at once, because its cluster key has been replaced.
   await installAgents([d], [a]);
@@ -225,6 +205,4 @@ test('recover from a lost majority, and remove a lost machine', async () => {
   assert.equal(await member(b.name), undefined);
 });
 
-test('no documented command was left out', () => {
-  assert.deepEqual([...remaining], []);
-});
+test('no documented command was left out', () => guide.assertFinished());

@@ -153,6 +153,16 @@ export async function startMembers(hosts: number, members: number): Promise<Lab>
   return lab;
 }
 
+/** Lets root log in from one host to others with SSH. */
+export async function allowSsh(from: Host, ...to: readonly Host[]): Promise<void> {
+  await done(from, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', '/root/.ssh/id_ed25519']);
+  from.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\nExitOnForwardFailure yes\n');
+  for (const host of to) {
+    host.writeFile('/root/.ssh/authorized_keys', from.readFile('/root/.ssh/id_ed25519.pub'));
+    await done(host, ['systemctl', 'start', 'ssh']);
+  }
+}
+
 /** Runs clusterctl, which must succeed, and returns its output. */
 export async function control(host: Host, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await clusterctl(host, args, controlTimeoutMs);

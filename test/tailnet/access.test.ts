@@ -1,6 +1,8 @@
 // Tests access to a cluster from a person's own computer on a real tailnet, with clusterctl and the web page.
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { after } from 'node:test';
+import { Guide, shellOn } from '../guide.ts';
 import { clusterctlProgram, clusterctlText, startAgents, untilCluster } from '../lab/agent-host.ts';
 import { missingForBrowser, openBrowser } from '../lab/browser.ts';
 import { missingForSlurm } from '../lab/requirements.ts';
@@ -9,8 +11,8 @@ import { waitFor } from '../lab/wait-for.ts';
 import { testUnless } from '../test-unless.ts';
 import { buildTimeoutMs } from './limits.ts';
 import type { TailnetHost } from './tailnet-host.ts';
-import { TailnetLab } from './tailnet-lab.ts';
-import { missingForTailnet } from './tools.ts';
+import { TailnetLab, tag } from './tailnet-lab.ts';
+import { missingForTailnet, toolsFolder } from './tools.ts';
 
 const missing = missingForTailnet() ?? missingForSlurm();
 const test = testUnless(missing, 120_000);
@@ -27,6 +29,26 @@ function world() {
   assert.ok(tailnet, 'the tailnet was not started');
   const [a, b, laptop] = tailnet.hosts as [TailnetHost, TailnetHost, TailnetHost];
   return { tailnet, members: [a, b], laptop };
+}
+
+const guide = new Guide('tailnet/access.test.ts');
+const shellOf = ({ host }: TailnetHost) =>
+  shellOn(host, '/run/home', dirname(clusterctlProgram), toolsFolder);
+
+/** Signs a machine in as the documentation describes, but with the lab's control server. */
+async function signIn(machine: TailnetHost): Promise<void> {
+  const { control } = world().tailnet;
+  const shell = shellOf(machine);
+  machine.host.writeFile('/run/auth-key', await control.createKey({ tags: [tag] }), { mode: 0o600 });
+  await guide.follow(
+    "(umask 077; echo 'TAILSCALE_AUTHKEY=tskey-auth-...' > /etc/clusteros/tailscale.env)",
+    shell,
+    { values: { 'tskey-auth-...': `'"$(cat /run/auth-key)"'` } },
+  );
+  await shell(`echo TAILSCALE_LOGIN_SERVER=${control.url} >> /etc/clusteros/tailscale.env`);
+  await guide.follow('tailscale-auth --dry-run', shell);
+  await guide.follow('tailscale-auth', shell);
+  assert.match(await guide.follow('wait-for-tailscale --timeout 2m', shell), /^100\.64\./m);
 }
 
 /** Runs clusterctl on the laptop, as its owner. */
@@ -47,7 +69,7 @@ const onMember = (...args: readonly string[]) =>
 testUnless(missing, buildTimeoutMs)('without settings, nobody can connect over the tailnet', async () => {
   tailnet = await TailnetLab.start(3);
   const { members, laptop } = world();
-  for (const host of members) await tailnet.join(host);
+  for (const host of members) await signIn(host);
   laptop.writeSettings({
     TAILSCALE_AUTHKEY: await tailnet.control.createKey({}),
     TAILSCALE_LOGIN_SERVER: tailnet.control.url,
@@ -185,6 +207,14 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
   },
 );
 
+test('the documented commands work on the laptop', async () => {
+  const shell = shellOf(world().laptop);
+  assert.match(await guide.follow('tailscale status', shell), /node-a/);
+  await guide.follow('clusterctl cluster add lab atlas', shell, { values: { atlas: memberIp } });
+  await guide.follow('clusterctl cluster use NAME', shell, { values: { NAME: 'lab' } });
+  assert.equal((await shell('clusterctl members -o name')).stdout, 'node-a\nnode-b\n');
+});
+
 test('clusterctl uses another member when the first one is off', async () => {
   const [first] = world().members as [TailnetHost];
   await first.kill();
@@ -192,3 +222,13 @@ test('clusterctl uses another member when the first one is off', async () => {
   assert.equal(exitCode, 0, stderr);
   assert.match(stdout, /node-b/);
 });
+
+test('a member can sign in again', async () => {
+  const { tailnet, members } = world();
+  const [, second] = members as [TailnetHost, TailnetHost];
+  await tailnet.giveKey(second);
+  await guide.follow('tailscale-auth --renew', shellOf(second));
+  assert.equal((await tailnet.seenBy(second)).BackendState, 'Running');
+});
+
+test('no documented command was left out', () => guide.assertFinished());

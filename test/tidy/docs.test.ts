@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { clusterctl } from '../cli/clusterctl.ts';
-import { documentedCommands, otherTestsOf } from './documented-commands.ts';
+import { documentedCommands, notRun, runBy, testOf } from './documented-commands.ts';
 
 const root = new URL('../../', import.meta.url).pathname;
 const pages = [
@@ -67,20 +67,18 @@ for (const page of pages)
     assert.deepEqual(wrong, []);
   });
 
-test('the ClusterOS commands that the lab cannot run appear in the tests that are listed for them', () => {
-  const wrong = documentedCommands.flatMap(each => {
-    const tests = otherTestsOf(each).map(file => read(`test/${file}`));
-    const [, used] = new RegExp(command.source).exec(each.line) ?? [];
-    if (tests.length === 0 || used === undefined) return [];
-    // Leave out the program, which helper functions start, and the values of options.
-    const words = used
-      .replace(/( --[\w-]+) [^-\s]\S*/g, '$1')
-      .split(' ')
-      .slice(1);
-    const missing = words.filter(word => /^(--)?[a-z][a-z3-]+$/.test(word) && !tests.join().includes(word));
-    return missing.length === 0 ? [] : [`${each.line}: ${missing.join(', ')}`];
-  });
-  assert.deepEqual(wrong, []);
+test('every command in getting-started and operations is run by a test, or is listed with a reason', () => {
+  const left = documentedCommands.filter(each => testOf(each) === undefined).map(({ line }) => line);
+  assert.deepEqual(new Set(left), new Set(Object.keys(notRun)), 'update test/tidy/documented-commands.ts');
+  for (const [file, entries] of Object.entries(runBy)) {
+    const source = read(`test/${file}`);
+    assert.ok(source.includes(`new Guide('${file}')`) && source.includes('guide.assertFinished()'), file);
+    for (const entry of entries) {
+      const own = documentedCommands.filter(({ line, task }) => entry === line || entry === task);
+      assert.ok(own.map(testOf).includes(file), `the documentation has no commands for "${entry}"`);
+      assert.ok(source.includes(entry), `${file} does not run "${entry}"`);
+    }
+  }
 });
 
 test('every "make" target in the documentation exists', () => {

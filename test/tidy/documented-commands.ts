@@ -1,54 +1,154 @@
-// Reads the shell commands of the pages that operators follow. test/lab/operations.test.ts runs them on a real cluster, except for those
-// that need something that its lab does not have.
+// Reads the shell commands of the pages that operators follow, and lists which test runs each command. test/guide.ts runs them.
 import { readFileSync } from 'node:fs';
 
 export interface DocumentedCommand {
-  /** The heading above the command. */
-  readonly task: string;
   /** The command without its comment. */
   readonly line: string;
+  /** The heading above the command's code block; undefined for a command in a sentence. */
+  readonly task?: string;
 }
 
-export const documentedCommands: readonly DocumentedCommand[] = ['getting-started', 'operations']
+const sections = ['getting-started', 'operations']
   .flatMap(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8').split(/^## /m))
-  .flatMap(section =>
-    [...section.matchAll(/```sh\n([\s\S]*?)```/g)]
-      .flatMap(([, block = '']) => block.trim().split('\n'))
-      .map(line => ({
-        task: section.slice(0, section.indexOf('\n')),
-        line: line.replace(/ +# .*/, '').trim(),
-      })),
-  );
+  .map(text => ({ task: text.slice(0, text.indexOf('\n')), text }));
 
-/** Tasks that need an image, a package, a tailnet or Kubernetes, with the tests that run their commands. */
-const otherTasks: Readonly<Record<string, readonly string[]>> = {
-  'New machines, from a USB stick': [
-    'deploy/usb.test.ts',
-    'deploy/write-usb.test.ts',
-    'disk/install.test.ts',
-    'boot/install/loop-disk.test.ts',
-  ],
-  'Machines that already run Debian or Ubuntu': ['package/package.test.ts', 'image/boot-chain.test.ts'],
-  Upgrade: ['disk/upgrade.test.ts'],
-  'Replace the k3s server token': ['lab/k3s-lost-datastores.test.ts', 'lab/k3s-cluster.ts'],
-  'Add Kubernetes': ['lab/k3s.test.ts'],
-  'Use kubectl': ['lab/k3s.test.ts'],
-  Snapshots: ['lab/k3s.test.ts', 'lab/k3s-recovery.test.ts'],
-  'Recover Kubernetes': ['lab/k3s-recovery.test.ts'],
-  'Install a machine to its disk': ['disk/install.test.ts', 'boot/install/loop-disk.test.ts'],
-  'Connect a machine by WiFi': ['image/wifi.test.ts', 'boot/wifi-setup.test.ts'],
-  'Sign a machine in to the tailnet': ['tailnet/tailnet.test.ts', 'boot/tailscale-auth.test.ts'],
-};
+const inBlocks = sections.flatMap(({ task, text }) =>
+  [...text.matchAll(/```sh\n(.*?)```/gs)]
+    .flatMap(([, block = '']) => block.trim().split('\n'))
+    .map(line => ({ task, line: line.replace(/ +# .*/, '').trim() })),
+);
 
-/** The same for single commands of the remaining tasks. */
-const otherLines: readonly (readonly [RegExp, readonly string[]])[] = [
-  [/apt-get install|^clusterctl cluster add/, ['package/package.test.ts', 'tailnet/access.test.ts']],
-  [/^clusterctl tailnet-key create/, ['tailnet/agents.test.ts']],
-  [/^clusterctl home set \S+:/, ['image/nfs.test.ts']],
-  [/\/mnt\b/, ['disk/import-settings.test.ts']],
+/** Inline code that only looks like a command: names of subcommands, a message, and lists of packages. */
+const notCommand = /^(member|user|home|atlas|openmpi-bin|slurmdbd) /;
+
+/** Inline code with a program and arguments, unless it only refers to a command in a code block. */
+const inSentences = sections
+  .flatMap(({ text }) => [...text.replace(/```.*?```/gs, '').matchAll(/`([^`]+)`/g)])
+  .map(([, code = '']) => code)
+  .filter(code => /^[a-z][\w./-]* /.test(code) && !notCommand.test(code))
+  .filter(code => !inBlocks.some(({ line }) => `${line} `.startsWith(`${code.replace('NAME', 'atlas')} `)));
+
+export const documentedCommands: readonly DocumentedCommand[] = [
+  ...inBlocks,
+  ...[...new Set(inSentences)].map(line => ({ line })),
 ];
 
-/** Returns the files in `test/` that run the command. Empty if the command belongs to test/lab/operations.test.ts. */
-export function otherTestsOf({ task, line }: DocumentedCommand): readonly string[] {
-  return otherTasks[task] ?? otherLines.find(([pattern]) => pattern.test(line))?.[1] ?? [];
+/** Returns the first YAML example under a heading. */
+export function exampleOf(task: string): string {
+  return /```yaml\n(.*?)```/s.exec(sections.find(each => each.task === task)?.text ?? '')?.[1] ?? '';
+}
+
+/**
+ * The commands that each file in `test/` runs. An entry is one command, or a heading. A heading stands for all commands in its code blocks
+ * that do not have their own entry here or in `notRun`.
+ */
+export const runBy = {
+  'lab/operations.test.ts': [
+    'Check the cluster',
+    'node-agent doctor',
+    'clusterctl wait --for healthy --timeout 5m',
+    'Give people access from their own computers',
+    'clusterctl access grant tag:monitoring viewer',
+    'Label machines',
+    'Drain a machine for maintenance',
+    'Change SLURM settings',
+    'Back up and restore',
+    'Change Kubernetes settings',
+    'Move the SLURM controller',
+    'Release jobs after a failover',
+    'Replace the munge key',
+    'Replace the cluster key',
+    'Add a user',
+    'Run jobs',
+    'Share the home folders',
+    'mount --bind / /mnt',
+    'tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x',
+    'Choose the voters',
+    'Add a machine',
+    'Rename a machine',
+    'Replace a machine',
+    'Recover from a lost majority',
+    'Remove a machine',
+  ],
+  'lab/k3s.test.ts': ['Use kubectl'],
+  'package/getting-started.test.ts': [
+    'make package cluster-key',
+    'Machines that already run Debian or Ubuntu',
+    'sudo apt-get install --no-install-recommends ./clusteros_VERSION_amd64.deb',
+    'ssh root@NAME',
+    'ssh -L 7480:127.0.0.1:7480 root@atlas',
+    'clusterctl operations -w',
+    'sacctmgr show runawayjobs',
+    'clusterctl home set none',
+    'Upgrade',
+    'apt-get upgrade',
+    'hostnamectl set-hostname atlas',
+    'first-boot --adopt',
+    'journalctl -u first-boot',
+    'apt-get remove clusteros',
+    'apt-get purge clusteros',
+  ],
+  'package/stick.test.ts': [
+    'make cluster-key usb SETTINGS=lab WITH_KEY=1',
+    'deploy/image/write-usb /dev/sdX',
+    'mount /dev/sdX4 /mnt',
+    'install -m 600 /etc/clusteros/cluster.key /mnt/etc/clusteros/',
+    'umount /mnt',
+    'New machines, from a USB stick',
+    'Install a machine to its disk',
+  ],
+  'tailnet/access.test.ts': [
+    "(umask 077; echo 'TAILSCALE_AUTHKEY=tskey-auth-...' > /etc/clusteros/tailscale.env)",
+    'tailscale-auth --dry-run',
+    'tailscale-auth',
+    'wait-for-tailscale --timeout 2m',
+    'tailscale-auth --renew',
+    'tailscale status',
+    'clusterctl cluster add lab atlas',
+    'clusterctl cluster use NAME',
+  ],
+} as const;
+
+const needsRadio = 'needs a WiFi card; image/wifi.test.ts tests the subcommand in a virtual machine';
+const needsSystemd = 'needs k3s on a host with systemd and SSH, which the k3s labs do not have';
+const testedIn = (file: string) => `not taken from the page yet; lab/${file}.test.ts tests the subcommand`;
+
+/** The commands that no test takes from the pages, each with the reason. */
+export const notRun: Readonly<Record<string, string>> = {
+  'srun --gres=gpu:1 nvidia-smi': 'needs a GPU',
+  'clusterctl tailnet-key create --ttl 15m':
+    "needs an account for Tailscale's API; tailnet/agents.test.ts tests the subcommand with a fake API",
+  'clusterctl home set fs1:/export/home':
+    "needs the kernel's NFS server; image/nfs.test.ts tests the subcommand in virtual machines",
+  'node-agent wifi apply': needsRadio,
+  'node-agent wifi set --file new.env --dry-run': needsRadio,
+  'node-agent wifi set --file new.env': needsRadio,
+  'cluster-os-install --auto --yes':
+    'chooses a disk and erases it, so it is safe only in a virtual machine, as in disk/install.test.ts',
+  poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
+  'make image K3S=FILE': 'needs a k3s release; disk/kubernetes.test.ts builds this image without make',
+  'scp k3s root@atlas:': needsSystemd,
+  "ssh root@atlas 'install -m 755 k3s /usr/local/bin/k3s && systemctl restart node-agent'": needsSystemd,
+  '(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)': needsSystemd,
+  'systemctl restart k3s': needsSystemd,
+  'systemctl restart k3s-agent': needsSystemd,
+  'k3s kubectl': testedIn('k3s'),
+  'clusterctl k3s snapshot save --name before-upgrade': testedIn('k3s-upgrade'),
+  'clusterctl k3s snapshot list': testedIn('k3s'),
+  'clusterctl k3s restore --snapshot before-upgrade': testedIn('k3s-upgrade'),
+  'clusterctl k3s recover --dry-run': testedIn('k3s-recovery'),
+  'clusterctl k3s recover': testedIn('k3s-recovery'),
+  'clusterctl k3s forget': testedIn('k3s-lost-datastores'),
+  'clusterctl service rotate-key k3s': testedIn('k3s-lost-datastores'),
+  'clusterctl service show k3s': testedIn('k3s'),
+  'k3s certificate rotate-ca': 'the page warns against this command',
+  'git status': 'names a workload of a benchmark',
+  'npm run bench:home': 'names the benchmark that produced a table',
+};
+
+/** Returns the file in `test/` that runs the command; undefined if there is no such file. */
+export function testOf({ line, task }: DocumentedCommand): string | undefined {
+  const fileWith = (entry: string | undefined) =>
+    Object.entries(runBy).find(([, entries]) => entries.some(each => each === entry))?.[0];
+  return fileWith(line) ?? (Object.hasOwn(notRun, line) ? undefined : fileWith(task));
 }
