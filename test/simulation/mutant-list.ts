@@ -24,8 +24,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'a candidate requests votes before its own vote is saved',
       caughtBy: 'S3',
-      from: 'this.term = term; this.#votedFor = votedFor;',
-      to: "this.term = term; this.#votedFor = votedFor; if (votedFor !== '') this.#savedVote = this.#vote;",
+      from: 'this.#votedFor = votedFor; } vote(',
+      to: "this.#votedFor = votedFor; if (votedFor !== '') this.#savedVote = this.#vote; } vote(",
     },
     {
       name: 'a node votes twice in a term',
