@@ -6,7 +6,6 @@ import { testUnless } from '../test-unless.ts';
 import { clusterctl, clusterctlText, untilCluster } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
-import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, untilStandbys } from './slurm-controller.ts';
 import { jobText, queueKept, runAsUser, stateCopied, submit, untilEndedOnce } from './slurm-queue.ts';
@@ -60,6 +59,11 @@ test('jobs are submitted right before the controller loses power', async () => {
 
   const saved = await submit(one, 'true', '--hold', '-J', 'saved');
   await queueKept(cluster.lab.host(former), saved, 2);
+  // slurmctld would save its queue again within seconds. Block that save: opening a pipe without a reader waits forever.
+  const blockSaving = ['mkfifo', '--mode=666', '/var/lib/slurm/slurmctld/job_state.new'];
+  await waitFor(async () => (await cluster.lab.host(former).run(blockSaving)).exitCode === 0, {
+    what: 'slurmctld to finish saving its queue',
+  });
   const small = ['--mem=20', '-x', former];
   const plain = await submit(
     one,
@@ -76,8 +80,6 @@ test('jobs are submitted right before the controller loses power', async () => {
   });
   assert.equal(withArguments.exitCode, 0, withArguments.stderr);
   for (const id of [plain, array, dependent, lines, withArguments.stdout.trim()]) now.set(id, id);
-  // Freeze slurmctld, so that it cannot save its queue while the standbys copy the files of the new jobs.
-  await shell(cluster.lab.host(former), 'kill -STOP "$(cat /run/slurmctld/slurmctld.pid)"');
   await stateCopied(cluster.lab.host(former), 2);
   await cluster.lab.powerOff(former);
 
@@ -102,7 +104,7 @@ test('unsaved jobs are submitted again exactly once, on hold and unchanged, and 
     explain: async () => JSON.stringify([[...now.keys()], await queue(one), await recoveredOn(one)]),
   });
   const listed = await recoveredOn(one);
-  assert.ok(listed.length > 0, 'slurmctld had already saved all jobs, so the test proves nothing');
+  assert.equal(listed.length, now.size, 'slurmctld has saved some of the jobs');
   for (const { formerId, id, user, note } of listed) {
     assert.ok(id, note);
     assert.equal(user, 'games');
