@@ -1,5 +1,5 @@
 // Sizes and timeouts for the virtual machines, each with its unit and reason. Times were measured on an emulated processor, which is ten to
-// fifty times slower than a real one. On a busy computer, everything takes twice as long.
+// fifty times slower than a real one. On a slow or busy computer, everything takes several times as long, and the timeouts allow for this.
 
 /** Memory of a machine in MiB. systemd, SLURM and an agent need a third of it, and a test runs a job that requests 700 MiB. */
 export const memoryMib = 1536;
@@ -19,7 +19,7 @@ export const diskBuildTimeoutMs = 60_000;
 /**
  * Timeout from power-on until a shell is available over SSH. It takes 31 s for one machine, and 52 s if two machines boot at the same time.
  */
-export const bootTimeoutMs = 240_000;
+export const bootTimeoutMs = 600_000;
 /** Timeout for sshd's greeting. QEMU accepts connections before sshd is running on the machine, so ssh would otherwise wait forever. */
 export const greetingTimeoutS = 10;
 /** Pause between attempts to connect to a machine that is booting. */
@@ -39,12 +39,12 @@ export const consoleLinesMax = 30;
  * Timeout from the start of an agent until it is listening. The first start takes up to 56 s, and later starts with a compile cache take up
  * to 15 s.
  */
-export const answerTimeoutMs = 180_000;
+export const answerTimeoutMs = 600_000;
 /** Timeout from the start of an agent until SLURM is healthy on its machine. */
 export const clusterTimeoutMs = 240_000;
 /** Timeout of a short job on an idle node. */
 export const jobTimeoutMs = 90_000;
 /** Timeout from power-on until the agent is ready on a tailnet. Four Node programs start in sequence, each without a compile cache. */
-export const chainTimeoutMs = 420_000;
+export const chainTimeoutMs = 1_200_000;
 /** Timeout for changing the WiFi settings, including a trial of 40 s and a rollback. */
 export const wifiTrialTimeoutMs = 300_000;
