@@ -8,7 +8,7 @@ export const signInTimeoutMsDefault = 120_000;
 export const waitTimeoutMsDefault = 120_000;
 /** Interval at which `tailscale-auth` and `wait-for-tailscale` poll tailscaled. A longer interval would delay the boot. */
 export const stagePollMs = 500;
-/** Longest interval between these polls. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
+/** Longest interval between the polls of `wait-for-tailscale`. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
 export const stagePollMsMax = 5000;
 /** Interval at which `wait-for-tailscale` repeats its status message. */
 export const stageReminderMs = 60_000;

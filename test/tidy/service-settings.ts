@@ -1,8 +1,10 @@
 // Lists the settings of the services for docs/reference.md, from the zod shapes that validate them.
 import assert from 'node:assert/strict';
 import { z } from 'zod';
+import { shape as access } from '../../src/integrations/access/settings.ts';
 import { shape as home } from '../../src/integrations/home/settings.ts';
 import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/settings.ts';
+import { definitions } from '../../src/integrations/registry.ts';
 import { shape as slurm } from '../../src/integrations/slurm/config/settings.ts';
 import { shape as users } from '../../src/integrations/users/settings.ts';
 
@@ -18,7 +20,7 @@ function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
 function defaultOf(field: z.ZodType): string {
   const { success, data } = field.safeParse(undefined);
   if (!success) return 'required';
-  return data === undefined ? 'automatic' : `\`${JSON.stringify(data)}\``;
+  return data === undefined ? 'not set' : `\`${JSON.stringify(data)}\``;
 }
 
 /** One row for each field, including nested fields. `fixed` names the fields that cannot change later. */
@@ -43,4 +45,10 @@ export const serviceSettings = [
   ['k3s', rowsOf(k3s, fixedKeys)],
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
+  ['access', rowsOf(access)],
 ] as const;
+assert.deepEqual(
+  serviceSettings.map(([name]) => name),
+  definitions.map(({ name }) => name),
+  'add the settings of each integration to test/tidy/service-settings.ts',
+);

@@ -10,7 +10,6 @@ export const accessRoles = ['viewer', 'operator', 'administrator'] as const;
 export type AccessRole = (typeof accessRoles)[number];
 
 const entry = z.strictObject({
-  /** The login name of a Tailscale user, `*@DOMAIN` for all users of a domain, or the tag of a device. */
   who: z
     .string()
     .max(254)
@@ -19,15 +18,26 @@ const entry = z.strictObject({
       'must be a Tailscale login such as ada@example.com, *@example.com for a whole domain, or a tag such as tag:monitoring',
     )
     // Login names are not case-sensitive, but tags are.
-    .transform(value => (value.startsWith('tag:') ? value : value.toLowerCase())),
-  role: z.enum(accessRoles),
-  /** The user's account on the cluster machines. The user may cancel jobs that belong to this account. */
+    .transform(value => (value.startsWith('tag:') ? value : value.toLowerCase()))
+    .describe(
+      'The login name of a Tailscale user, `*@DOMAIN` for all users of a domain, or the tag of a device.',
+    ),
+  role: z.enum(accessRoles).describe('What the user or device may do.'),
   account: z
     .string()
     .regex(/^[a-z_][a-z0-9_-]{0,31}$/, 'must be the name of a user on the cluster machines')
-    .optional(),
+    .optional()
+    .describe(
+      "The user's account on the cluster machines. The user may cancel jobs that belong to this account.",
+    ),
 });
-const shape = z.strictObject({ entries: z.array(entry).max(accessEntriesMax).default([]) });
+export const shape = z.strictObject({
+  entries: z
+    .array(entry)
+    .max(accessEntriesMax)
+    .default([])
+    .describe('Who may use the cluster over the tailnet. `clusterctl access` edits this list.'),
+});
 
 export type AccessEntry = z.infer<typeof entry>;
 export type AccessSettings = z.infer<typeof shape>;
