@@ -15,7 +15,8 @@ export interface Definition {
   readonly flags?: Readonly<Record<string, string>>;
   /** The state folder of an exclusive role, which the standby nodes copy. `title` names the state in the log. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
-  create(context: Context): Integration;
+  /** Imports the integration's code only when called, because every `node-agent` command loads the definitions. */
+  create(context: Context): Promise<Integration>;
 }
 
 /** The programs of an optional integration. Such an integration gets the setting `integrations.NAME.enabled` and a doctor check. */

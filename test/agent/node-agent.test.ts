@@ -152,3 +152,16 @@ test('an unknown output format causes an error before the command runs', async t
       stderr,
     });
 });
+
+test('the help starts without loading the code of the integrations', async () => {
+  const hook = `import { registerHooks } from 'node:module';
+    registerHooks({ resolve(name, context, next) {
+      process.stderr.write(name + '\\n');
+      return next(name, context);
+    } });`;
+  const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent(hook)}`;
+  const { stderr, code } = await run(['--help'], { ...process.env, NODE_OPTIONS });
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /registry\.ts/);
+  assert.doesNotMatch(stderr, /reconciler\.ts|x509/);
+});

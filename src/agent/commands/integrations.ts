@@ -42,7 +42,7 @@ export async function enabledIntegrations(config: Config, parts: AgentParts): Pr
   for (const { name, software, create } of definitions) {
     const setting = `integrations.${name}.enabled` as const;
     if (config.values[setting] === false) continue;
-    const integration = create(contextOf(name, config, parts));
+    const integration = await create(contextOf(name, config, parts));
     if (software && config.values[setting] === true) {
       const found = await integration.capabilities(realHost());
       if (!found.some(capability => capability.startsWith(`${name}-`)))

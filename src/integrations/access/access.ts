@@ -1,11 +1,8 @@
 // The access integration: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
-import type { Definition } from '../definition.ts';
 import { entriesOf } from '../getent.ts';
 import type { Integration } from '../integration.ts';
 import { readable } from '../settings-file.ts';
 import { type AccessSettings, service, settingsFrom, settingsOf } from './settings.ts';
-
-export const access: Definition = { name: service, create: () => accessIntegration };
 
 export const accessIntegration: Integration = {
   name: service,

@@ -1,6 +1,6 @@
 // The home integration: gives all members the same home folders, from an NFS server or from copies on three members.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
-import type { Context, Definition } from '../definition.ts';
+import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, SettingsChecker } from '../integration.ts';
@@ -15,8 +15,6 @@ import { decideHome, storageMembers, storageReport } from './placement.ts';
 import { noStorage, service, settingsFrom, settingsIn } from './settings.ts';
 import { evidenceOn, storageReconciler } from './storage.ts';
 import { systemctl } from './systemctl.ts';
-
-export const home: Definition = { name: service, create: homeIntegration };
 
 export function homeIntegration({ dataDir, retry }: Pick<Context, 'dataDir' | 'retry'>): Integration {
   const fence = fenceIn(`${dataDir}/fencing-home.json`);

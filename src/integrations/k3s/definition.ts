@@ -2,8 +2,6 @@
 import type { Definition, Warning } from '../definition.ts';
 import type { Host } from '../host.ts';
 import { versionQueryTimeoutMs } from '../limits.ts';
-import { kubeClient } from './api/kube-client.ts';
-import { k3sIntegration } from './k3s.ts';
 import { folders, isImageArchive, service } from './names.ts';
 
 export const k3s: Definition = {
@@ -17,7 +15,10 @@ export const k3s: Definition = {
     },
     warnings: airGapWarnings,
   },
-  create: context => k3sIntegration(context, kubeClient()),
+  async create(context) {
+    const { kubeClient } = await import('./api/kube-client.ts');
+    return (await import('./k3s.ts')).k3sIntegration(context, kubeClient());
+  },
 };
 
 /** Checks the requirements for air-gapped operation. k3s runs without images or a default route until a pod needs them. */

@@ -2,7 +2,6 @@
 import type { Definition } from '../definition.ts';
 import { slurmVersion } from './capabilities.ts';
 import { service } from './names.ts';
-import { slurmIntegration } from './slurm.ts';
 
 export const slurm: Definition = {
   name: service,
@@ -22,8 +21,8 @@ export const slurm: Definition = {
     // Do not copy the heartbeat file, or files that slurmctld is still writing.
     rules: { excluded: name => name.endsWith('.new') || name === 'heartbeat', formerSuffix: '.old' },
   },
-  create: context =>
-    slurmIntegration({
+  create: async context =>
+    (await import('./slurm.ts')).slurmIntegration({
       ...context,
       fencingFile: `${context.dataDir}/fencing.json`,
       takenFile: `${context.dataDir}/slurm-taken`,

@@ -1,6 +1,6 @@
 // The users integration: gives every member the same accounts, groups, SSH keys and home folders.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
-import type { Context, Definition } from '../definition.ts';
+import type { Context } from '../definition.ts';
 import { isMounted } from '../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../home/settings.ts';
 import type { Host } from '../host.ts';
@@ -12,8 +12,6 @@ import { changesBetween, noUsers, settingsFrom, settingsOf } from './settings.ts
 import { matchSshKeys, removeSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
-
-export const users: Definition = { name: service, create: usersIntegration };
 
 export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Integration {
   // Lists the accounts that ClusterOS created on this machine. The list is not in the data folder, because an installation from a USB
