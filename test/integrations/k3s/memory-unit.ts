@@ -48,10 +48,15 @@ export function withK3sUnits(world: MemoryK3s, machine: MemoryMachine): string[]
         return {};
     }
   });
-  host.programs.set('systemd-run', args => {
+  host.programs.set('systemd-run', async args => {
     calls.push(`systemd-run ${args.join(' ')}`);
     const [path = '', ...rest] = args.slice(args.indexOf('--') + 1);
-    return host.programs.get(path.split('/').at(-1) ?? '')?.(rest, host, '') ?? { exitCode: 127 };
+    const program = host.programs.get(path.split('/').at(-1) ?? '');
+    const { exitCode = 0, stdout = '', stderr = '' } = (await program?.(rest, host, '')) ?? { exitCode: 127 };
+    host.put(/=append:(\S+)/.exec(args.join(' '))?.[1] ?? '', `${stdout}${stderr}`);
+    return exitCode === 0
+      ? {}
+      : { exitCode: 1, stderr: 'Job failed because the control process exited with error code.' };
   });
   host.programs.set('journalctl', args => {
     world.advance();

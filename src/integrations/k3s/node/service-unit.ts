@@ -176,9 +176,22 @@ export async function runFreely(
   timeoutMs: number,
 ): Promise<Outcome> {
   if (!(await hasSystemd(host))) return host.run(program, args, { timeoutMs });
-  const unit = ['--quiet', '--collect', '--wait', '--pipe', `--unit=clusteros-k3s-${name}`];
+  // The options --wait and --pipe need D-Bus, which a minimal Debian does not have. systemd-run waits for a oneshot unit without them.
+  const logFile = `/run/clusteros-k3s-${name}.log`;
+  await host.writeFile(logFile, '', { mode: 0o600 });
+  const unit = [
+    '--quiet',
+    '--collect',
+    '--service-type=oneshot',
+    `--property=StandardOutput=append:${logFile}`,
+    `--unit=clusteros-k3s-${name}`,
+  ];
   const path = (await host.which(program)) ?? program;
-  return host.run('systemd-run', [...unit, '--', path, ...args], { timeoutMs });
+  const outcome = await host.run('systemd-run', [...unit, '--', path, ...args], { timeoutMs });
+  const stdout = await textOrEmpty(host, logFile);
+  await host.removeFile(logFile);
+  // If the program has run, its own output explains a failure better than systemd's message does.
+  return stdout === '' ? outcome : { exitCode: outcome.exitCode, stdout, stderr: '' };
 }
 
 /** Removes the unit and the drop-in that ClusterOS has written. */
