@@ -71,6 +71,17 @@ export const runBy = {
     'Remove a machine',
   ],
   'lab/k3s.test.ts': ['Use kubectl'],
+  'lab/k3s-operations.test.ts': [
+    'Add Kubernetes',
+    '(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)',
+    'k3s kubectl',
+    'systemctl restart k3s',
+    'systemctl restart k3s-agent',
+    'Snapshots',
+    'Recover Kubernetes',
+    'Replace the k3s server token',
+    'clusterctl k3s forget',
+  ],
   'package/getting-started.test.ts': [
     'make package cluster-key',
     'Machines that already run Debian or Ubuntu',
@@ -110,8 +121,6 @@ export const runBy = {
 } as const;
 
 const needsRadio = 'needs a WiFi card; image/wifi.test.ts tests the subcommand in a virtual machine';
-const needsSystemd = 'needs k3s on a host with systemd and SSH, which the k3s labs do not have';
-const testedIn = (file: string) => `not taken from the page yet; lab/${file}.test.ts tests the subcommand`;
 
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
@@ -127,20 +136,6 @@ export const notRun: Readonly<Record<string, string>> = {
     'chooses a disk and erases it, so it is safe only in a virtual machine, as in disk/install.test.ts',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; disk/kubernetes.test.ts builds this image without make',
-  'scp k3s root@atlas:': needsSystemd,
-  "ssh root@atlas 'install -m 755 k3s /usr/local/bin/k3s && systemctl restart node-agent'": needsSystemd,
-  '(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)': needsSystemd,
-  'systemctl restart k3s': needsSystemd,
-  'systemctl restart k3s-agent': needsSystemd,
-  'k3s kubectl': testedIn('k3s'),
-  'clusterctl k3s snapshot save --name before-upgrade': testedIn('k3s-upgrade'),
-  'clusterctl k3s snapshot list': testedIn('k3s'),
-  'clusterctl k3s restore --snapshot before-upgrade': testedIn('k3s-upgrade'),
-  'clusterctl k3s recover --dry-run': testedIn('k3s-recovery'),
-  'clusterctl k3s recover': testedIn('k3s-recovery'),
-  'clusterctl k3s forget': testedIn('k3s-lost-datastores'),
-  'clusterctl service rotate-key k3s': testedIn('k3s-lost-datastores'),
-  'clusterctl service show k3s': testedIn('k3s'),
   'k3s certificate rotate-ca': 'the page warns against this command',
   'git status': 'names a workload of a benchmark',
   'npm run bench:home': 'names the benchmark that produced a table',
