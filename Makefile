@@ -15,8 +15,8 @@ demo: node_modules/.installed
 demo-stop: node_modules/.installed
 	@$(NODE) test/lab/demo.ts --stop
 
-# Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes 8 to 13 minutes on
-# two cores. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
+# Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes about ten
+# minutes. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
 test: node_modules/.installed
 	@$(NODE) test/run.ts
 
@@ -42,7 +42,7 @@ test-tailnet: node_modules/.installed
 test-image: node_modules/.installed
 	@$(NODE) test/run.ts --tier image,disk
 
-# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 4 minutes. Needs root and mmdebstrap.
+# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root and mmdebstrap.
 test-package: node_modules/.installed
 	@$(NODE) test/run.ts --tier package
 

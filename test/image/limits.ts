@@ -36,8 +36,8 @@ export const powerOffTimeoutMs = 150_000;
 export const consoleLinesMax = 30;
 
 /**
- * Timeout from the start of an agent until it is listening. The first start takes up to 56 s, and later starts with a compile cache take up
- * to 15 s.
+ * Timeout from the start of an agent until it is listening. The first start has taken up to 220 s, and later starts with a compile
+ * cache take up to 15 s.
  */
 export const answerTimeoutMs = 600_000;
 /** Timeout from the start of an agent until SLURM is healthy on its machine. */
