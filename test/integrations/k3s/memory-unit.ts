@@ -48,11 +48,11 @@ export function withK3sUnits(world: MemoryK3s, machine: MemoryMachine): string[]
         return {};
     }
   });
-  host.programs.set('systemd-run', async args => {
+  host.programs.set('systemd-run', args => {
     calls.push(`systemd-run ${args.join(' ')}`);
     const [path = '', ...rest] = args.slice(args.indexOf('--') + 1);
     const program = host.programs.get(path.split('/').at(-1) ?? '');
-    const { exitCode = 0, stdout = '', stderr = '' } = (await program?.(rest, host, '')) ?? { exitCode: 127 };
+    const { exitCode = 0, stdout = '', stderr = '' } = program?.(rest, host, '') ?? { exitCode: 127 };
     host.put(/=append:(\S+)/.exec(args.join(' '))?.[1] ?? '', `${stdout}${stderr}`);
     return exitCode === 0
       ? {}
