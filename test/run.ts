@@ -90,7 +90,7 @@ function command(name: string, program: string, args: readonly string[]): void {
  * If a package cannot be installed, its tests are skipped with the reason.
  */
 function installForQuickTests(): void {
-  const forInstaller = ['dosfstools', 'e2fsprogs', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
+  const forInstaller = ['dosfstools', 'e2fsprogs', 'fdisk', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
   const others = ['fish', 'netplan.io', 'wpasupplicant', 'zsh'];
   installPackages('"make test"', [...clusterPackages, ...forInstaller, ...others]);
 }

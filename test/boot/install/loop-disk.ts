@@ -33,6 +33,7 @@ const programs: Readonly<Record<string, string>> = {
   losetup: 'mount',
   partx: 'util-linux',
   blkid: 'util-linux',
+  sfdisk: 'fdisk',
   sgdisk: 'gdisk',
   rsync: 'rsync',
   mke2fs: 'e2fsprogs',
