@@ -67,7 +67,8 @@ if (unknown !== undefined) refuse(`unknown tier "${unknown}"`);
 const missing = positionals.find(file => !existsSync(file));
 if (missing !== undefined) refuse(`file not found: ${missing}`);
 if (values.jobs !== undefined && positionals.length === 0) refuse('--jobs needs a list of test files');
-if (!/^[1-9]\d*$/.test(values.jobs ?? '1')) refuse(`--jobs must be a number from 1, not "${values.jobs}"`);
+if (!/^[1-9]\d*$/.test(values.jobs ?? '1'))
+  refuse(`invalid value "${values.jobs}" for --jobs: use a positive integer`);
 
 let passed = 0;
 let failed = 0;

@@ -26,7 +26,7 @@ export const greetingTimeoutS = 10;
 export const connectPauseMs = 500;
 /** Interval at which to check whether the SSH connection is open. */
 export const connectPollMs = 50;
-/** Default timeout of `run`. Most commands take a second, but a Node program has taken 40 s to start on a machine that was still booting. */
+/** Default timeout of `run`. Most commands take a second, but Node programs start very slowly while the machine is still booting. */
 export const runTimeoutMs = 180_000;
 /** Additional time before the machine kills a command that takes too long, so that the test reports the timeout first. */
 export const runGraceS = 5;
