@@ -15,7 +15,9 @@ export function clusterosMachine({ root, version, epoch }: ContentOptions): Pack
       '@UNITS@',
       units.join(' '),
     );
-  const waitOnline = 'systemd-networkd-wait-online.service.d/50-clusteros.conf';
+  const dropIns = ['systemd-networkd-wait-online', 'tailscaled'].map(
+    unit => `${unit}.service.d/50-clusteros.conf`,
+  );
   const documents = '/usr/share/doc/clusteros-machine';
   return {
     name: 'clusteros-machine',
@@ -48,7 +50,10 @@ export function clusterosMachine({ root, version, epoch }: ContentOptions): Pack
         mode: 0o755,
         isSetting: true,
       },
-      { path: `/usr/lib/systemd/system/${waitOnline}`, copy: join(deploy, 'systemd', waitOnline) },
+      ...dropIns.map(name => ({
+        path: `/usr/lib/systemd/system/${name}`,
+        copy: join(deploy, 'systemd', name),
+      })),
       ...['time-servers.path', 'time-servers.service'].map(name => ({
         path: `/usr/lib/systemd/system/${name}`,
         copy: join(deploy, 'chrony', name),

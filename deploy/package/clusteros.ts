@@ -41,7 +41,7 @@ const completions = [
   ['fish', '/usr/share/fish/vendor_completions.d/clusterctl.fish'],
 ] as const;
 
-/** Returns the names of the units in deploy/systemd, without the drop-ins for systemd's own units, which "clusteros-machine" installs. */
+/** Returns the names of the units in deploy/systemd, without the drop-ins for other packages' units, which "clusteros-machine" installs. */
 export function unitsOf(root: string): readonly string[] {
   return readdirSync(join(root, 'deploy/systemd'))
     .filter(name => name.endsWith('.service'))

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import {
+  cpSync,
   mkdirSync,
   mkdtempDisposableSync,
   readdirSync,
@@ -50,11 +51,9 @@ test(
     writeFileSync(join(copy, 'tailscaled.service'), '[Service]\nExecStart=/bin/true\n');
     for (const unit of units)
       writeFileSync(join(copy, unit), text(unit).replace(/^(Exec\w+)=\/usr\/bin\/[a-z-]+/gm, '$1=/bin/true'));
-    // Test the drop-in with systemd's own unit.
     const waits = 'systemd-networkd-wait-online.service';
-    mkdirSync(join(copy, `${waits}.d`));
-    for (const name of readdirSync(join(folder, `${waits}.d`)))
-      writeFileSync(join(copy, `${waits}.d`, name), readFileSync(join(folder, `${waits}.d`, name)));
+    for (const unit of [waits, 'tailscaled.service'])
+      cpSync(join(folder, `${unit}.d`), join(copy, `${unit}.d`), { recursive: true });
     // As on Debian, cloud-init needs the network before sysinit.target, and therefore before all units with default dependencies.
     writeFileSync(
       join(copy, 'cloud-init.service'),
@@ -72,7 +71,7 @@ test(
           'ExecStart=/bin/true',
         ),
       );
-    const all = [...units, waits, ...watchers];
+    const all = [...units, waits, 'tailscaled.service', ...watchers];
     const paths = all.map(unit => join(copy, unit));
     const { stdout, stderr } = await run('systemd-analyze', ['verify', '--man=no', ...paths], {
       env: { PATH: process.env.PATH ?? '', SYSTEMD_UNIT_PATH: `${copy}:` },
@@ -92,6 +91,8 @@ test('units start in this order: tailscaled, tailscale-auth, wait-for-tailscale,
     'wait-for-tailscale.service',
   ];
   const last = 'node-agent.service';
+  for (const name of ['After', 'Wants'])
+    assert.equal(setting('tailscaled.service.d/50-clusteros.conf', name), 'network-online.target');
   assert.match(setting('tailscale-auth.service', 'After'), /network-online\.target.*tailscaled\.service/);
   for (const [index, unit] of [...chain.slice(2), last].entries()) {
     const before = chain[index + 1] ?? '';

@@ -36,13 +36,14 @@ const chain = [
   'network-pre.target',
   'systemd-networkd.service',
   'network-online.target',
+  'tailscaled.service',
   'tailscale-auth.service',
   'wait-for-tailscale.service',
   'node-agent.service',
 ];
 
 async function untilReady(): Promise<void> {
-  const explain = () => journalOf(machine, [...chain, 'tailscaled', 'wifi-setup']);
+  const explain = () => journalOf(machine, [...chain, 'wifi-setup']);
   const wait = { what: 'the agent to be ready', timeoutMs: chainTimeoutMs, explain };
   await until(machine, wait, () => isAgentActive(machine));
   // An active unit only means that the agent is listening. The machine is a cluster member once there is a leader.
@@ -91,7 +92,7 @@ test('a machine becomes a cluster member at its first boot, and no systemd unit 
 test('each unit of the boot chain starts after the previous one has finished', async t => {
   const properties = 'InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,Result';
   const times = new Map<string, { beganUs: number; doneUs: number }>();
-  for (const unit of [...chain, 'tailscaled.service', 'ssh.service']) {
+  for (const unit of [...chain, 'ssh.service']) {
     const shown = await done(machine, ['systemctl', 'show', '-p', properties, unit]);
     const of = (name: string) =>
       Number(new RegExp(`^${name}TimestampMonotonic=(\\d+)$`, 'm').exec(shown)?.[1]);
@@ -106,8 +107,7 @@ test('each unit of the boot chain starts after the previous one has finished', a
     assert.ok(former.doneUs <= latter.beganUs, `${first} did not finish before ${second} started`);
   };
   for (const [at, unit] of chain.slice(1).entries()) isBefore(chain[at] ?? '', unit);
-  isBefore('tailscaled.service', 'tailscale-auth.service');
-  for (const each of ['ssh.service', 'tailscaled.service']) isBefore('first-boot.service', each);
+  isBefore('first-boot.service', 'ssh.service');
   for (const argv of [
     ['systemd-analyze', 'critical-chain', 'node-agent.service'],
     ['systemd-analyze', 'verify', 'multi-user.target'],
@@ -149,6 +149,26 @@ test('the agent keeps running and stays a member when tailscaled restarts', asyn
     return (await machine.run(['node-agent', 'doctor'])).exitCode === 0;
   });
   assert.deepEqual([await mainPid(), await memberNow()], before);
+});
+
+test('if tailscaled has missed that the network is up, tailscale-auth restarts it', async () => {
+  // This tailscaled sees no network for as long as it runs. It then pauses, as it does in the real race.
+  const script = `cd /run/systemd/system; mkdir tailscaled.service.d tailscale-auth.service.d
+    printf '[Service]\\nPrivateNetwork=yes\\n' > tailscaled.service.d/test.conf
+    printf '[Service]\\nExecStart=\\nExecStart=/usr/bin/tailscale-auth --timeout 30s\\n' > tailscale-auth.service.d/test.conf
+    systemctl daemon-reload; systemctl restart tailscaled
+    rm -r tailscaled.service.d; systemctl daemon-reload`;
+  await done(machine, ['sh', '-ec', script]);
+  await until(machine, { what: 'tailscaled to pause' }, async () => {
+    return /setPaused\(true\)/.test(await journalOf(machine, ['tailscaled']));
+  });
+  assert.notEqual((await machine.run(['tailscale', 'status'])).exitCode, 0);
+  await done(machine, ['systemctl', 'restart', '--no-block', 'tailscale-auth']);
+  const explain = () => journalOf(machine, ['tailscaled', 'tailscale-auth']);
+  await until(machine, { what: 'tailscale-auth to succeed', explain }, async () => {
+    return (await machine.run(['systemctl', 'is-active', 'tailscale-auth'])).exitCode === 0;
+  });
+  await done(machine, ['wait-for-tailscale', '--timeout', '60s'], 90_000);
 });
 
 async function doctor() {
