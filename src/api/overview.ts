@@ -120,7 +120,7 @@ export function overviewOf(
 }
 
 /** Returns a one-sentence health summary, and a suggested fix if something is wrong. */
-function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix' | 'others'> {
+export function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' | 'fix' | 'others'> {
   if (status.clusterId === '')
     return {
       summary: `This machine has not joined a cluster yet: ${status.waitingFor}`,

@@ -148,3 +148,13 @@ for (const [title, change, verdict, ...faults] of cases)
     );
     assert.equal(code, verdict === 'HEALTHY' ? 0 : 6);
   });
+
+test('the message at login shows the health even if the jobs cannot be counted in time', async () => {
+  const workload = refusal('DEADLINE_EXCEEDED', '', 'Deadline exceeded');
+  const { code, stdout } = await clusterctlWith({ ...healthy(), workload }, 'status --short');
+  assert.equal(
+    stdout,
+    'Cluster lab: healthy. No problems found.\nCounting the jobs took too long. Run "clusterctl top" to see them.\n',
+  );
+  assert.equal(code, 0);
+});

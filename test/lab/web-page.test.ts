@@ -12,6 +12,7 @@ import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForSlurm } from './requirements.ts';
 import { submit } from './slurm-queue.ts';
+import { waitFor } from './wait-for.ts';
 
 const test = testUnless(missingForSlurm() ?? missingForBrowser(), 300_000);
 /** All tests in this file share one cluster and one page, and run in order. */
@@ -78,7 +79,13 @@ test('a drained member and the name of the operator appear in the history', asyn
 test('the message at login contains the health', async () => {
   const script = new URL('../../deploy/motd/50-clusteros', import.meta.url).pathname;
   const env = { PATH: `${dirname(clusterctlProgram)}:${process.env.PATH}` };
-  const { stdout } = await host('node-c').run(['sh', script], { env });
+  let stdout = '';
+  // The script waits only two seconds, which is not always enough on a busy computer.
+  const hasAnswer = async () => {
+    ({ stdout } = await host('node-c').run(['sh', script], { env }));
+    return !stdout.includes('did not respond');
+  };
+  await waitFor(hasAnswer, { timeoutMs: appearMs, what: 'the agent to respond', explain: () => stdout });
   assert.match(stdout, /^Cluster lab: degraded\. node-a is drained: new memory on Tuesday\n/);
 });
 

@@ -1,6 +1,7 @@
 // `clusterctl status`: shows cluster health, one line per check.
+import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { activeReports, askHealth, type Check, type Health } from '../../api/health.ts';
-import { overviewOf } from '../../api/overview.ts';
+import { overviewOf, summaryOf } from '../../api/overview.ts';
 import { spanText } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
 import { type Column, detailFormats, isTable, print, tableText } from '../output.ts';
@@ -40,16 +41,24 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
-/** Prints a one-sentence health summary and the current workload. */
+/** Prints a one-sentence health summary, followed by the fix or the current workload. */
 async function printShort({ client, shell }: Session, health: Health): Promise<void> {
-  const overview = overviewOf(health, await client.workload(), [], 0);
-  const { cluster, verdict, summary, fix, members, jobsRunning, jobsWaiting } = overview;
-  const up = members.filter(({ isUp }) => isUp).length;
-  const lines = [
-    `Cluster ${cluster}: ${verdict}. ${summary}`,
-    fix || `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`,
-  ];
-  shell.stdout.write(`${lines.map(plain).join('\n')}\n`);
+  const { summary, fix } = summaryOf(health);
+  const printLine = (line: string) => shell.stdout.write(`${plain(line)}\n`);
+  printLine(`Cluster ${health.status.clusterName}: ${health.verdict}. ${summary}`);
+  printLine(fix || (await workloadText(client, health)));
+}
+
+async function workloadText(client: AdminClient, health: Health): Promise<string> {
+  try {
+    const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.workload(), [], 0);
+    const up = members.filter(({ isUp }) => isUp).length;
+    return `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`;
+  } catch (error) {
+    // The agent has to query other members and SLURM, so a timeout here does not mean that the agent is hung.
+    if (!(error instanceof AdminError) || error.reason !== 'timed-out') throw error;
+    return 'Counting the jobs took too long. Run "clusterctl top" to see them.';
+  }
 }
 
 /** The table header shows the overall result. */
