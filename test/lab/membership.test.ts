@@ -57,15 +57,22 @@ test('members report the capabilities of all machines, and tags that were set on
   }
 });
 
-test('an agent that was stopped for four seconds is not suspected, and after eight seconds it refutes the suspicion', async () => {
+// Scenario S22 of the simulator tests stalls of an exact length.
+test('a stopped agent is suspected, and refutes the suspicion when it continues', async () => {
   const victim = cluster.agentOn('node-b');
+  const earlier = cluster.eventsOf('node-a', 'member.suspected').length;
+  const isSuspected = () =>
+    cluster
+      .eventsOf('node-a', 'member.suspected')
+      .slice(earlier)
+      .some(({ member }) => member === 'node-b');
   victim.kill('SIGSTOP');
-  await new Promise(resolve => setTimeout(resolve, 4000));
-  victim.kill('SIGCONT');
+  try {
+    await waitFor(isSuspected, { timeoutMs: 60_000, what: 'node-a to suspect the stopped agent' });
+  } finally {
+    victim.kill('SIGCONT');
+  }
   await victim.untilEvent('agent.stalled');
-  victim.kill('SIGSTOP');
-  await new Promise(resolve => setTimeout(resolve, 8000));
-  victim.kill('SIGCONT');
   await victim.untilEvent('member.refuted');
   await untilProbeRounds(cluster.hosts, 5);
   for (const { name } of cluster.hosts)
