@@ -156,7 +156,11 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
     .flatMap(member => activeReports(member).map(report => ({ ...report, member: member.name })));
   return [...Map.groupBy(reports, ({ service }) => service)].map(([name, all]) => {
     const worst = ['failing', 'starting', 'warning'].find(state => all.some(each => levelOf(each) === state));
-    if (worst === undefined) return check(name, 'ok', `${countText(all.length, 'node')} ready`);
+    if (worst === undefined) {
+      const ready = all.filter(({ state }) => state === 'ready').length;
+      const drained = ready < all.length ? `, ${all.length - ready} drained` : '';
+      return check(name, 'ok', `${countText(ready, 'node')} ready${drained}`);
+    }
     const texts = all
       .filter(each => levelOf(each) === worst)
       .map(({ member, detail, reason, state, step }) => {

@@ -158,3 +158,13 @@ test('the message at login shows the health even if the jobs cannot be counted i
   );
   assert.equal(code, 0);
 });
+
+test('a drained node does not count as ready', async () => {
+  const cluster = healthy();
+  const states = [
+    runs('atlas', report('slurm', 'worker', 'ready')),
+    runs('borea', report('slurm', 'worker', 'drained')),
+  ];
+  members(...states)(cluster);
+  assert.match((await clusterctlWith(cluster, 'status')).stdout, /^slurm +ok +1 node ready, 1 drained$/m);
+});

@@ -88,7 +88,7 @@ test('after an agent dies between writing slurm.conf and signalling slurmd, the 
 });
 
 test('after a failover, nodes with running jobs register again, even if slurmctld rejects a change to another node', async () => {
-  const { bench, host, pass } = await readyMachine();
+  const { bench, node, host, pass } = await readyMachine();
   const { squeue, scontrol } = Object.fromEntries(host.programs);
   assert.ok(squeue && scontrol);
   host.programs.set('squeue', (args, ...rest) =>
@@ -101,8 +101,11 @@ test('after a failover, nodes with running jobs register again, even if slurmctl
   host.signal = async (pid, name) => signals.push(`${host.processes.get(pid)} ${name}`) > 0;
   await pass();
   bench.wallMs += registrationDelayMs;
-  await pass();
+  assert.deepEqual(await pass(), ready);
   assert.deepEqual(signals, ['slurmd SIGHUP']);
+  const controller = reportOf(node, 'controller');
+  assert.match(controller.detail, /^cannot update the nodes in slurmctld: /);
+  assert.notEqual(controller.reason, '', '"clusterctl status" warns only about reports with a reason');
 });
 
 test("a worker stays ready while the controller's agent has not reported yet", async () => {

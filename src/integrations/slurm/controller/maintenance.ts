@@ -18,6 +18,7 @@ export function controllerMaintenance(parts: {
   return [
     {
       problem: 'cannot update the nodes in slurmctld',
+      warns: true,
       async run(host, view) {
         await keepNodeConf(host, view, true);
         await keepNodes(host, view);
@@ -31,6 +32,7 @@ export function controllerMaintenance(parts: {
     },
     {
       problem: 'lost jobs have not been resubmitted yet',
+      warns: true,
       async run(host, _view, { detail }) {
         const problem = await offerUnrecorded(host, jobs => record(jobs.map(recordOf)));
         return { detail: [detail, problem].filter(each => each !== '').join('; ') };
