@@ -48,14 +48,15 @@ test('the root partition has grown to the size of the disk', async () => {
 });
 
 test('the machine gets an address by DHCP, and logs a hint about the missing auth key while it waits for a tailnet', async () => {
-  const units = 'systemd-networkd-wait-online first-boot ssh tailscaled';
-  assert.equal(await machine.must(`systemctl is-active ${units}`), 'active\nactive\nactive\nactive');
   assert.match(await machine.must('ip -4 -o address show scope global'), / inet 10\.0\.2\.15/);
   const isWaiting = async () => {
     const jobs = await machine.must('systemctl list-jobs --no-legend');
     return /wait-for-tailscale\.service +start +running/.test(jobs);
   };
   await waitFor(isWaiting, { what: 'wait-for-tailscale', timeoutMs: clusterTimeoutMs });
+  // tailscaled starts after the network is up, which can be later than the first login.
+  const units = 'systemd-networkd-wait-online first-boot ssh tailscaled';
+  assert.equal(await machine.must(`systemctl is-active ${units}`), 'active\nactive\nactive\nactive');
   const said = await machine.must('journalctl -b -u tailscale-auth --no-pager');
   assert.match(said, /hint: set TAILSCALE_AUTHKEY.* in \/etc\/clusteros\/tailscale\.env/);
 });

@@ -52,5 +52,5 @@ test('the real Kubernetes API and etcd pass the same tests as the in-memory fake
   const exited = new Promise<number | null>(resolve => child.once('close', resolve));
   const said = await Promise.all([text(child.stdout), text(child.stderr)]);
   assert.equal(await exited, 0, said.join('\n'));
-  assert.match(said[0], /pass 1\d/);
+  assert.match(said[0], /pass [1-9]\d+/);
 });

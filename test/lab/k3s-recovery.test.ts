@@ -83,7 +83,7 @@ test('a server that was off during a restore joins the restored cluster', async 
   const on = ['--server', coordinator.name, '--yes'];
   const unknown = await ctl(cluster.first, ['k3s', 'restore', '--snapshot', 'nothing', ...on]);
   assert.equal(unknown.exitCode, 5);
-  await waitFor(async () => (await ctl(cluster.first, ['members'])).stdout.match(/dead/), {
+  await waitFor(async () => (await ctl(cluster.first, ['members'])).stdout.includes('dead'), {
     what: `${away} to be marked dead`,
     timeoutMs: 60_000,
   });

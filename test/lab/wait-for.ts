@@ -11,10 +11,11 @@ export interface WaitOptions {
 }
 
 /**
- * Calls `look` until it returns a value other than false or undefined, and returns this value.
+ * Calls `look` until it returns a value other than false or undefined, and returns this value. The type excludes null, so that a failed
+ * `match` cannot end the wait.
  * @throws Error after the timeout, with the last error of `look` as its cause
  */
-export async function waitFor<T>(
+export async function waitFor<T extends NonNullable<unknown> | undefined>(
   look: () => T | Promise<T>,
   { timeoutMs = waitTimeoutMs, what, explain }: WaitOptions,
 ): Promise<Exclude<T, undefined | false>> {
@@ -23,7 +24,7 @@ export async function waitFor<T>(
     let cause: unknown;
     try {
       const answer = await look();
-      if (answer !== undefined && answer !== false) return answer as Exclude<T, undefined | false>;
+      if (answer !== undefined && answer !== false) return answer as T as Exclude<T, undefined | false>;
     } catch (error) {
       cause = error;
     }
