@@ -74,14 +74,21 @@ export class RunningAgent {
     this.#listeners.add(listener);
   }
 
-  /** Waits for an event with this name and, if given, this member. Returns immediately if the event has already happened. */
+  /**
+   * Waits for an event with this name and, if given, this member. Returns immediately if the event has already happened. `since` is an
+   * index into `events`: earlier events are ignored.
+   */
   async untilEvent(
     event: string,
-    { member, timeoutMs = agentReadyTimeoutMs }: { member?: string; timeoutMs?: number } = {},
+    {
+      member,
+      since = 0,
+      timeoutMs = agentReadyTimeoutMs,
+    }: { member?: string; since?: number; timeoutMs?: number } = {},
   ) {
     const isIt = (each: AgentEvent) =>
       each.event === event && (member === undefined || each.member === member);
-    return await waitFor(() => this.events.find(isIt), {
+    return await waitFor(() => this.events.slice(since).find(isIt), {
       timeoutMs,
       what: `${event} ${member ?? ''} on ${this.machine.name}`,
       explain: () => this.logTail(),

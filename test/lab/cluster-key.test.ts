@@ -14,6 +14,7 @@ import {
 } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { recoveryTimeoutMs } from './limits.ts';
 import { missingForSlurm } from './requirements.ts';
 import { SlurmLoad } from './slurm-load.ts';
 import { waitFor } from './wait-for.ts';
@@ -46,7 +47,11 @@ test('the cluster key can be replaced while jobs are running, a machine is off a
   });
   const [reply] = await Promise.all([
     clusterctl(node('b'), ['key', 'rotate', '--yes'], 60_000),
-    clusterctl(node('c'), ['leader', 'transfer'], 30_000),
+    // On a busy computer, a transfer can time out. clusterctl then asks the operator to try again.
+    waitFor(() => clusterctlText(node('c'), ['leader', 'transfer'], 30_000), {
+      timeoutMs: recoveryTimeoutMs,
+      what: 'the leader to change',
+    }),
   ]);
   assert.deepEqual(reply, {
     key: 'the cluster key',
@@ -150,17 +155,16 @@ test('secrets do not appear in logs, arguments, environment variables, the repli
     each.trim(),
   );
   for (const canary of canaries) assert.ok(canary.length >= 32);
-  const outputs = await Promise.all(
-    [
-      ['backup', '-'],
-      ['events', '-o', 'json'],
-      ['events', '--local', '-o', 'json'],
-      ['members', '-o', 'json'],
-      ['status', '-o', 'json'],
-      ['doctor'],
-    ].map(async args => (await host.run([clusterctlProgram, ...args], { timeoutMs: 60_000 })).stdout),
-  );
-  for (const text of outputs) {
+  // Run one command at a time, because six at once can overload the computer and time out.
+  for (const args of [
+    ['backup', '-'],
+    ['events', '-o', 'json'],
+    ['events', '--local', '-o', 'json'],
+    ['members', '-o', 'json'],
+    ['status', '-o', 'json'],
+    ['doctor'],
+  ]) {
+    const { stdout: text } = await host.run([clusterctlProgram, ...args], { timeoutMs: 60_000 });
     assert.notEqual(text, '');
     for (const canary of canaries) assert.ok(!text.includes(canary));
   }

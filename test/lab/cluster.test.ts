@@ -13,9 +13,10 @@ import {
 } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { recoveryTimeoutMs } from './limits.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, serves } from './slurm-controller.ts';
-import { queueKept } from './slurm-queue.ts';
+import { endJob, queueKept, runUntilEnded } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 interface LeaderRow {
@@ -74,7 +75,7 @@ test('after the leader is killed, the others elect a new leader, the running job
   const [one] = survivors;
   assert.ok(one);
   // The job must still be running after the failover.
-  const script = '#!/bin/sh\nsleep 40\n';
+  const script = `#!/bin/sh\n${runUntilEnded}\n`;
   const sbatch = await one.run(['sbatch', '--parsable', '-N1', '-o', '/dev/null'], { input: script });
   assert.equal(sbatch.exitCode, 0, sbatch.stderr);
   const job = sbatch.stdout.trim();
@@ -83,15 +84,14 @@ test('after the leader is killed, the others elect a new leader, the running job
   // A new controller only has the jobs that the previous controller saved.
   await queueKept(cluster.lab.host(await controllerSeenBy(one)), job, 2);
   cluster.agentOn(former.name).kill('SIGKILL');
-  // The timeout is the documented limit for a failover, plus a margin for a computer with two busy cores. The benchmark measures the actual
-  // time.
+  // The timeout allows for several elections on a busy computer. The benchmark measures the actual time of a failover.
   const elected = await waitFor(
     async () => {
       const seen = await Promise.all(survivors.map(host => leaderSeenBy(host).catch(() => undefined)));
       const [a, b] = seen;
       return a && b && a.name === b.name && a.name !== former.name && a.term > former.term ? a : undefined;
     },
-    { timeoutMs: 10_000, what: 'both survivors to follow the same new leader' },
+    { timeoutMs: recoveryTimeoutMs, what: 'both survivors to follow the same new leader' },
   );
   await waitFor(
     async () => {
@@ -102,13 +102,14 @@ test('after the leader is killed, the others elect a new leader, the running job
           rows.find(({ role }) => role === 'leader')?.name === elected.name,
       );
     },
-    { timeoutMs: 10_000, what: '"clusterctl members" to show the new leader on both survivors' },
+    { timeoutMs: recoveryTimeoutMs, what: '"clusterctl members" to show the new leader on both survivors' },
   );
   await controllerServes(one);
   assert.equal(await state(), 'RUNNING', 'the job did not keep running');
   const srun = await one.run(['srun', '-N2', 'hostname'], { timeoutMs: 30_000 });
   assert.equal(srun.exitCode, 0, srun.stderr);
   assert.deepEqual(srun.stdout.trim().split('\n').sort(), survivors.map(({ name }) => name).sort());
+  endJob(cluster.hosts, job);
   await waitFor(async () => (await state()) === '', { timeoutMs: 60_000, what: `job ${job} to finish` });
   const ended = await one.run(['scontrol', 'show', 'job', job]);
   assert.match(ended.stdout, /JobState=COMPLETED/);

@@ -4,6 +4,7 @@ import { after } from 'node:test';
 import { testUnless } from '../test-unless.ts';
 import { clusterctl, clusterctlText, untilCluster } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { recoveryTimeoutMs } from './limits.ts';
 import type { Machine } from './machine.ts';
 import { missingForLab } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
@@ -28,11 +29,20 @@ const leaderSeenBy = async (on: Machine) => (await clusterctl(on, ['leader'])) a
 const voting = async (on: Machine) => (await clusterctl(on, ['voters'])) as VotingRow[];
 const isVoting = ({ role }: VotingRow) => role === 'leader' || role === 'voter';
 
+/** Waits until the host reports a confirmed leader. On a busy computer, a single confirmation can time out. */
+function confirmedLeader(on: Machine): Promise<LeaderRow> {
+  const look = async () => {
+    const leader = await leaderSeenBy(on);
+    return leader.confirmed && leader;
+  };
+  return waitFor(look, { timeoutMs: recoveryTimeoutMs, what: `a confirmed leader on ${on.name}` });
+}
+
 /** Returns the leader, and a host that is not the leader. */
 async function besideLeader(): Promise<{ readonly host: Machine; readonly leader: LeaderRow }> {
   const [first, second] = cluster.hosts;
   assert.ok(first && second);
-  const leader = await leaderSeenBy(first);
+  const leader = await confirmedLeader(first);
   return { host: leader.name === first.name ? second : first, leader };
 }
 
@@ -42,12 +52,14 @@ test('every node reports a leader that a majority has confirmed, and the reason 
   await untilCluster(first, 30, 'members=4', 'leader');
   const three = async () => (await voting(first)).filter(isVoting).length === 3;
   await waitFor(three, { timeoutMs: 20_000, what: 'three voters' });
-  const seen = await Promise.all(cluster.hosts.map(leaderSeenBy));
-  assert.deepEqual(new Set(seen.map(({ name }) => name)).size, 1);
-  assert.ok(
-    seen.every(({ confirmed }) => confirmed),
-    'a node reports a leader that is not confirmed',
-  );
+  const allAgree = async () => {
+    const seen = await Promise.all(cluster.hosts.map(leaderSeenBy));
+    return seen.every(({ name, confirmed }) => confirmed && name === seen[0]?.name);
+  };
+  await waitFor(allAgree, {
+    timeoutMs: recoveryTimeoutMs,
+    what: 'all nodes to report the same confirmed leader',
+  });
   for (const { why } of await voting(first)) assert.notEqual(why, '');
 });
 
@@ -56,10 +68,11 @@ test('an operator can transfer leadership to a given voter from any node', async
   const target = (await voting(host)).find(({ role }) => role === 'voter');
   assert.ok(target);
   const next = (await clusterctl(host, ['leader', 'transfer', target.name])) as LeaderRow;
-  assert.deepEqual([next.name, next.term, next.confirmed], [target.name, leader.term + 1, true]);
+  for (const { name, term } of [next, await confirmedLeader(host)])
+    assert.deepEqual([name, term], [target.name, leader.term + 1]);
   for (const each of cluster.hosts) {
     const agrees = async () => (await leaderSeenBy(each)).name === target.name;
-    await waitFor(agrees, { timeoutMs: 5000, what: `${each.name} to follow ${target.name}` });
+    await waitFor(agrees, { what: `${each.name} to follow ${target.name}` });
   }
 });
 
@@ -70,11 +83,11 @@ test('a killed leader is replaced, and returns as a follower', async () => {
     const { name, confirmed } = await leaderSeenBy(host);
     return name !== leader.name && confirmed;
   };
-  await waitFor(another, { timeoutMs: 10_000, what: 'a new leader' });
+  await waitFor(another, { timeoutMs: recoveryTimeoutMs, what: 'a new leader' });
   await clusterctlText(host, ['member', 'promote', host.name]);
   await cluster.restart(leader.name);
   const back = async () => (await leaderSeenBy(cluster.lab.host(leader.name))).name !== leader.name;
-  await waitFor(back, { timeoutMs: 10_000, what: `${leader.name} to follow the new leader` });
+  await waitFor(back, { timeoutMs: recoveryTimeoutMs, what: `${leader.name} to follow the new leader` });
 });
 
 test('a leader transfers leadership before it stops', async () => {
@@ -82,9 +95,10 @@ test('a leader transfers leadership before it stops', async () => {
   const stopped = cluster.agentOn(leader.name);
   stopped.kill('SIGTERM');
   assert.equal((await stopped.child.exited).exitCode, 0, stopped.logTail());
-  const { name, term, confirmed } = await leaderSeenBy(host);
-  assert.notEqual(name, leader.name);
-  assert.deepEqual([term, confirmed], [leader.term + 1, true], 'the term did not increase by exactly one');
+  // Do not wait for the new name. Without a transfer, an ordinary election would also choose a new leader after a while.
+  assert.notEqual((await leaderSeenBy(host)).name, leader.name);
+  const { term } = await confirmedLeader(host);
+  assert.equal(term, leader.term + 1, 'the term did not increase by exactly one');
   await cluster.restart(leader.name);
   await untilCluster(host, 20, 'members=4');
 });

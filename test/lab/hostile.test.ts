@@ -8,6 +8,7 @@ import { testUnless } from '../test-unless.ts';
 import { clusterctl, clusterctlText, peerAddress, untilCluster } from './agent-host.ts';
 import type { Child } from './child.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { recoveryTimeoutMs } from './limits.ts';
 import { missingForLab } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -102,7 +103,11 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
     'the events do not show the attack',
   );
   await untilCluster(first, 60, 'leader');
-  const states = await Promise.all(hosts.map(host => clusterctlText(host, ['backup', '-'])));
-  const checksums = states.map(text => (JSON.parse(text) as { readonly checksum: string }).checksum);
-  assert.equal(new Set(checksums).size, 1, 'the members have different states');
+  // The leader may still be recording events, so the state can change between two backups.
+  const haveSameState = async () => {
+    const states = await Promise.all(hosts.map(host => clusterctlText(host, ['backup', '-'])));
+    const checksums = states.map(text => (JSON.parse(text) as { readonly checksum: string }).checksum);
+    return new Set(checksums).size === 1;
+  };
+  await waitFor(haveSameState, { timeoutMs: recoveryTimeoutMs, what: 'all members to have the same state' });
 });

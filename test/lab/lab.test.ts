@@ -29,8 +29,10 @@ if (missing === undefined) {
   after(() => lab?.stop());
 }
 
-async function reaches(from: string, to: string): Promise<boolean> {
-  return await lab.host(from).reaches(lab.host(to).ip, 500);
+async function assertReaches(from: string, to: string, expected: boolean): Promise<void> {
+  // The timeout includes the start of bash, which is slow on a busy computer. But a probe that must fail always uses the whole timeout.
+  const reached = await lab.host(from).reaches(lab.host(to).ip, expected ? 10_000 : 500);
+  assert.equal(reached, expected, `${from} ${reached ? 'can' : 'cannot'} reach ${to}`);
 }
 
 /** Returns the namespaces, mounts and folders that a lab has left behind. */
@@ -58,9 +60,7 @@ function commandOf(pid: number): string {
 }
 
 test('all hosts can reach each other at their tailnet addresses', async () => {
-  for (const from of lab.hosts)
-    for (const to of lab.hosts)
-      assert.equal(await from.reaches(to.ip), true, `${from.name} cannot reach ${to.name}`);
+  for (const from of lab.hosts) for (const to of lab.hosts) await assertReaches(from.name, to.name, true);
 });
 
 test('each host has its own host name, and the host name of this computer does not change', async () => {
@@ -94,12 +94,12 @@ test('the private files of a host are not visible on other hosts or on this comp
 
 test('a cut between two hosts silently drops packets in both directions, and does not affect a third host', async () => {
   await lab.cut('node-a', 'node-b');
-  assert.equal(await reaches('node-a', 'node-b'), false);
-  assert.equal(await reaches('node-b', 'node-a'), false);
-  assert.equal(await reaches('node-a', 'node-c'), true);
-  assert.equal(await reaches('node-b', 'node-c'), true);
+  await assertReaches('node-a', 'node-b', false);
+  await assertReaches('node-b', 'node-a', false);
+  await assertReaches('node-a', 'node-c', true);
+  await assertReaches('node-b', 'node-c', true);
   await lab.heal();
-  assert.equal(await reaches('node-a', 'node-b'), true);
+  await assertReaches('node-a', 'node-b', true);
 });
 
 test('a one-way cut does not drop packets in the other direction', async () => {
@@ -124,11 +124,11 @@ test('a one-way cut does not drop packets in the other direction', async () => {
 
 test('an isolated host cannot reach other hosts until `heal` is called', async () => {
   await lab.isolate('node-c');
-  assert.equal(await reaches('node-c', 'node-a'), false);
-  assert.equal(await reaches('node-b', 'node-c'), false);
-  assert.equal(await reaches('node-a', 'node-b'), true);
+  await assertReaches('node-c', 'node-a', false);
+  await assertReaches('node-b', 'node-c', false);
+  await assertReaches('node-a', 'node-b', true);
   await lab.heal();
-  assert.equal(await reaches('node-c', 'node-a'), true);
+  await assertReaches('node-c', 'node-a', true);
 });
 
 test('a power cut does not close connections, and the host returns with its disk', async () => {
@@ -144,9 +144,9 @@ test('a power cut does not close connections, and the host returns with its disk
   await lab.powerOff('node-b');
   assert.equal(b.isOn, false);
   assert.equal(isRunning(server.process ?? { pid: 0, startTicks: '' }), false);
-  assert.equal(await reaches('node-a', 'node-b'), false);
+  await assertReaches('node-a', 'node-b', false);
   await lab.powerOn('node-b');
-  assert.equal(await reaches('node-a', 'node-b'), true);
+  await assertReaches('node-a', 'node-b', true);
   assert.deepEqual(client.stdout, ['open']);
   assert.equal((await b.run(['cat', '/var/lib/clusteros/kept'])).stdout, 'still here\n');
   client.kill('SIGKILL');
@@ -168,8 +168,8 @@ test('a signal reaches the process on the host, and the exit status shows the si
 });
 
 test('a command that takes too long is killed, and the error contains its output', async () => {
-  const slow = lab.host('node-a').run(['bash', '-c', 'echo so far; exec sleep 1000'], { timeoutMs: 300 });
-  await assert.rejects(slow, /timed out after 300 ms: so far/);
+  const slow = lab.host('node-a').run(['bash', '-c', 'echo so far; exec sleep 1000'], { timeoutMs: 3000 });
+  await assert.rejects(slow, /timed out after 3000 ms: so far/);
 });
 
 for (const mode of [[], ['--may-be-kept']])

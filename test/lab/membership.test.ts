@@ -13,6 +13,7 @@ import {
   untilCluster,
 } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { recoveryTimeoutMs } from './limits.ts';
 import type { Machine } from './machine.ts';
 import { untilProbeRounds } from './probe-rounds.ts';
 import { missingForLab } from './requirements.ts';
@@ -50,10 +51,7 @@ test('members report the capabilities of all machines, and tags that were set on
   await clusterctlText(first, ['member', 'tag', 'node-c', 'site=north', 'rack=r2']);
   for (const host of cluster.hosts) {
     const reported = async () => (await membersOn(host)).find(({ name }) => name === 'node-c')?.tags;
-    await waitFor(async () => (await reported())?.rack === 'r2', {
-      timeoutMs: 3000,
-      what: `the tags on ${host.name}`,
-    });
+    await waitFor(async () => (await reported())?.rack === 'r2', { what: `the tags on ${host.name}` });
   }
 });
 
@@ -66,19 +64,21 @@ test('a stopped agent is suspected, and refutes the suspicion when it continues'
       .eventsOf('node-a', 'member.suspected')
       .slice(earlier)
       .some(({ member }) => member === 'node-b');
+  // On a busy computer, the agent may already have stalled or suspected a member while the cluster started.
+  const since = victim.events.length;
   victim.kill('SIGSTOP');
   try {
     await waitFor(isSuspected, { timeoutMs: 60_000, what: 'node-a to suspect the stopped agent' });
   } finally {
     victim.kill('SIGCONT');
   }
-  await victim.untilEvent('agent.stalled');
-  await victim.untilEvent('member.refuted');
+  await victim.untilEvent('agent.stalled', { since });
+  await victim.untilEvent('member.refuted', { since });
   await untilProbeRounds(cluster.hosts, 5);
   for (const { name } of cluster.hosts)
     assert.deepEqual(cluster.eventsOf(name, 'member.failed'), [], `${name} reports a failed member`);
   assert.deepEqual(
-    cluster.eventsOf('node-b', 'member.suspected'),
+    victim.events.slice(since).filter(({ event }) => event === 'member.suspected'),
     [],
     'the stopped agent suspects other members',
   );
@@ -125,7 +125,7 @@ test('an agent that restarts with a new address is still the same member', async
   for (const other of cluster.hosts) {
     const row = async () => (await membersOn(other)).find(({ name }) => name === 'node-d');
     await waitFor(async () => (await row())?.address === address && (await row())?.state === 'alive', {
-      timeoutMs: 10_000,
+      timeoutMs: recoveryTimeoutMs,
       what: `the new address on ${other.name}`,
     });
     assert.equal((await row())?.id, before?.id);
@@ -152,7 +152,7 @@ test('if a running agent is cloned, both agents report the duplicate identity, t
     'http.enabled=false',
   ]);
   await waitFor(() => !cluster.agentOn('node-b').child.isRunning, {
-    timeoutMs: 15_000,
+    timeoutMs: recoveryTimeoutMs,
     what: 'the original agent to stop',
     explain: () => `output of the clone:\n${clone.stdout.slice(-12).join('\n')}\n${clone.stderr}`,
   });

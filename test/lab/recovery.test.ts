@@ -63,16 +63,10 @@ test('a restore reverts changes that an operator made after the backup', async (
     ((await clusterctl(first, ['voters'])) as { name: string; override: string }[]).find(
       ({ name }) => name === 'node-c',
     )?.override;
-  await waitFor(async () => (await overrideOf()) === '', {
-    timeoutMs: 5000,
-    what: 'the override to be removed',
-  });
+  await waitFor(async () => (await overrideOf()) === '', { what: 'the override to be removed' });
   assert.equal(await clusterctlText(second, ['restore', backupFile, '--dry-run']), 'node-c: never a voter\n');
   await clusterctlText(second, ['restore', backupFile, '--yes']);
-  await waitFor(async () => (await overrideOf()) === 'never', {
-    timeoutMs: 5000,
-    what: 'the override to be restored',
-  });
+  await waitFor(async () => (await overrideOf()) === 'never', { what: 'the override to be restored' });
   await clusterctlText(second, ['member', 'demote', 'node-c', '--auto']);
 });
 
@@ -132,7 +126,7 @@ test('a removed member cannot join again with its old disk, and its agent report
     (await membersOn(first)).some(({ name, state }) => name === 'node-c' && state === 'dead');
   await waitFor(gone, { timeoutMs: 60_000, what: 'node-c to be marked dead' });
   assert.match(
-    await clusterctlText(first, ['member', 'remove', 'node-c', '--yes']),
+    await clusterctlText(first, ['member', 'remove', 'node-c', '--yes'], 40_000),
     /^Removed node-c \([0-9a-f]{32}\)\.\nReplaced the cluster key\.\n$/,
   );
   const agent = await startAgent(third, { peers: [], settings: { 'integrations.slurm.enabled': false } });

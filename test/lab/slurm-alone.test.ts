@@ -6,7 +6,15 @@ import { testUnless } from '../test-unless.ts';
 import { clusterctlText, untilCluster } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForSlurm } from './requirements.ts';
-import { jobText, submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
+import {
+  endJob,
+  jobText,
+  runUntilEnded,
+  submit,
+  untilDraining,
+  untilEndedOnce,
+  untilJob,
+} from './slurm-queue.ts';
 
 const test = testUnless(missingForSlurm(), 120_000);
 const cluster = new LabCluster({});
@@ -24,7 +32,7 @@ test('a single machine runs all of SLURM', async () => {
 test('restarting the agent stops neither slurmctld nor a running job', async () => {
   const host = cluster.lab.host('node-a');
   const controller = async () => (await host.run(['pgrep', '--exact', 'slurmctld'])).stdout;
-  const job = await submit(host, 'sleep 5');
+  const job = await submit(host, runUntilEnded);
   await untilJob(host, job, /JobState=RUNNING/);
   const before = await controller();
   assert.notEqual(before, '');
@@ -32,14 +40,18 @@ test('restarting the agent stops neither slurmctld nor a running job', async () 
   await cluster.restart('node-a');
   await untilCluster(host, 60, 'healthy');
   assert.equal(await controller(), before);
+  endJob([host], job);
   await untilEndedOnce(host, job);
 });
 
 test('draining the only machine waits for its job, but not for the controller to move', async () => {
   const host = cluster.lab.host('node-a');
-  const job = await submit(host, 'sleep 5');
+  const job = await submit(host, runUntilEnded);
   await untilJob(host, job, /JobState=RUNNING/);
   const drain = ['member', 'drain', 'node-a', '--deadline', '60s'];
-  assert.match(await clusterctlText(host, drain, 70_000), /node-a is drained/);
-  assert.match(await jobText(host, job), /JobState=COMPLETED/);
+  const drainAndCheck = async () => {
+    assert.match(await clusterctlText(host, drain, 70_000), /node-a is drained/);
+    assert.match(await jobText(host, job), /JobState=COMPLETED/);
+  };
+  await Promise.all([drainAndCheck(), untilDraining(host, 'node-a', job).then(() => endJob([host], job))]);
 });

@@ -5,9 +5,10 @@ import { testUnless } from '../test-unless.ts';
 import { clusterctlProgram, clusterctlText, untilCluster } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
+import { must } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, untilStandbys } from './slurm-controller.ts';
-import { jobText, runAsUser, submit, untilJob } from './slurm-queue.ts';
+import { jobText, runAsUser, submit, untilDraining, untilJob } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 const test = testUnless(missingForSlurm(), 300_000);
@@ -47,6 +48,9 @@ test('draining a member waits for its jobs and lists them, --requeue moves them,
   const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
   await untilJob(other, job, /JobState=RUNNING/);
   const drain = [clusterctlProgram, 'member', 'drain', worker.name, '--reason', 'new fans'];
+  // On a busy computer, the worker's report can take longer than the deadline below.
+  await must(other, [...drain, '--no-wait']);
+  await untilDraining(other, worker.name, job);
   const late = await other.run([...drain, '--deadline', '3s'], { timeoutMs: 60_000 });
   assert.equal(late.exitCode, 7, late.stderr);
   assert.match(late.stderr, new RegExp(`slurm still running: job ${job} \\(games\\)`));
@@ -101,8 +105,7 @@ test('a dead member gets no jobs until it returns', async () => {
 test('removing a member removes its SLURM node, files and daemons, and requeues its job', async () => {
   const worker = await aWorker('node-d');
   const other = cluster.lab.host('node-d');
-  const job = await submit(other, 'sleep 1000', '-x', 'node-d');
-  await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, `reqnodelist=${worker.name}`]);
+  const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
   await untilJob(other, job, new RegExp(`JobState=RUNNING .* NodeList=${worker.name} `));
   await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
   const agent = cluster.agentOn(worker.name);

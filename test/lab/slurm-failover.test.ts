@@ -10,7 +10,16 @@ import { PortWatch } from './port-watch.ts';
 import { untilProbeRounds } from './probe-rounds.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, serves, untilStandbys } from './slurm-controller.ts';
-import { jobText, queueKept, runAsUser, submit, untilEndedOnce } from './slurm-queue.ts';
+import {
+  endJob,
+  jobText,
+  queueKept,
+  runAsUser,
+  runUntilEnded,
+  submit,
+  untilEndedOnce,
+  untilJob,
+} from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 const test = testUnless(missingForSlurm(), 300_000);
@@ -74,12 +83,13 @@ test('two standbys have a copy of the job queue', async () => {
 test('an operator can move the controller to a standby without losing jobs, but not to a member without a copy of the queue', async () => {
   const one = cluster.lab.host('node-d');
   const former = await controllerSeenBy(one);
-  const running = await submit(one, 'sleep 6');
+  const running = await submit(one, runUntilEnded);
+  await untilJob(one, running, /JobState=RUNNING/);
   // slurmctld has not saved this job yet, but must save it when it is stopped.
   const held = await submit(one, 'true', '--hold');
   const next = (await membersOn(one)).find(row => row.name !== former && isStandingBy(row));
   assert.ok(next);
-  const moved = (await clusterctl(one, ['service', 'move', 'slurm', '--to', next.name])) as {
+  const moved = (await clusterctl(one, ['service', 'move', 'slurm', '--to', next.name], 40_000)) as {
     readonly parts: readonly { readonly role: string; readonly member: string; readonly holds: boolean }[];
   };
   assert.equal(moved.parts.find(({ holds }) => holds)?.member, next.name);
@@ -87,6 +97,7 @@ test('an operator can move the controller to a standby without losing jobs, but 
   assert.equal((await cluster.lab.host(former).run(['pgrep', '-x', 'slurmctld'])).exitCode, 1);
   const release = await runAsUser(one, ['scontrol', 'release', held]);
   assert.equal(release.exitCode, 0, release.stderr);
+  endJob(cluster.hosts, running);
   for (const job of [running, held]) await untilEndedOnce(one, job);
   const aside = (await membersOn(one)).find(
     row => row.name !== next.name && !isStandingBy(row) && row.name !== former,
@@ -103,7 +114,7 @@ test('an operator can move the controller to a standby without losing jobs, but 
 test('after the controller loses power, the new controller has the same queue, and each job runs exactly once', async () => {
   const { former, others, one } = await hostsBy(controllerSeenBy);
   const nodes = others.map(({ name }) => name).join(',');
-  const running = await submit(one, 'sleep 25', '-w', one.name);
+  const running = await submit(one, runUntilEnded, '-w', one.name);
   const waiting = await submit(one, 'true', '-w', one.name, '-d', `afterok:${running}`);
   const array = await submit(one, 'sleep 1', '--array=1-3', '-x', former);
   const tasks = [1, 2, 3].map(n => `${array}_${n}`);
@@ -113,6 +124,7 @@ test('after the controller loses power, the new controller has the same queue, a
   await cluster.lab.powerOff(former);
   const holder = await served(others, former);
   assert.ok(nodes.includes(holder));
+  endJob([one], running);
   for (const job of [running, waiting, ...tasks]) await untilEndedOnce(one, job);
   await cluster.lab.powerOn(former);
   await cluster.restart(former);

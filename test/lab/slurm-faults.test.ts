@@ -18,7 +18,7 @@ import { LabCluster } from './lab-cluster.ts';
 import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { compileShim, missingForShim } from './shim.ts';
-import { queueKept, runAsUser, submit, untilJob } from './slurm-queue.ts';
+import { endJob, queueKept, runAsUser, runUntilEnded, submit, untilJob } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 interface Part {
@@ -185,7 +185,8 @@ test('a munged with a wrong key is reported, and then gets the right key', async
   const name = await aWorker();
   const harm =
     'head -c 1024 /dev/urandom > /run/other.key && chown munge /run/other.key && chmod 400 /run/other.key; ' +
-    'kill "$(cat /run/munge/munged.pid)"; sleep 0.2; rm -f /run/munge/munged.pid; ' +
+    'old=$(cat /run/munge/munged.pid); kill "$old"; while kill -0 "$old" 2>/dev/null; do sleep 0.02; done; ' +
+    'rm -f /run/munge/munged.pid; ' +
     'setpriv --reuid munge --regid munge --clear-groups munged --key-file=/run/other.key --origin 127.0.0.1';
   await shell(hostOf(name), harm);
   await untilReported(name, 'munge-key-differs');
@@ -245,11 +246,10 @@ test('a slurmctld that was stopped with SIGSTOP is continued', async () => {
 test('a job that ended just before slurmctld crashed does not count as running for long', async () => {
   const controller = hostOf(await holder());
   const worker = hostOf(workers.find(name => name !== controller.name) ?? '');
-  const end = '/run/end-job';
-  const job = await submit(controller, `until [ -e ${end} ]; do sleep 0.1; done`, '-w', worker.name);
+  const job = await submit(controller, runUntilEnded, '-w', worker.name);
   await untilJob(controller, job, /JobState=RUNNING/);
   await queueKept(controller, job, 0);
-  await shell(worker, `touch ${end}`);
+  endJob([worker], job);
   await untilJob(controller, job, /JobState=COMPLETED/);
   await shell(controller, 'kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"');
   // slurmctld continues with the saved queue, in which the job is running.
@@ -263,8 +263,10 @@ test('if another program uses the port of slurmctld, the problem is reported, an
   const host = hostOf(name);
   const take = `const { createServer } = require('node:net');
     const listen = () => createServer().on('error', () => setTimeout(listen, 5)).listen(6817, '0.0.0.0', () => console.log('taken'));
-    listen();`;
+    listen().once('error', () => console.log('trying'));`;
   const thief = await host.spawn([process.execPath, '--eval', take]);
+  // If the program is still starting when slurmctld dies, the agent restarts slurmctld first.
+  await waitFor(() => thief.stdout.includes('trying'), { what: 'the program to try the port' });
   await shell(host, 'kill -9 "$(cat /run/slurmctld/slurmctld.pid)"');
   await waitFor(() => thief.stdout.includes('taken'), { what: 'the port to be taken' });
   await untilReported(name, 'port-in-use');

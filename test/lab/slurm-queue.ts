@@ -1,6 +1,6 @@
 // Submits SLURM jobs as an ordinary user, and waits until the jobs or the copies of the queue have an expected state.
 import assert from 'node:assert/strict';
-import { clusterctl } from './agent-host.ts';
+import { clusterctl, clusterctlText } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { shell } from './machine.ts';
 import { waitFor } from './wait-for.ts';
@@ -18,6 +18,25 @@ export async function submit(on: Host, script: string, ...args: string[]): Promi
   const { exitCode, stdout, stderr } = await runAsUser(on, argv, { input: `#!/bin/sh\n${script}\n` });
   assert.equal(exitCode, 0, stderr);
   return stdout.trim();
+}
+
+const endFilePrefix = '/run/end-job-';
+
+/** Script of a job that runs until the test calls {@link endJob}. On a busy computer, a fixed `sleep` can end too early. */
+export const runUntilEnded = `until [ -e ${endFilePrefix}$SLURM_JOB_ID ]; do sleep 0.2; done`;
+
+/** Lets a {@link runUntilEnded} job complete. Each host has its own /run, so pass all hosts on which the job may run. */
+export function endJob(hosts: readonly Host[], job: string): void {
+  for (const host of hosts) host.writeFile(`${endFilePrefix}${job}`, '');
+}
+
+/** Waits until the agent on `on` knows that this job keeps a member from being drained. */
+export async function untilDraining(on: Host, member: string, job: string): Promise<void> {
+  const work = () => clusterctlText(on, ['member', 'drain', member, '--dry-run']);
+  await waitFor(async () => (await work()).includes(`still running: job ${job} `), {
+    what: `${member} to report that it is draining`,
+    explain: work,
+  });
 }
 
 /** Returns SLURM's description of a job in one line; empty if SLURM does not respond. */

@@ -9,7 +9,7 @@ import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy } from './slurm-controller.ts';
-import { queueKept, submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
+import { endJob, queueKept, runUntilEnded, submit, untilEndedOnce, untilJob } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 const test = testUnless(missingForSlurm(), 400_000);
@@ -43,15 +43,15 @@ test('after `node-agent recover`, the remaining machine runs SLURM and its jobs 
   const [left, other] = cluster.hosts.filter(({ name }) => name !== former);
   assert.ok(left && other);
 
-  const long = await submit(left, 'sleep 60', '--mem', '10', '-w', left.name);
+  const long = await submit(left, runUntilEnded, '--mem', '10', '-w', left.name);
   await untilJob(left, long, /JobState=RUNNING/);
   // The remaining machine later gets back a copy of the queue in which this job is still pending. So the new controller does not know that
   // the job is running.
-  const recent = await submit(left, 'sleep 30', '--mem', '10', '-w', left.name, '--begin', 'now+15');
+  const recent = await submit(left, runUntilEnded, '--mem', '10', '-w', left.name, '--begin', 'now+30');
   await queueKept(cluster.lab.host(former), recent, 2);
   const copies = left.outside(`${left.paths.dataDir}/copies`);
   cpSync(copies, `${copies}.old`, { recursive: true });
-  await untilJob(left, recent, /JobState=RUNNING/, 40_000);
+  await untilJob(left, recent, /JobState=RUNNING/, 60_000);
   await Promise.all([cluster.lab.powerOff(former), cluster.lab.powerOff(other.name)]);
 
   const agent = cluster.agentOn(left.name);
@@ -71,6 +71,9 @@ test('after `node-agent recover`, the remaining machine runs SLURM and its jobs 
     explain: () => cluster.agentOn(left.name).logTail(30),
   });
   const next = await submit(left, 'true', '--mem', '10', '-w', left.name);
+  // Wait for the second run of the job, because its first run must last until the new controller aborts it.
+  await untilJob(left, recent, /JobState=RUNNING/, 90_000, all);
+  for (const job of [long, recent]) endJob([left], job);
   for (const job of [next, long]) await untilEndedOnce(left, job, 120_000, all);
   await untilEndedOnce(left, recent, 90_000, all);
   const log = left.readFile(controllerLog);
@@ -92,10 +95,10 @@ test('a job that starts a second time before its node has registered is requeued
     const { exitCode, stderr } = await left.run(['sh', '-ec', script]);
     assert.equal(exitCode, 0, stderr);
   };
-  const job = await submit(left, 'sleep 100', '--mem', '10', '--begin', 'now+10');
+  const job = await submit(left, 'sleep 100', '--mem', '10', '--begin', 'now+30');
   await queueKept(left, job, 0);
   await shell(`cp -p ${jobState} /run/job_state`);
-  await untilJob(left, job, /JobState=RUNNING/, 40_000);
+  await untilJob(left, job, /JobState=RUNNING/, 60_000);
   await waitFor(async () => (await left.run(['pgrep', '-fx', 'sleep 100'])).exitCode === 0, {
     what: 'the job to run on its node',
   });

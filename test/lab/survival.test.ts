@@ -27,6 +27,16 @@ const trial = new WriteTrial(cluster);
 const names = () => cluster.hosts.map(({ name }) => name);
 const followersOf = (leader: string) => names().filter(name => name !== leader);
 
+/** Stops the agents while `act` runs. They continue even if `act` fails, because the following tests need them. */
+async function whileStopped<T>(stopped: readonly string[], act: () => Promise<T>): Promise<T> {
+  for (const name of stopped) cluster.agentOn(name).kill('SIGSTOP');
+  try {
+    return await act();
+  } finally {
+    for (const name of stopped) cluster.agentOn(name).kill('SIGCONT');
+  }
+}
+
 async function endAndGoOn(): Promise<void> {
   await trial.assertNothingLost();
   await trial.restart(names());
@@ -56,10 +66,10 @@ test('a leader or follower that was stopped for a while loses no acknowledged wr
     const leader = await trial.leader();
     const [follower = ''] = trial.shuffled(followersOf(leader));
     const stopped = { leader: [leader], follower: [follower], both: [leader, follower] }[who];
-    for (const name of stopped) cluster.agentOn(name).kill('SIGSTOP');
-    if (who === 'both') await sleep(trial.random() * shortStopMaxMs);
-    else await trial.progress(5, `writes to continue while the ${who} ${stopped} is stopped`);
-    for (const name of stopped) cluster.agentOn(name).kill('SIGCONT');
+    await whileStopped(stopped, async () => {
+      if (who === 'both') await sleep(trial.random() * shortStopMaxMs);
+      else await trial.progress(5, `writes to continue while the ${who} ${stopped} is stopped`);
+    });
   }
   await trial.progress(10);
   await endAndGoOn();
@@ -69,11 +79,10 @@ test('a leader or follower that was stopped for a while loses no acknowledged wr
 test('if the leader cannot finish a write, it reports the outcome as unknown, because the write may still be committed', async () => {
   await trial.pause();
   const leader = await trial.leader();
-  const [one = '', other = ''] = followersOf(leader);
-  for (const name of [one, other]) cluster.agentOn(name).kill('SIGSTOP');
   // The followers are stopped, so the entry is only in the leader's log.
-  const { outcome, answer } = await trial.write(cluster.lab.host(leader));
-  for (const name of [one, other]) cluster.agentOn(name).kill('SIGCONT');
+  const { outcome, answer } = await whileStopped(followersOf(leader), () =>
+    trial.write(cluster.lab.host(leader)),
+  );
   assert.equal(outcome, 'unknown', answer);
   assert.match(answer, /the outcome is unknown/);
   await endAndGoOn();

@@ -10,6 +10,12 @@ import { missingForSystemd } from './requirements.ts';
 import { control, startMembers } from './systemd-cluster.ts';
 import { waitFor } from './wait-for.ts';
 
+interface Overview {
+  readonly jobs: readonly { readonly id: string; readonly user: string; readonly nodes: string }[];
+  readonly jobsWaiting: number;
+  readonly problems: readonly string[];
+}
+
 const test = testUnless(missingForSystemd(), 600_000);
 let lab: Lab;
 after(() => lab?.stop());
@@ -75,15 +81,21 @@ test('a container can run on two members without root privileges', async () => {
 test('clusterctl top lists the jobs, even if a name contains line breaks and separators', async () => {
   const a = lab.host('node-a');
   const name = 'a\\n99\\x1froot\\x1fRUNNING';
-  const id = await asAda(`sbatch --parsable --mem=10 -N2 --job-name="$(printf '${name}')" --wrap 'sleep 60'`);
+  const id = await asAda(
+    `sbatch --parsable --mem=10 -N2 --job-name="$(printf '${name}')" --wrap 'sleep 1000'`,
+  );
   const state = () => asAda(`squeue --noheader --job ${id.trim()} --format %T`);
   await waitFor(async () => (await state()) === 'RUNNING\n', { what: 'the job to start' });
   const waiting = await asAda('sbatch --parsable --mem=10 --array=1-5%2 --begin=now+1hour --wrap true');
-  const stdout = await control(a, 'top', '-o', 'json');
-  const { jobs, jobsWaiting } = JSON.parse(stdout) as {
-    readonly jobs: readonly { readonly id: string; readonly user: string; readonly nodes: string }[];
-    readonly jobsWaiting: number;
-  };
+  // If SLURM responds too slowly, `top` reports a problem instead of the jobs.
+  const top = () => control(a, 'top', '-o', 'json');
+  const { jobs, jobsWaiting } = await waitFor(
+    async () => {
+      const overview = JSON.parse(await top()) as Overview;
+      return overview.problems.length === 0 && overview;
+    },
+    { what: '"clusterctl top" to report no problems', explain: top },
+  );
   assert.deepEqual(
     jobs.map(each => [each.id, each.user, each.nodes]),
     [

@@ -21,6 +21,8 @@ export async function waitFor<T extends NonNullable<unknown> | undefined>(
 ): Promise<Exclude<T, undefined | false>> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
+    // Check the time first. Otherwise, a slow look that began before the deadline could be the only one.
+    const isLast = performance.now() > deadline;
     let cause: unknown;
     try {
       const answer = await look();
@@ -28,7 +30,7 @@ export async function waitFor<T extends NonNullable<unknown> | undefined>(
     } catch (error) {
       cause = error;
     }
-    if (performance.now() > deadline) {
+    if (isLast) {
       const more = (await explain?.()) ?? '';
       throw new Error(
         `timeout after ${timeoutMs} ms while waiting for ${what}${more === '' ? '' : `\n${more}`}`,

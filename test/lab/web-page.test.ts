@@ -80,13 +80,17 @@ test('the message at login contains the health', async () => {
   const script = new URL('../../deploy/motd/50-clusteros', import.meta.url).pathname;
   const env = { PATH: `${dirname(clusterctlProgram)}:${process.env.PATH}` };
   let stdout = '';
-  // The script waits only two seconds, which is not always enough on a busy computer.
-  const hasAnswer = async () => {
+  // The script waits only two seconds, which is not always enough on a busy computer. For a moment, the summary can also be about the
+  // leader.
+  const hasHealth = async () => {
     ({ stdout } = await host('node-c').run(['sh', script], { env }));
-    return !stdout.includes('did not respond');
+    return /^Cluster lab: degraded\. node-a is drained: new memory on Tuesday\n/.test(stdout);
   };
-  await waitFor(hasAnswer, { timeoutMs: appearMs, what: 'the agent to respond', explain: () => stdout });
-  assert.match(stdout, /^Cluster lab: degraded\. node-a is drained: new memory on Tuesday\n/);
+  await waitFor(hasHealth, {
+    timeoutMs: appearMs,
+    what: 'the message to show the drain',
+    explain: () => stdout,
+  });
 });
 
 test('the page works at each width, in light and dark, and has no accessibility faults', async () => {
