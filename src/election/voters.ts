@@ -67,8 +67,9 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
   const ready = readyStandbys(present, voters, known);
   const lacking = wanted - voters.length;
-  if (lacking > 0 && ready.length >= lacking) return [...voters, ...ready.slice(0, lacking)];
-  if (lacking > 0) {
+  // Add two voters at a time. Going from one to five in a single step would need more standbys than there are.
+  if (lacking > 0 && ready.length >= 2) return [...voters, ...ready.slice(0, 2)];
+  if (lacking > 0 && voters.length === 1) {
     // In a two-node cluster, an operator can still replace the only voter by setting its override to `never`.
     const unwanted = voters.find(id => known.get(id)?.override === 'never');
     const [replacement] = ready;

@@ -121,6 +121,17 @@ test('an operator can change the number of voters to five and back to three, and
   assert.equal(chosen(voting('abcde'), silent, 3), 'acd e', 'the silent voter goes first');
 });
 
+test('a single voter grows to five by way of three, as after a recovery', () => {
+  const nodes = [...'abcde'].map(id => node(id));
+  assert.equal(chosen(voting('a', 'bc'), nodes, 5), 'abc de');
+});
+
+test('silent and removed voters are replaced even if there are too few nodes for five voters', () => {
+  const others = [...'acd'].map(id => node(id));
+  assert.equal(chosen(voting('abc', 'd'), [...others, node('b', { alive: false })], 5), 'acd ');
+  assert.equal(chosen(voting('abc', 'd'), others, 5), 'acd ');
+});
+
 test('property: there are always 1, 3 or 5 voters and at most two standbys, and voters are replaced one at a time', () => {
   const anyNode = (id: string) =>
     fc.record({

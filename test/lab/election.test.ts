@@ -118,3 +118,18 @@ test('a demoted leader transfers leadership, and a standby becomes a voter in it
   const demoted = (await voting(host)).find(({ name }) => name === leader.name);
   assert.deepEqual([demoted?.override, demoted?.why], ['never', 'an operator set this node to never vote']);
 });
+
+test('a cluster with one voter gets as many voters as it can if the operator asks for five', async () => {
+  const { host } = await besideLeader();
+  for (const [count, expected] of [
+    ['1', 1],
+    ['5', 3],
+  ] as const) {
+    await clusterctlText(host, ['voters', '--count', count]);
+    const isReached = async () => (await voting(host)).filter(isVoting).length === expected;
+    await waitFor(isReached, {
+      timeoutMs: recoveryTimeoutMs,
+      what: `the number of voters to be ${expected}`,
+    });
+  }
+});

@@ -188,8 +188,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'a configuration may have two voters',
       caughtBy: 'S1',
-      from: 'if (lacking > 0 && ready.length >= lacking) return [...voters, ...ready.slice(0, lacking)];',
-      to: 'if (lacking > 0 && ready.length > 0) return [...voters, ...ready.slice(0, lacking)];',
+      from: 'if (lacking > 0 && ready.length >= 2) return',
+      to: 'if (lacking > 0 && ready.length > 0) return',
     },
     {
       name: 'a voter that reboots is replaced at once',
