@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { derivedHostName, hostsWith, physicalCards } from '../../src/boot/first-boot/host-name.ts';
 import { createIdentity } from '../../src/boot/first-boot/identity.ts';
+import { files as k3sFiles } from '../../src/integrations/k3s/names.ts';
+import { tracesOf } from '../../src/integrations/k3s/node/installation-record.ts';
 import { machineIdentity, writeEnrolment } from '../../src/integrations/tailscale/enrolment.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { isInstalled } from '../lab/requirements.ts';
@@ -207,6 +209,17 @@ test('the files in a data folder that node.yaml sets are also moved aside', asyn
   disk.put(serial, copy);
   await disk.boot();
   assert.ok([...disk.files.keys()].some(each => /^\/data\/node\/former-\S+\/node\.key$/.test(each)));
+});
+
+test('a copied disk loses the k3s certificates of the old node, but keeps the container images', async () => {
+  const disk = await new Disk().isMember();
+  const images = '/var/lib/rancher/k3s/agent/images/k3s-airgap-images-amd64.tar.zst';
+  disk.put(images, 'images');
+  disk.put(k3sFiles.kubeletCertificate, 'certificate');
+  disk.put(serial, copy);
+  await disk.boot();
+  assert.equal((await tracesOf(disk)).isNode, false);
+  assert.equal(disk.text(images), 'images');
 });
 
 test('a host name chosen by an operator is kept on a copied disk', async () => {

@@ -34,6 +34,8 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
   ['/var/lib/dbus', /^machine-id$/],
   // A copy of a k3s server would use the original's identity in the etcd cluster.
   ['/var/lib/rancher/k3s', /^server$/],
+  // With the old kubelet certificate, the new node would treat k3s as someone else's installation. The container images stay.
+  ['/var/lib/rancher/k3s/agent', /^(?!images$|former-)/],
   ['/etc/rancher/node', /^(?!former-)/],
   // A copy of a machine that stores home folders would use the original's identity in GlusterFS.
   ['/var/lib/glusterd', /^(glusterd\.info|peers|vols|secure-access)$/],
