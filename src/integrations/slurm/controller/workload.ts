@@ -1,4 +1,4 @@
-// Lists the jobs and the allocated resources of the SLURM cluster, and cancels jobs. Runs on the member with the controller role.
+// Lists the SLURM cluster's jobs and allocated resources, and cancels jobs. Runs on the member with the controller role.
 import { randomUUID } from 'node:crypto';
 import type { Host } from '../../host.ts';
 import { outputBytesMax } from '../../limits.ts';
@@ -13,7 +13,7 @@ const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
 
 /** @throws ServiceError when slurmctld does not respond */
 export async function workloadOn(host: Host): Promise<Workload> {
-  // A name can also contain line breaks, so each record begins with a marker that users cannot guess.
+  // Job names can contain line breaks, so each record begins with a marker that users cannot guess.
   const mark = randomUUID();
   const format = [mark, ...fields].join(separator);
   // Make squeue print Unix timestamps and complete lists of array tasks.
@@ -35,12 +35,12 @@ export async function workloadOn(host: Host): Promise<Workload> {
   };
 }
 
-/** Number of tasks in an ID such as `17`, `17_4` or `17_[1-4,7%2]`. */
+/** Number of tasks in an ID such as `17`, `17_4`, `17_[1-4,7%2]` or `17_[1-9:2]` (sbatch(1), --array). */
 function tasksIn(id: string): number {
-  const ranges = /\[([\d,-]+)/.exec(id)?.[1]?.split(',') ?? ['1'];
+  const ranges = /\[([\d,:-]+)/.exec(id)?.[1]?.split(',') ?? ['1'];
   return ranges.reduce((sum, range) => {
-    const [first = 0, last = first] = range.split('-').map(Number);
-    return sum + last - first + 1;
+    const [first = 0, last = first, step = 1] = range.split(/[-:]/).map(Number);
+    return sum + Math.floor((last - first) / step) + 1;
   }, 0);
 }
 
@@ -104,7 +104,7 @@ export function allocationsFrom(text: string): Allocation[] {
 }
 
 /** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which may run at once). */
-const jobId = /^\d+(_(\d+|\[[\d,-]+(%\d+)?\]))?$/;
+const jobId = /^\d+(_(\d+|\[[\d,:-]+(%\d+)?\]))?$/;
 
 export const cancelQuestion = (id: string, account: string) => `cancel-job ${id} ${account}`;
 
