@@ -86,7 +86,7 @@ function leaderCheck(leader: LeaderReply__Output | AdminError, { id }: StatusRep
 /** Ignores members that left the cluster gracefully. */
 function membersCheck(members: readonly Member__Output[]): Check {
   const here = members.filter(({ admitted, state }) => admitted && state !== 'left');
-  if (here.length === 0) return check('members', 'none', 'no node has been admitted yet');
+  if (here.length === 0) return check('members', 'none', 'no nodes have been admitted yet');
   const worst = ['dead', 'suspect', 'degraded'].find(state => here.some(member => member.state === state));
   if (worst !== undefined) {
     const missing = here.filter(({ state }) => state !== 'alive');

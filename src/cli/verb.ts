@@ -84,7 +84,7 @@ export class Verb extends Command {
       this.addOption(new Option(flags, about).helpGroup(commonOptionsTitle));
     add('--endpoint <ENDPOINT>', `agent socket (default: $CLUSTERCTL_ENDPOINT or ${endpointDefault})`);
     add(
-      '--cluster <NAME>',
+      '--cluster <CLUSTER>',
       'connect to this cluster over the tailnet; "clusterctl cluster list" shows the names',
     );
     if (formats.length > 1) {

@@ -24,6 +24,8 @@ for (const [line, words] of [
   ['completion z', ['zsh']],
   ['member show a', ['atlas']],
   ['member tag atlas x', []],
+  ['access grant ada@example.com v', ['viewer']],
+  ['cluster use a', []],
 ] as const)
   test(`"clusterctl ${line}" completes to ${words.join(', ') || 'nothing'}`, async () => {
     assert.deepEqual(await offered(line), words);

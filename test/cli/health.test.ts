@@ -130,7 +130,7 @@ const cases: readonly (readonly [
     },
     'DEGRADED',
     'leader        none       no cluster yet: discovery window, 8 s to go',
-    'members       none       no node has been admitted yet',
+    'members       none       no nodes have been admitted yet',
     'voters        none       no voters yet',
   ],
 ];
@@ -167,4 +167,12 @@ test('a drained node does not count as ready', async () => {
   ];
   members(...states)(cluster);
   assert.match((await clusterctlWith(cluster, 'status')).stdout, /^slurm +ok +1 node ready, 1 drained$/m);
+});
+
+test('top does not pass control characters from other members to the terminal', async () => {
+  const cluster = healthy();
+  members(member('atlas', { drain: 'new fans\u001b[2J' }))(cluster);
+  const { stdout } = await clusterctlWith(cluster, 'top');
+  assert.match(stdout, /atlas is drained: new fans\?\[2J/);
+  assert.ok(!stdout.includes('\u001b'));
 });

@@ -8,8 +8,8 @@ import type { Session, Verb } from '../verb.ts';
 
 const examples = `Examples:
   clusterctl cluster add lab node-1a2b3c    # on your own computer, with the Tailscale name of a member
-  clusterctl status                         # shows the cluster lab
-  clusterctl --cluster other status         # shows another cluster
+  clusterctl status                         # show the status of lab
+  clusterctl --cluster other status         # show the status of another cluster
 `;
 
 interface Row {
@@ -47,13 +47,13 @@ export function addCluster(program: Verb): void {
   cluster
     .verb('add', 'Add a cluster and switch to it.', ['table'])
     .withoutCluster()
-    .argument('<NAME>', 'local name for the cluster')
+    .argument('<CLUSTER>', 'local name for the cluster')
     .argument('<MEMBER>', 'Tailscale name or address of any member')
     .run(add);
   cluster
     .command('use')
     .description('Switch to another cluster.')
-    .argument('<NAME>', 'name of the cluster')
+    .argument('<CLUSTER>', 'name of the cluster')
     .action((name: string) => {
       writeClusters(shell, { ...listWith(shell, name), current: name });
       note(shell, `Switched to cluster ${name}.`);
@@ -61,7 +61,7 @@ export function addCluster(program: Verb): void {
   cluster
     .command('remove')
     .description('Remove a cluster from the list on this computer.')
-    .argument('<NAME>', 'name of the cluster')
+    .argument('<CLUSTER>', 'name of the cluster')
     .action((name: string) => {
       const { current, clusters } = listWith(shell, name);
       const { [name]: _members, ...others } = clusters;

@@ -44,11 +44,12 @@ const files = '//files';
 /** Placeholder for the member names, which come from the agent. */
 const members = '//members';
 
-/** Completions for each placeholder in the help, such as `<STATE>`. */
+/** Completions for each placeholder in the help, such as `<STATE>`. An entry that starts with a command applies only to that command. */
 const byPlaceholder: Readonly<Record<string, readonly string[]>> = {
   FORMAT: formats,
   STATE: memberStates,
   ROLE: memberRoles,
+  'grant ROLE': ['viewer', 'operator', 'administrator'],
   CONDITION: ['leader', 'healthy', 'operations', 'members='],
   SERVICE: ['slurm', 'k3s', 'home', 'users'],
   STORAGE: ['replicated', 'none'],
@@ -99,7 +100,8 @@ function candidatesFor(program: Command, typed: readonly string[], last: string)
   const verbs = places > 0 ? [] : command.createHelp().visibleCommands(command);
   const known = command.registeredArguments;
   const place = known[places] ?? known.findLast(({ variadic }) => variadic);
-  const words = place?.argChoices ?? byPlaceholder[place?.name() ?? ''] ?? [];
+  const name = place?.name() ?? '';
+  const words = place?.argChoices ?? byPlaceholder[`${command.name()} ${name}`] ?? byPlaceholder[name] ?? [];
   return [...verbs.map(each => each.name()), ...words];
 }
 

@@ -5,7 +5,7 @@ import { spanText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
-import { note } from '../shell.ts';
+import { note, plain } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { memberNamed } from './members.ts';
 
@@ -66,7 +66,7 @@ async function drain(
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
-    const work = workOn(member, members);
+    const work = plain(workOn(member, members));
     shell.stdout.write(
       `${name} would stop accepting new work. Running work would ${then}.${work && ` Current state: ${work}.`}\n`,
     );
@@ -127,7 +127,7 @@ const workServices: Readonly<Record<string, { workers: readonly string[]; succes
   k3s: { workers: ['server', 'agent'], successor: 'server' },
 };
 
-/** Describes the work running on a member. Empty if no work is left. Ignores roles that no other member can take over. */
+/** Describes the work running on a member. Returns an empty string if there is none. Ignores roles that no other member can take over. */
 function workOn({ id, services }: Member__Output, members: readonly Member__Output[]): string {
   const available = members
     .filter(each => each.id !== id && each.state === 'alive' && each.drain === '')

@@ -5,6 +5,7 @@ import { type Overview, type OverviewMember, overviewOf } from '../../api/overvi
 import { spanText } from '../../api/text.ts';
 import { topIntervalMs } from '../limits.ts';
 import { type Column, detailFormats, print, tableText } from '../output.ts';
+import { plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 const gib = (mib: number) => (mib / 1024).toFixed(1);
@@ -88,10 +89,10 @@ function textOf(overview: Overview): string {
   const { cluster, verdict, summary, fix, members, jobs, jobsRunning, jobsWaiting, problems, atMs } =
     overview;
   return [
-    `${cluster}: ${verdict}. ${summary}\n${fix}\n`,
+    `${cluster}: ${verdict}. ${plain(summary)}\n${plain(fix)}\n`,
     tableText(nodeColumns)(members),
     `\nJobs: ${jobsRunning} running, ${jobsWaiting} waiting.\n`,
     jobs.length === 0 ? '' : tableText(jobColumns(atMs))(jobs),
-    ...problems.map(each => `${each}\n`),
+    ...problems.map(each => `${plain(each)}\n`),
   ].join('');
 }

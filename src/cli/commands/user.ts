@@ -33,7 +33,7 @@ const userNoun: Noun<User> = {
   ],
 };
 
-/** The key's comment, such as `ada@laptop`, or the end of the key if it has no comment. */
+/** The key's comment, such as `ada@laptop`, or the key's last few characters if it has no comment. */
 function keyName(key: string): string {
   const [type, text = '', ...comment] = key.split(' ');
   return comment.join(' ') || `${type} ...${text.slice(-8)}`;
@@ -103,7 +103,7 @@ async function add(session: Session, flags: AddFlags, name: string): Promise<num
     return { ...settings, users: [...settings.users, user] };
   };
   const code = await changeSettings(session, 'users', edit, { dryRun, yes: true });
-  if (sshKey.length === 0)
+  if (sshKey.length === 0 && !dryRun)
     note(
       session.shell,
       `${name} cannot log in yet. Run "clusterctl user key ${name} FILE" to add an SSH key.`,
@@ -136,7 +136,7 @@ async function keysIn(files: readonly string[]): Promise<readonly string[]> {
     if (text.includes('PRIVATE KEY')) throw usageError(`${file} is a private key`, `use ${file}.pub`);
     const lines = text.split('\n').map(line => line.trim());
     const found = lines.filter(line => line !== '' && !line.startsWith('#'));
-    if (found.length === 0) throw usageError(`${file} contains no SSH key`);
+    if (found.length === 0) throw usageError(`${file} contains no SSH keys`);
     keys.push(...found);
   }
   return keys;
