@@ -165,7 +165,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns this node's count of the integration changes that the leader has yet to propose. */
+  /** Returns the number of integration changes that the leader has yet to propose, as seen by this node. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }
@@ -183,7 +183,7 @@ export class Agent {
     return this.#reconciler.otherClusters();
   }
 
-  /** Sets the discovered peer addresses. The configured addresses stay in use. */
+  /** Sets the discovered peer addresses, which are used in addition to the configured ones. */
   seek(addresses: readonly string[]): void {
     this.#found = addresses;
     this.#context.membershipQueue.submit({

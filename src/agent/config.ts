@@ -1,5 +1,5 @@
-// Loads the agent's settings. Each source overrides the previous ones: defaults, node.yaml, CLUSTEROS_* environment variables, command
-// line. An unknown name is an error, so that typos do not go unnoticed.
+// Loads the agent's settings. The sources, from lowest to highest precedence, are the defaults, node.yaml, CLUSTEROS_* environment
+// variables and the command line. An unknown setting is an error, so that typos do not go unnoticed.
 import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { z } from 'zod';
@@ -29,7 +29,7 @@ const tagValue = z.union([z.string(), z.number(), z.boolean()], {
   error: 'each value must be a string, number or boolean',
 });
 const tags = z
-  .record(z.string(), tagValue, { error: 'must be a map of KEY: VALUE' })
+  .record(z.string(), tagValue, { error: 'must be a map of KEY: VALUE pairs' })
   .transform(value => Object.fromEntries(Object.entries(value).map(([key, each]) => [key, String(each)])))
   .check(({ value, issues }) => {
     const problem = tagProblem(value);

@@ -1,5 +1,5 @@
-// Loads the membership core and the election core from disk. The cores load before the agent starts, because the agent needs the cluster
-// keys and the transport, which are created from the cores' state.
+// Loads the membership core and the election core from disk. The cores must load before the agent starts, because the agent's cluster keys
+// and transport are created from their state.
 import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
 import { nodeNameFrom } from '../election/command.ts';
 import { Election } from '../election/election.ts';

@@ -4,7 +4,7 @@
 export const peerPort = 7443;
 /** Maximum number of queued inputs for each core (membership and election). Further messages from peers are dropped, which is safe because both cores tolerate lost messages. */
 export const inputsMax = 4096;
-/** Maximum number of events that the agent keeps in memory for `clusterctl events`. */
+/** Maximum number of events that the agent keeps in memory for `clusterctl events --local`. */
 export const eventsMax = 1000;
 /** Delay before changed member records are written to disk, so that one write covers several changes. */
 export const tableWriteDelayMs = 200;
@@ -36,15 +36,15 @@ export const streamBufferBytesMin = 64 * 1024;
 export const streamEndMs = 50;
 /** How long this node waits for a peer to close its side of a stream before closing the connection. */
 export const streamCloseMs = 1000;
-/** Lifetime of a node certificate. Nodes renew their certificates automatically, so this only limits how long a leaked key is useful. Certificates are backdated by the same amount, so that peers accept them even if their clocks are behind after booting. */
+/** Lifetime of a node certificate. Nodes renew their certificates automatically, so this only limits how long a leaked key is useful. Certificates are backdated by the same amount, so that a peer accepts them even if its clock is behind after a boot. */
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
-/** A certificate older than this is renewed before the next handshake. */
+/** Age at which a certificate is due for renewal. The agent renews it before the next handshake. */
 export const certificateRenewMs = 24 * 3600 * 1000;
-/** Number of cluster key rejections after which a new node exits with an error, unless it has already connected to a peer. */
+/** Number of cluster key rejections after which a new node exits with an error. This does not apply once the node has connected to a peer. */
 export const keyRefusalsMax = 3;
 /** Minimum time between events about the same peer problem. */
 export const problemRepeatMs = 600_000;
-/** Maximum number of reported peer problems to remember. Without this limit, a network scan could exhaust memory. */
+/** Maximum number of reported peer problems that the agent remembers. Without this limit, a network scan could exhaust memory. */
 export const problemsRememberedMax = 1000;
 /** Interval between free space checks on the data disk. The check does not call fsync, so an idle disk can sleep. */
 export const diskCheckMs = 2000;
@@ -52,7 +52,7 @@ export const diskCheckMs = 2000;
 export const diskDeadlineMs = 5000;
 /** How long a disk is still considered slow after a slow write. This is shorter than the delay before a voter with a slow disk is replaced. */
 export const diskSlowHoldMs = 30_000;
-/** Size of the reserve file on the data disk. The file is deleted when the disk is nearly full, which frees enough space for months of log entries. */
+/** Size of the reserve file on the data disk. When the disk is nearly full, deleting this file frees enough space for months of log entries. */
 export const diskReserveBytes = 16 * 1024 * 1024;
 /** If the data disk has less free space than this, the node cannot be the leader. */
 export const diskLowBytes = 16 * 1024 * 1024;
@@ -86,7 +86,7 @@ export const handOverSeenMs = 1000;
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
-/** Retry interval for the ready message to systemd. Without this message, units that depend on the agent never start. */
+/** Retry interval for the readiness notification to systemd. Without this notification, units that depend on the agent never start. */
 export const notifyRetryMs = 5000;
 /** Number of keep-alive pings sent per systemd watchdog period, so that one late ping does not trigger a restart. */
 export const watchdogPingsPerPeriod = 3;
@@ -96,17 +96,17 @@ export const tailnetKeyLifeMaxS = 90 * 86_400;
 export const doctorTimeoutMs = 6000;
 /** Interval at which the agent polls tailscaled while this machine has no usable tailnet address. */
 export const tailnetRetryMs = 1000;
-/** Interval at which the agent polls tailscaled for new devices and address changes. A new machine dials its peers as soon as it starts. */
+/** Interval at which the agent polls tailscaled for new devices and address changes. A new machine does not have to wait for the next poll, because it dials its peers as soon as it starts. */
 export const tailnetPollMs = 2000;
 /** How long a connection must stay relayed before the agent reports it. If a direct path exists, Tailscale finds it within seconds. */
 export const relayedNoticeMs = 55_000;
-/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. Kept short because a rejected device may be tagged at any moment. */
+/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. The time is short because a rejected device may be tagged at any moment. */
 export const whoisCacheMs = 2000;
 /** Maximum number of cached device lookups, so that a network scan cannot exhaust memory. This is enough for the largest supported cluster. */
 export const whoisRememberedMax = 4096;
 /** Retry interval when the agent cannot listen on the machine's new tailnet address. */
 export const moveRetryMs = 2000;
-/** How long before the client's deadline the agent stops waiting for a service to apply new settings. This leaves time to send the response. */
+/** Time reserved for sending the response. The agent stops waiting for a service to apply new settings this long before the client's deadline. */
 export const responseMarginMs = 3000;
 /** Maximum time to wait for a service to apply new settings if the client has no timeout. */
 export const settingsFollowedMsMax = 600_000;
@@ -122,7 +122,7 @@ export const decisionSeenMs = 1000;
 export const peerAnswerTimeoutMs = 3000;
 /** Timeout for an operator's command to a service on another member, such as taking a multi-gigabyte snapshot. */
 export const serviceCallTimeoutMs = 150_000;
-/** Process stalls of at least this duration are reported as events. Shorter stalls are only counted. */
+/** Minimum duration of a process stall that is reported as an event. Shorter stalls are only counted. */
 export const stallReportMs = 1000;
 /** Time window within which member failures are treated as simultaneous. */
 export const failedTogetherMs = 100;
@@ -142,7 +142,7 @@ export const stateLongPollMs = 1000;
 export const stateSilenceMs = 4000;
 /** Initial delay before a standby reconnects to the role holder. The delay doubles with each attempt. */
 export const stateRetryMs = 100;
-/** Maximum delay before a standby reconnects to the role holder. Kept short so that the standby finds a restarted holder quickly. */
+/** Maximum delay before a standby reconnects to the role holder. The delay is short so that the standby finds a restarted holder quickly. */
 export const stateRetryMaxMs = 2000;
 /** Maximum number of manifest entries in one message. This keeps messages well below gRPC's size limit, even with the longest paths. */
 export const manifestEntriesPerMessage = 500;
@@ -150,7 +150,7 @@ export const manifestEntriesPerMessage = 500;
 export const contentPieceBytes = 64 * 1024;
 /** Number of files that a standby requests in one call, so that the request stays well below gRPC's size limit. */
 export const contentsPerCallMax = 256;
-/** A state file transfer is cancelled if no data arrives for this long. */
+/** Idle timeout for a state file transfer. */
 export const contentSilenceMs = 10_000;
 /** How long a node releasing an exclusive role waits for the standbys to copy the final state. */
 export const releaseAckMs = 1000;
@@ -170,7 +170,7 @@ export const keyPollMs = 200;
 export const keyTrialMs = 60_000;
 /** Maximum time to wait for another member to replace the only voter. This takes one configuration change and an election. */
 export const voterReplacedMs = 10_000;
-/** How long a node that detects a duplicate identity tries to notify the conflicting process before exiting. This is enough for one handshake. */
+/** Time limit for notifying the other process before a node exits because of a duplicate identity. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
 /** Maximum number of open connections per address. A machine normally runs one agent, but tests run many. */
 export const addressSocketsMax = 256;
@@ -190,7 +190,7 @@ export const httpBodyBytesMax = 4096;
 export const accessRetryMs = 10_000;
 /** Idle timeout for a web page's event stream. The agent sends data every two seconds unless it is overloaded. */
 export const streamTimeoutMs = 30_000;
-/** Maximum number of open web pages. The remaining connections under `httpConnectionsMax` stay free for Prometheus and page loads. */
+/** Maximum number of open web pages. This leaves the rest of the `httpConnectionsMax` connections free for Prometheus and page loads. */
 export const overviewPagesMax = 20;
 /** Timeout for responding to an HTTP request. The slowest handler waits up to 5 s for SLURM, and then for other members. */
 export const httpAnswerTimeoutMs = 15_000;

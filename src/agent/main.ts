@@ -1,4 +1,4 @@
-// The `node-agent` command line. Runs one command and turns a failure into one error line and an exit code.
+// The `node-agent` command line. Runs one command and reports any failure with a one-line error and an exit code.
 
 import { Command, CommanderError } from 'commander';
 import { endProcess } from '../api/end-process.ts';
@@ -24,7 +24,7 @@ Exit codes:
   2    invalid usage or settings
   3    "node-agent status" found no running agent
   4    permission denied, or this node cannot join: its cluster key was rejected,
-       it was removed, its agent is too old, or its identity is a duplicate`,
+       the node was removed, the agent is too old, or the identity is a duplicate`,
   );
 
 withSettings(program.command('start'))

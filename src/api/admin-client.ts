@@ -76,10 +76,10 @@ const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
  * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. See `admin.proto` for details. Methods reject only with
  * AdminError. Watches continue until the caller stops, and reject with `no-agent` if the agent stops.
  *
- * The agent handles each method in the table `requests` in src/agent/admin/requests.ts.
+ * The agent's handlers for these methods are in the `requests` table in src/agent/admin/requests.ts.
  */
 export type AdminClient = {
-  // gRPC has both `Members` and `members`. Filter the names instead of renaming them, or "go to definition" finds nothing.
+  // gRPC has both `Members` and `members`. Filter the names instead of renaming them, so that "go to definition" still works.
   readonly [Name in keyof AdminServiceClient as Name extends Uncapitalize<Name>
     ? Name
     : never]: AdminServiceClient[Name] extends (

@@ -22,7 +22,7 @@ export function stepText({ steps }: Operation__Output): string {
   return step ? `${step.name} ${at + 1}/${steps.length}` : `${steps.length}/${steps.length}`;
 }
 
-/** The detail of the running or failed step, and the reason code of the operation: `munged is not installed (munge-missing)`. */
+/** The detail of the running or failed step, and the operation's reason code: `munged is not installed (munge-missing)`. */
 export function whyText(operation: Operation__Output): string {
   const detail = detailOf(operation);
   const { reason } = operation;

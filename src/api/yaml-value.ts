@@ -2,7 +2,8 @@
 import { parseDocument, visit } from 'yaml';
 
 /**
- * Parses a YAML document. A number that would change when reformatted stays a string: rack 010 is not rack 10, and version 1.10 is not 1.1.
+ * Parses a YAML document. Keeps a number as a string if parsing would change its text, so that rack 010 does not become rack 10 and
+ * version 1.10 does not become 1.1.
  * @throws Error with the line and column if the text is not valid YAML
  */
 export function yamlValue(text: string): unknown {

@@ -67,7 +67,7 @@ Exit codes:
     '--auto',
     'select the disk automatically. Fails unless exactly one disk is blank, not removable, large enough and not in use',
   )
-  .option('--list', 'list the disks in this machine, with the reason for each disk that cannot be used')
+  .option('--list', 'list the disks in this machine and, if a disk cannot be used, explain why')
   .option('--check-only', 'check whether the disk can be used, and print every problem')
   .option('--dry-run', 'show what would be done, without changing anything')
   .option('--yes', 'do not ask for confirmation. If the disk is not blank, --yes works only with --disk');
@@ -83,7 +83,7 @@ async function main(): Promise<number> {
   const selector = flags.list
     ? undefined
     : diskSelectorFrom(program.args[0], flags.disk, flags.auto === true);
-  // PID 1 means that this process is already running in its own namespaces.
+  // If this process is PID 1, it is already running in its own namespaces.
   if (writes && process.getuid?.() === 0 && process.pid !== 1) return await runInNamespaces();
   const machine = await inspectMachine(host);
   const disks = await inspectDisks(host, machine);

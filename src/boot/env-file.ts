@@ -19,8 +19,8 @@ export interface EnvLine {
 
 /**
  * Parses settings. Ignores blank lines and lines that start with "#", and removes quotes around a value.
- * @param source the name of the file, for errors
- * @param names all valid names, for the hint in an error
+ * @param source file name to use in error messages
+ * @param names all valid setting names, to list in the hint
  * @throws BootError with the line, the name and a hint
  */
 export function envLinesFrom(
@@ -41,7 +41,7 @@ export function envLinesFrom(
     if (name === '')
       throw refuse(
         'expected NAME=VALUE',
-        'write NAME=VALUE, without spaces around the "="; this file is not a shell script',
+        'use the format NAME=VALUE, without spaces around the "="; this file is not a shell script',
       );
     if (!isName(name))
       throw refuse(

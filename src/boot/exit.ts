@@ -47,7 +47,7 @@ export class BootError extends Error {
   }
 }
 
-/** @param help text after the list of options */
+/** @param help text to show after the list of options */
 export function newProgram(name: string, description: string, help: string): Command {
   return new Command(name)
     .description(description)

@@ -6,9 +6,9 @@
 export const signInTimeoutMsDefault = 120_000;
 /** Default timeout for `wait-for-tailscale`. Long enough for a machine on a slow network. */
 export const waitTimeoutMsDefault = 120_000;
-/** Interval at which `tailscale-auth` and `wait-for-tailscale` poll tailscaled. A longer interval would delay the boot. */
+/** Interval at which `tailscale-auth` polls tailscaled, and the initial interval for `wait-for-tailscale`. A longer interval would delay the boot. */
 export const stagePollMs = 500;
-/** Longest interval between the polls of `wait-for-tailscale`. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
+/** Maximum polling interval for `wait-for-tailscale`. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
 export const stagePollMsMax = 5000;
 /** Interval at which `wait-for-tailscale` repeats its status message. */
 export const stageReminderMs = 60_000;

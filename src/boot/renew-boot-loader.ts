@@ -62,8 +62,8 @@ async function main(): Promise<number> {
 
 /**
  * Returns "a container" or "a chroot" if this program is not running on the machine's root file system. A container has the file
- * /run/systemd/container (systemd.exec(5)), or denies access to the root folder of process 1. In a chroot, the root folder differs from
- * that of process 1, or /sys is not mounted.
+ * /run/systemd/container (systemd.exec(5)), or denies access to PID 1's root folder. In a chroot, either this process and PID 1 have
+ * different root folders, or /sys is not mounted.
  */
 async function guestKind(): Promise<string | undefined> {
   if ((await textOf(host, '/run/systemd/container')) !== undefined) return 'a container';

@@ -21,7 +21,7 @@ Settings in the file (mode 0600), one NAME=VALUE per line:
   TAILSCALE_OAUTH_CLIENT_SECRET  secret of that OAuth client
   TAILSCALE_AUTHKEY              auth key, from the admin console or from
                                  "clusterctl tailnet-key create"
-  TAILSCALE_TAGS                 tags of this machine (default: tag:cluster)
+  TAILSCALE_TAGS                 this machine's tags (default: tag:cluster)
   TAILSCALE_HOSTNAME             name in the tailnet (default: the host name)
   TAILSCALE_LOGIN_SERVER         control server (default: Tailscale)
 Each setting can also be a systemd credential of the same name (LoadCredentialEncrypted=).

@@ -1,5 +1,5 @@
-// Stores the clusters that this computer can administer over the tailnet in ~/.config/clusterctl/clusters.json. Cluster machines normally
-// do not have this file, so clusterctl uses the local agent's socket.
+// Reads and writes ~/.config/clusterctl/clusters.json, which lists the clusters that this computer can administer over the tailnet. Cluster
+// machines normally do not have this file, so clusterctl uses the local agent's socket.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -25,7 +25,7 @@ export function readClusters(shell: Pick<Shell, 'env'>): Clusters {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Clusters;
   } catch {
-    throw usageError(`invalid file ${file}`, `delete it, and run "clusterctl cluster add" again`);
+    throw usageError(`cannot parse ${file}`, `delete it, and run "clusterctl cluster add" again`);
   }
 }
 

@@ -13,17 +13,17 @@ export const addressColumn: Column<{ readonly address: string }> = {
   wideCell: ({ address }) => address,
 };
 
-/** `0.4ms`, or `-` without a measurement. */
+/** `0.4ms`, or `-` if there is no measurement. */
 export function rttText(rttMs: number): string {
   return rttMs > 0 ? `${rttMs.toFixed(1)}ms` : '-';
 }
 
-/** `12%`, or `-` without a measurement. @param loss 0 to 1 */
+/** `12%`, or `-` if there is no measurement. @param loss a fraction from 0 to 1 */
 export function lossText(rttMs: number, loss: number): string {
   return rttMs > 0 ? `${Math.round(loss * 100)}%` : '-';
 }
 
-/** `rack=r2,site=north`, or `-` without tags. */
+/** `rack=r2,site=north`, or `-` if there are no tags. */
 export function tagsText(tags: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(tags).map(([key, value]) => (value === '' ? key : `${key}=${value}`));
   return pairs.sort().join(',') || '-';

@@ -54,7 +54,7 @@ export async function print({ shell, format }: Output, value: unknown, text: str
 }
 
 /**
- * Prints the rows that are new or have changed since the last update of a watch. Each update contains all rows.
+ * For each update from a watch, prints the rows that are new or have changed. Each update contains all rows.
  * @param textOf returns the text that is compared to detect changes to a row
  */
 export async function printChanges<Update, Row extends { readonly id: unknown }>(
@@ -95,8 +95,8 @@ export async function watchPrinter<Row>(
 }
 
 /**
- * Returns a function that formats rows as a table. The first call includes the header. Later calls keep the column widths, so that the
- * lines of a watch stay aligned with the header.
+ * Returns a function that formats rows as a table. The first call includes the header. Later calls keep the column widths, so that
+ * watch output stays aligned with the header.
  */
 export function tableText<Row>(
   all: readonly Column<Row>[],

@@ -12,7 +12,7 @@ export interface Shell {
   };
   /** For summaries, hints, progress and errors. */
   readonly stderr: { write(text: string): unknown; readonly isTTY?: boolean };
-  /** Wall clock, milliseconds since 1970. */
+  /** Wall-clock time, in milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
   /** Asks the user a question. Undefined if there is no terminal. */
   readonly ask?: (question: string) => Promise<string>;

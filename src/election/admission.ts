@@ -34,7 +34,7 @@ export function createTicket(
 }
 
 /**
- * A ticket works only for the first node that uses it. That node may use the ticket again until it expires, in case the reply was lost.
+ * A ticket works only for the first node that uses it. In case the reply is lost, that node may reuse the ticket until it expires.
  */
 export function useTicket(state: ClusterState, { ticket, node, atMs }: CommandOf<'use-ticket'>): Change {
   const { tickets, removed } = state;

@@ -1,5 +1,5 @@
 // Applies Raft log commands to the cluster state. The same entries produce the same state on every node, regardless of its hardware, clock
-// or program version.
+// or software version.
 
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
 import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
@@ -203,7 +203,7 @@ function assignRole(
   return { assignments: [...others, { service, role, node, token: index }] };
 }
 
-/** Moves an exclusive role to `node`, if the current holder's token is still `from`. */
+/** Moves an exclusive role to `node` if the current holder's token is still `from`. */
 function moveRole(
   state: ClusterState,
   { service, role, node, from }: CommandOf<'move'>,

@@ -14,7 +14,8 @@ export class ElectionBackoff {
   }
 
   /**
-   * Multiplier for the election timeouts. Stays at 1 until the third consecutive leader loss, because two machines may really have failed.
+   * Multiplier for the election timeouts. Stays at 1 until the third consecutive leader loss, because the first two may be real machine
+   * failures.
    */
   factor(nowMs: number): number {
     return 2 ** Math.max(0, this.#stepsAt(nowMs) - 1);

@@ -40,9 +40,9 @@ export class Discovery {
   #withoutClusterSinceMs: number;
   /** When this node became leaderless; infinity while it has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
-  /** Time of the next check for a cluster that has replaced this node's cluster. */
+  /** When to check next whether another cluster has replaced this node's cluster. */
   #yieldAtMs: number;
-  /** Clusters that this node has left. It never rejoins them, because it no longer knows how it voted there. */
+  /** Clusters that this node has left. It never rejoins them, because it no longer has a record of its votes. */
   readonly #abandoned = new Set<string>();
 
   constructor(id: string, policy: FoundingPolicy, nowMs: number) {
@@ -87,7 +87,7 @@ export class Discovery {
   }
 
   advise(members: readonly MemberAdvice[], awaitsStrangers: boolean, nowMs: number): void {
-    // The remaining members of a cluster that this node has left will leave it too, so they count as nodes without a cluster.
+    // Once this node has left a cluster, the remaining members will leave too, so they count as nodes without a cluster.
     this.#members = members.map(member =>
       this.#abandoned.has(member.clusterId) ? { ...member, clusterId: '' } : member,
     );
@@ -135,7 +135,7 @@ export class Discovery {
       return 'looking for peers';
     const founder = [this.#id, ...fresh].sort()[0] ?? this.#id;
     if (founder === this.#id) return undefined;
-    return `waiting for ${this.nameOf(founder)} to create the cluster because it has the lowest ID`;
+    return `waiting for ${this.nameOf(founder)}, which has the lowest ID, to create the cluster`;
   }
 
   /** Decides what a member does when it sees another cluster with the same key, or when its own cluster has lost all voters. */
@@ -198,8 +198,8 @@ export class Discovery {
 
   /**
    * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. Prefers a cluster that runs
-   * services (its nodes never leave), then a large one, then the lower ID. A cluster is large if two members report it or one member
-   * reports more than two nodes. One report of two nodes is not enough: the second node may have switched clusters.
+   * services (its nodes never leave), then a large one, then the one with the lower ID. A cluster is large if it has several known members,
+   * or if a member reports a size above two. A reported size of two is not enough, because the second node may have switched clusters.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

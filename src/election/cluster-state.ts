@@ -143,7 +143,7 @@ export interface ClusterState {
   readonly secrets: Readonly<Record<string, string>>;
   /** Absent until an operator replaces the cluster key for the first time. */
   readonly clusterKey?: ClusterKeyChange;
-  /** Maps the ID of each ticket's secret to the ticket. */
+  /** Tickets, keyed by the ID of their secret. */
   readonly tickets: Readonly<Record<string, Ticket>>;
   /** `required`: a new node needs an operator's approval or a ticket to join. `nodes`: nodes that are approved but not yet admitted. */
   readonly approval: { readonly required: boolean; readonly nodes: readonly string[] };
@@ -154,7 +154,7 @@ export interface ClusterState {
   readonly history: readonly HistoryEntry[];
 }
 
-/** The highest cluster version that this program supports. */
+/** The highest cluster version that this agent supports. */
 export const clusterVersionMax = 2;
 
 export const emptyState: ClusterState = {

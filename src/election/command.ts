@@ -81,13 +81,13 @@ const commands = {
   /** An operator replaces an existing secret. */
   'replace-secret': z.object({ name: text, sealed: text }),
   /**
-   * Replaces a service's settings, if the current settings are from log entry `from` (0 if there are none). This check prevents two
-   * operators from overwriting each other's changes. `summary` describes the change in the history.
+   * Replaces a service's settings, but only if they were last changed by log entry `from` (0 if there are no settings yet). This check
+   * prevents two operators from overwriting each other's changes. `summary` describes the change in the history.
    */
   configure: z.object({ service: text, from: count, settings, summary: text.optional() }),
   /**
    * An operator replaces the cluster key. `id`: ID of the new key. `from`: ID of the current key, empty for the original key. `former`: the
-   * old keys, encrypted with the new key. `secrets`: maps each old ciphertext to the same secret, encrypted with the new key. `having`: the
+   * old keys, encrypted with the new key. `secrets`: maps each secret's old ciphertext to its new ciphertext. `having`: the
    * nodes that already have the new key.
    */
   'replace-cluster-key': z.object({
@@ -106,11 +106,11 @@ const commands = {
   /** An operator approves a new node. */
   approve: z.object({ node: text }),
   assign: z.object({ service: text, role: text, node: text }),
-  /** Removes a non-exclusive role from a node, if the assignment's fencing token is still `token`. */
+  /** Removes a non-exclusive role from a node if the assignment's fencing token is still `token`. */
   revoke: z.object({ service: text, role: text, node: text, token: count }),
   /** An operator discards all of a service's data. The service loses its role assignments and secrets and starts from scratch. */
   'forget-service': z.object({ service: text, atMs: count }),
-  /** Moves an exclusive role to a node, if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
+  /** Moves an exclusive role to a node if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
@@ -203,7 +203,7 @@ export function configurationFrom(value: unknown): Configuration | undefined {
   return configurationShape.safeParse(value).data;
 }
 
-/** Parses the payload of a log entry, or returns the reason why this version cannot read it. */
+/** Parses the payload of a log entry, or returns the reason this agent cannot read it. */
 export function payloadFrom(value: unknown): Payload | { readonly refused: string } {
   const { kind, configuration, command, session } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'noop') return { kind };

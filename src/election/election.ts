@@ -24,7 +24,7 @@ export interface ElectionOptions {
   /** Name of the cluster, if this node creates one. */
   readonly clusterName: string;
   readonly bootstrap: FoundingPolicy;
-  /** Highest cluster version that this program supports. Only the simulator sets this option. */
+  /** Highest cluster version that this agent supports. Only the simulator sets this option. */
   readonly level?: number;
   /** Contents of the log store; `nothingSaved` only if nothing was ever written. */
   readonly saved: Saved;

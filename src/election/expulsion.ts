@@ -10,7 +10,7 @@ const again =
 /**
  * Returns the reason this node must stop, or undefined if it may continue.
  * @param name this node's name
- * @param level highest cluster version that this program supports
+ * @param level highest cluster version that this agent supports
  * @param refusedBy peers that report this node as removed. They must form a quorum, because a single node may be faulty or malicious
  */
 export function expulsionOf(

@@ -5,7 +5,7 @@ import type { Command, CommandOf } from './command.ts';
 import { historyMax } from './limits.ts';
 import type { Session } from './sessions.ts';
 
-/** Adds an operator's command to the history. `state` is the state before the command, which still contains the name of a removed node. */
+/** Adds an operator's command to the history. `state` precedes the command, so it still contains a removed node's name. */
 export function withAction(
   state: ClusterState,
   command: Command,

@@ -29,14 +29,14 @@ export class LeaderTasks {
   #members: readonly MemberAdvice[] = [];
   /** Maps each member to its condition (a problem, `silent`, or empty if healthy) and when that condition began. */
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
-  /** Maps each neighbour to the time at which the stream to it was opened. */
+  /** Maps each neighbour to the time at which its stream opened. */
   #connectedAtMs: ReadonlyMap<string, number> = new Map();
   /** Token bucket for the admission rate limit: `left` tokens remained at `atMs`. */
   #admissions = { left: admissionBurst, atMs: 0 };
   /** When the leader last admitted a node that had stayed connected for `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param level highest cluster version that this program supports */
+  /** @param level highest cluster version that this agent supports */
   constructor(own: string, level: number) {
     this.#own = own;
     this.#level = level;
@@ -72,7 +72,7 @@ export class LeaderTasks {
       const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
         // Wait until the previous identity is dead and can be replaced. If that identity stays alive, the newcomer is a different machine
-        // that has a cloned disk or lacks a unique serial number.
+        // with a cloned disk or without a unique serial number.
         const hereForMs = nowMs - (this.#conditions.get(node)?.sinceMs ?? nowMs);
         if (!former.alive || hereForMs < formerSelfWaitMs) continue;
       }
@@ -159,8 +159,8 @@ export class LeaderTasks {
 }
 
 /**
- * Returns whether two identities with the same name probably belong to one machine, which was reinstalled or lost its data folder. Compares
- * the hardware, or the address if the hardware is unknown.
+ * True if two identities with the same name probably belong to the same machine. This happens when a machine is reinstalled or loses its
+ * data folder. Compares the hardware, or the address if the hardware is unknown.
  */
 function isSameMachine(a: MemberAdvice, b: MemberAdvice): boolean {
   return a.machine !== '' && b.machine !== '' ? a.machine === b.machine : a.address === b.address;

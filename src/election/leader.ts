@@ -197,7 +197,7 @@ export class Leader {
       if (id !== this.#replica.id) this.#sendAppend(id, this.#follow(id, nowMs));
   }
 
-  /** Returns the progress of the follower `id`. A new follower is initially considered responsive, to give it time to reply. */
+  /** Returns the progress of follower `id`. A new follower is initially considered responsive, to give it time to reply. */
   #follow(id: string, nowMs: number): Progress {
     const progress = this.#progress.get(id) ?? new Progress(this.#replica.log.lastIndex(), nowMs);
     this.#progress.set(id, progress);
@@ -292,7 +292,7 @@ export class Leader {
     return others.sort((a, b) => this.#matchOf(b) - this.#matchOf(a) || (a < b ? -1 : 1))[0];
   }
 
-  /** The last index at which the log of `id` is known to match the leader's log; 0 if `id` has not acknowledged any entry. */
+  /** The last index at which a follower's log is known to match the leader's; 0 if the follower has not acknowledged any entry. */
   #matchOf(id: string): number {
     return this.#progress.get(id)?.matchIndex ?? 0;
   }

@@ -8,7 +8,7 @@ export const electionTimeoutMinMs = 1000;
 export const electionTimeoutMaxMs = 1700;
 /** Maximum time between two leader losses for them to count as consecutive. Consecutive losses suggest that the machines are overloaded, so they increase the election backoff (see `backoffStepsMax`). */
 export const silentInARowMs = 60_000;
-/** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts, up to four times their normal value. The cap ensures that a failed leader is still replaced within seconds. */
+/** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts. They can grow to four times their normal value. The cap ensures that a failed leader is still replaced within seconds. */
 export const backoffStepsMax = 3;
 /** Time without a leader loss after which the election backoff decreases by one step. */
 export const backoffResetMs = 300_000;
@@ -70,7 +70,7 @@ export const noticeWindowMs = 20;
 export const noticeRepeatMs = 5000;
 /** Timeout for fetching committed entries from a neighbour. When it expires, the node tries another neighbour. */
 export const fetchTimeoutMs = 1000;
-/** How long a node must be without a leader before it joins a cluster that an operator has recovered from another node's log. This is enough time for several elections. */
+/** How long a node must be without a leader before it joins a recovered cluster (one that an operator rebuilt from another node's log). This is enough time for several elections. */
 export const leaderlessBeforeYieldMs = 10_000;
 /** Maximum number of conflicts a node tracks to suppress duplicate reports. This allows for one conflict per member in the largest supported cluster. */
 export const conflictsRememberedMax = 5000;
@@ -78,21 +78,21 @@ export const conflictsRememberedMax = 5000;
 export const caughtUpLagMax = 16;
 /** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so older requests are not needed. */
 export const sessionsMax = 256;
-/** Number of log indexes to skip when an operator recovers a cluster from one node. The gap ensures that new role assignments get higher fencing tokens than any old ones missing from that node's log. */
+/** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments. The gap ensures that new assignments still get higher fencing tokens. */
 export const recoveryIndexGap = 1_000_000;
 /** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
 export const endedOperationsMax = 200;
-/** Maximum number of service records, such as recovered SLURM jobs, in the cluster state and in one command. The oldest are dropped first. */
+/** Maximum number of service records, such as recovered SLURM jobs, in the cluster state or in a single command. The oldest are dropped first. */
 export const serviceRecordsMax = 500;
 /** Maximum length of a drain reason, in characters. A reason of this length fits on one terminal line. */
 export const drainReasonLengthMax = 120;
 /** Maximum length of a node name, in characters. SLURM and Kubernetes use the name as a host name, so it must be a DNS label (RFC 1035, section 2.3.4). */
 export const nodeNameLengthMax = 63;
-/** How long the leader delays admitting a new node whose name and hardware match a live member. If the machine was reinstalled, the old member is declared dead within this time. Otherwise, the new node is admitted under a different name. */
+/** How long the leader delays admitting a new node whose name and hardware match those of a live member. If the machine was reinstalled, the old member is declared dead within this time. Otherwise, the new node is admitted under a different name. */
 export const formerSelfWaitMs = 15_000;
 /** Maximum amount by which a message's term may exceed this node's term. Each election raises the term by only one, so a legitimate node is never further ahead. */
 export const termJumpMax = 2 ** 20;
-/** Maximum number of new nodes the leader admits in a burst. This is enough to power on a whole rack at once. */
+/** Maximum number of new nodes the leader admits in a burst. This allows a whole rack of machines to join at once. */
 export const admissionBurst = 100;
 /** Refill interval for the admission rate limit. Each interval allows one more node to be admitted, up to `admissionBurst`. */
 export const admissionRefillMs = 60_000;

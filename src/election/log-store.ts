@@ -140,7 +140,7 @@ function addSave(batch: ReturnType<Level['batch']>, save: Save, { base, lastInde
 async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   const line = await db.get(metaKey);
   if (line === undefined) {
-    if (begun) throw new Error('the first record is missing');
+    if (begun) throw new Error('its metadata is missing');
     return nothingSaved;
   }
   const { lastIndex, ...meta } = unsealed(line) as Meta;
@@ -159,7 +159,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
     entries.push({ index: raw.index, term: raw.term, payload });
   }
   if (base.index + entries.length !== lastIndex)
-    throw new Error(`the last entry is ${base.index + entries.length} instead of ${lastIndex}`);
+    throw new Error(`it ends at entry ${base.index + entries.length}, but should end at entry ${lastIndex}`);
   return { ...meta, snapshot, entries };
 }
 

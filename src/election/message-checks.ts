@@ -11,7 +11,7 @@ export function isKnown(id: string, { configuration }: Raft, { nodes }: ClusterS
   return Object.hasOwn(nodes, id) || isMember(configuration, id);
 }
 
-/** True if the term of `message` is implausibly far ahead of this node's term. Each election raises the term by only one. */
+/** True if the message's term is implausibly far ahead of this node's term. Each election raises the term by only one. */
 export function isTermTooFarAhead(message: ElectionMessage, { clusterId, term }: Raft): boolean {
   return clusterId !== '' && 'term' in message && message.term > term + termJumpMax;
 }

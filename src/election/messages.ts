@@ -1,4 +1,4 @@
-// Inputs, effects and messages of the election state machine. The agent encodes the messages for the network.
+// The election state machine's inputs, effects and messages. The agent encodes the messages for the network.
 import type { ClusterState } from './cluster-state.ts';
 import type { Command, Entry } from './command.ts';
 import type { Configuration } from './quorum.ts';
@@ -188,7 +188,7 @@ export type ElectionEffect =
    */
   | { readonly kind: 'abandon'; readonly clusterId: string; readonly inFavourOf: string }
   | (Send & { readonly kind: 'send' })
-  /** This node may no longer take part in its cluster: an operator removed it, its program is too old, or its disk lost log entries. */
+  /** This node may no longer take part in its cluster: an operator removed it, its agent is too old, or its disk lost log entries. */
   | { readonly kind: 'expelled'; readonly reason: 'removed' | 'outgrown' | 'log-lost'; readonly text: string }
   | { readonly kind: 'role'; readonly role: Role; readonly term: number; readonly leader: string }
   | {

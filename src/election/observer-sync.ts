@@ -24,7 +24,7 @@ export class ObserverSync {
   heard = noLeader;
   readonly #outbox: Outbox;
   #neighbours: ReadonlySet<string> = new Set();
-  /** Maps neighbours to their commit index. */
+  /** Maps each neighbour to its commit index. */
   readonly #ahead = new Map<string, number>();
   /** The state announced in the last notice to all neighbours. */
   #reported = '';
@@ -148,7 +148,7 @@ export class ObserverSync {
   }
 
   #fetch(clusterId: string, raft: Raft, nowMs: number): void {
-    // Followers must not fetch from neighbours, because that would hide the loss of acknowledged entries from the leader.
+    // Followers must not fetch from neighbours. Otherwise, the leader would not notice if they lost acknowledged entries.
     const isFollower = isMember(raft.configuration, raft.id) && raft.hearsLeader(electionTimeoutMaxMs, nowMs);
     if (this.#asked || isFollower) return;
     const [id] = [...this.#ahead].find(([, commitIndex]) => commitIndex > raft.commitIndex) ?? [];

@@ -32,7 +32,7 @@ export class Outbox {
     this.answer(request, 0, refused);
   }
 
-  /** Returns all output since the last call, including the unsaved changes of `replica`. */
+  /** Returns all output since the last call, including any unsaved changes in `replica`. */
   take(replica: Replica): Output {
     const { isVoteSaved } = replica;
     const durableIndex = replica.log.savedIndex();

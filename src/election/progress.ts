@@ -15,7 +15,7 @@ export class Progress {
   ackedAtMs: number;
   /** True after a conflict, until the leader knows where the logs match. */
   #probing = false;
-  /** Last index and size of each unacknowledged message with entries. */
+  /** Last entry index and size of each unacknowledged message, excluding heartbeats. */
   #inFlight: { readonly last: number; readonly bytes: number }[] = [];
   /** First entry index and heartbeat round of the last message sent while `#probing` was true. */
   #probe = { nextIndex: 0, round: 0 };
@@ -47,7 +47,7 @@ export class Progress {
     this.#inFlight.push({ last: this.nextIndex - 1, bytes });
   }
 
-  /** Records, in heartbeat round `round`, that the follower's log matches up to `index`. Returns true if this advances `matchIndex`. */
+  /** Records that the follower's log matches up to `index`, as of heartbeat round `round`. Returns true if this advances `matchIndex`. */
   matched(index: number, round: number): boolean {
     this.#inFlight = this.#inFlight.filter(({ last }) => last > index);
     this.nextIndex = Math.max(this.nextIndex, index + 1);

@@ -20,7 +20,7 @@ export function bytesOf(payload: Payload): number {
 export class RaftLog {
   #base: LogBase;
   #entries: Entry[] = [];
-  /** The configurations in the entries, oldest first. */
+  /** The configurations in the log, oldest first. */
   #configurations: { readonly index: number; readonly configuration: Configuration }[] = [];
   #unsavedFrom: number;
   #truncatedFrom = 0;

@@ -32,7 +32,7 @@ export type RaftMessage = MessageOf<
 /** Fields are read-only outside this class. */
 export class Raft {
   readonly id: string;
-  /** The persistent state of this node: its term, its vote and its log. */
+  /** This node's persistent state: its term, its vote and its log. */
   readonly replica: Replica;
   /** This node has applied every entry that was committed by `lease.baseMs`. */
   readonly lease = new Lease();
@@ -147,8 +147,8 @@ export class Raft {
         else if (message.term === this.term) this.leading?.onAppendReply(from, message, nowMs);
         break;
       case 'snapshot-offer':
-        // The leader's offer is also a heartbeat. If this node has committed all entries of the snapshot, its log matches the leader's log
-        // up to that point.
+        // The leader's offer is also a heartbeat. If this node has committed every entry that the snapshot covers, its log matches the
+        // leader's log up to that point.
         if (this.#follow(from, message, nowMs))
           this.#reply(from, message.round, matches(message.index <= this.commitIndex ? message.index : 0));
         break;

@@ -1,6 +1,5 @@
-// Builds a new cluster from the log of one node. This is the last resort when a majority of the voters is permanently lost. The caller
-// makes a backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses it with the old
-// one.
+// Builds a new cluster from one node's log. This is the last resort when a majority of the voters is permanently lost. The caller makes a
+// backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses it with the old one.
 import { applyCommand } from './apply-command.ts';
 import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
 import { recoveryIndexGap } from './limits.ts';
@@ -34,7 +33,9 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
       `the cluster version is ${state.level}, but this agent supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
     );
   if (!Object.hasOwn(state.nodes, node))
-    throw new Error('this node is not a cluster member according to its own log: recover from another node');
+    throw new Error(
+      'this node is not a cluster member according to its own log: run "node-agent recover --from-this-node" on another node',
+    );
   const lastIndex = saved.base.index + saved.entries.length;
   const index = lastIndex + recoveryIndexGap;
   const recovery = { formerId: saved.clusterId, node, index, atMs };

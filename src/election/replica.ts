@@ -1,4 +1,4 @@
-// The persistent Raft state of one node (Raft, figure 2): its cluster, term and vote, and its copy of the log. Accepts or refuses appends,
+// A node's persistent Raft state (Raft, figure 2): its cluster, term and vote, and its copy of the log. Accepts or refuses appends,
 // installs snapshots, and collects the changes to save.
 import type { Entry, Payload } from './command.ts';
 import { trailingEntries } from './limits.ts';
@@ -173,8 +173,8 @@ export class Replica {
   }
 
   /**
-   * Installs another node's snapshot in place of entries that this node lacks. Keeps later entries if the log contains the last entry of
-   * the snapshot. Returns false if the snapshot contains nothing new.
+   * Installs another node's snapshot in place of entries that this node lacks. Keeps later entries if the log contains the snapshot's last
+   * entry. Returns false if the snapshot contains nothing new.
    */
   install(clusterId: string, snapshot: Snapshot, configuration: Configuration): boolean {
     if (snapshot.index <= this.commitIndex) return false;
@@ -225,7 +225,7 @@ export class Replica {
     if (!this.#hasAcknowledged && isVoter(this.configuration, this.id)) this.lostFrom = 1;
   }
 
-  /** Appends entries whose predecessor is in this log, and removes conflicting entries. */
+  /** Appends entries and removes any that conflict with them. The log must already contain the preceding entry. */
   #take(entries: readonly Entry[]): void {
     for (const entry of entries) {
       const term = this.log.termAt(entry.index);

@@ -34,7 +34,7 @@ export function earlierOutcome(sessions: Sessions, { client, seq }: Session): st
   return seq === last.seq ? last.refused : 'stale-request';
 }
 
-/** Records the outcome of a request. If there are too many clients, the client with the oldest request is evicted. */
+/** Records the outcome of a request. If there are too many clients, evicts the one with the oldest request. */
 export function withOutcome(
   sessions: Sessions,
   { client, seq }: Session,

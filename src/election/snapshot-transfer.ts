@@ -56,7 +56,7 @@ export class SnapshotDownload {
   #bytes = new Uint8Array();
   #received = 0;
   #tries = 0;
-  /** Time at which the current chunk is requested again; infinity while the node is not waiting for a chunk. */
+  /** When to request the current chunk again; infinity while the node is not waiting for a chunk. */
   #retryAtMs = Number.POSITIVE_INFINITY;
 
   constructor(outbox: Outbox) {

@@ -35,13 +35,14 @@ export class NewerFormat extends Error {
 /** Parses a snapshot. @throws Error if the snapshot is malformed or from a newer version of ClusterOS */
 export function snapshotContent(text: string): SnapshotContent {
   const { version, configuration, state } = JSON.parse(text) ?? {};
-  if (typeof version !== 'number' || version < 1) throw new Error('the snapshot has no valid version');
+  if (typeof version !== 'number' || version < 1)
+    throw new Error('the snapshot version is missing or invalid');
   if (version > snapshotVersion)
     throw new NewerFormat(
       `the snapshot has version ${version}, but this agent supports only versions up to ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
-  if (!known) throw new Error('the snapshot has no configuration');
+  if (!known) throw new Error('the snapshot does not contain a valid Raft configuration');
   const completed = version < snapshotVersion ? { ...emptyState, ...state } : state;
   if (!isClusterState(completed)) throw new Error('the snapshot does not contain a valid cluster state');
   return { configuration: known, state: completed };

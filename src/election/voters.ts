@@ -160,8 +160,8 @@ function chooseStandbys(
 }
 
 /**
- * Scores a node as a potential voter. An operator's override counts most, followed by health, a wired direct path, stability, and a site
- * without a voter.
+ * Scores a node as a potential voter. An operator's override counts most, followed by health, a direct wired connection, stability, and
+ * being at a site without a voter.
  */
 function preference(id: string, voters: readonly string[], known: Known): number {
   const node = known.get(id);

@@ -1,4 +1,4 @@
-// Types for the view of the cluster that integrations read, and for the decisions that they may request. The agent builds a new view after
+// Types for the cluster view that integrations read and the decisions they can request. The agent builds a new view after
 // every change.
 
 /** A member's state as seen by this agent. */
@@ -122,7 +122,7 @@ export interface ClusterView {
   readonly nodes: readonly ViewNode[];
   readonly assignments: readonly Assignment[];
   /**
-   * For each service, the operator's settings and the index of the log entry that set them. A service is absent while its defaults apply.
+   * For each service, the operator's settings and the index of the log entry that set them. Services that use their defaults are omitted.
    */
   readonly settings: Readonly<Record<string, { readonly version: number; readonly settings: unknown }>>;
   /** This node's wall-clock time, in milliseconds since the Unix epoch. */
@@ -193,7 +193,7 @@ export type Decision =
 export interface ServiceRecord {
   /** A later record with the same key replaces this one. */
   readonly key: string;
-  /** The event that each member reports when the record is added, and the text of that event. */
+  /** Name and message of the event that each member reports when the record is added. */
   readonly event: string;
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;

@@ -5,7 +5,7 @@ import type { Counterpart } from './counterparts.ts';
 import type { CopyName } from './state-copy/manifest.ts';
 
 export interface Copies {
-  /** Completes a `materialise` that a crash interrupted. Call this before anything uses or creates `folder`. */
+  /** Completes or undoes a `materialise` that was interrupted by a crash. Call this before anything uses or creates `folder`. */
   recover(folder: string): Promise<void>;
   /**
    * Lets other nodes copy `folder`. Call this while the node holds the role under assignment `token`. Repeated calls have no effect.
@@ -16,7 +16,7 @@ export interface Copies {
    * to the folder.
    */
   release(): Promise<unknown>;
-  /** Starts copying each new state from `holder`; undefined stops copying. */
+  /** Starts copying each new state from `holder`; pass undefined to stop copying. */
   follow(holder: Counterpart | undefined): void;
   /** The newest state that this node holds or has copied; undefined if there is none. */
   newest(): CopyName | undefined;

@@ -13,13 +13,16 @@ export interface Definition {
   readonly software?: Software;
   /** Descriptions of the settings `integrations.NAME.FLAG` in node.yaml, by flag. Each flag is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** The state folder of an exclusive role, which the standby nodes copy. `title` names the state in the log. */
+  /** An exclusive role's state folder, which the standby nodes copy. `title` names the state in the log. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
-  /** Imports the integration's code only when called, because every `node-agent` command loads the definitions. */
+  /** Imports the integration's code lazily, because every `node-agent` command loads the definitions. */
   create(context: Context): Promise<Integration>;
 }
 
-/** The programs of an optional integration. Such an integration gets the setting `integrations.NAME.enabled` and a doctor check. */
+/**
+ * The software that an optional integration needs. Each optional integration gets the setting `integrations.NAME.enabled` and a doctor
+ * check.
+ */
 export interface Software {
   /** Description of the `enabled` setting. */
   readonly aboutEnabled: string;
@@ -43,7 +46,7 @@ export interface Context {
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
   readonly wallMs: () => number;
-  /** Only for the integration that declares `copiedState`. */
+  /** Available only to the integration that declares `copiedState`. */
   readonly copies: Copies;
   /** Sends requests to this integration on any node, including this one. */
   readonly counterparts: Counterparts;

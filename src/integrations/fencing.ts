@@ -1,4 +1,4 @@
-// Persists fencing tokens on this machine. The agent saves the token of a role assignment before it acts on the assignment, and rejects
+// Persists fencing tokens on this machine. The agent saves a role assignment's token before acting on the assignment, and rejects
 // assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could bring back
 // an old assignment.
 import { z } from 'zod';
@@ -16,7 +16,7 @@ export interface Fence {
   admit(host: Host, assignment: Assignment): Promise<void>;
 }
 
-/** Creates a fence that stores its tokens in `file`. The folder of `file` must exist. */
+/** Creates a fence that stores its tokens in `file`. The parent folder must exist. */
 export function fenceIn(file: string): Fence {
   const mutex = new SerialQueue();
   return {

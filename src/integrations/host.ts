@@ -49,11 +49,11 @@ export interface Host {
    * for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
-  /** PID from a PID file; undefined if no process has this PID, or if another program has reused the PID. */
+  /** Reads a PID file. Returns undefined if the process no longer exists, or if another program has reused its PID. */
   runningPid(pidFile: string, program: string): Promise<number | undefined>;
   /**
-   * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because a daemon removes its PID file before it
-   * exits.
+   * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because the PID file disappears before the
+   * process does.
    */
   isRunning(pid: number, program: string): Promise<boolean>;
   /** Network interface with the address `ip`; undefined if there is none. */
@@ -148,7 +148,7 @@ function interfaceWith(ip: string): string | undefined {
   const found = Object.entries(networkInterfaces()).find(([, addresses]) =>
     addresses?.some(({ address }) => address === ip),
   );
-  // An address can be listed under a label such as "eth0:1", which begins with the name of the interface (ip-address(8)).
+  // An address can be listed under a label such as "eth0:1", which begins with the interface name (ip-address(8)).
   return found?.[0].split(':')[0];
 }
 
@@ -183,7 +183,7 @@ async function run(
   // Search PATH here, because spawn reports a missing program as a permission error if a PATH folder is inaccessible.
   const path = program.startsWith('/') ? program : await which(program);
   if (path === undefined)
-    return { exitCode: 127, stdout: '', stderr: `${program} is not in ${searchPath.join(':')}` };
+    return { exitCode: 127, stdout: '', stderr: `${program} was not found in ${searchPath.join(':')}` };
   return new Promise(resolve => {
     const child = spawn(path, args, { stdio: ['pipe', 'pipe', 'pipe'] });
     const output = { stdout: '', stderr: '' };
@@ -228,7 +228,7 @@ async function which(program: string): Promise<string | undefined> {
   return undefined;
 }
 
-/** User ID and primary group ID of a user, from passwd(5). @throws Error if the user does not exist */
+/** A user's UID and primary GID, from passwd(5). @throws Error if the user does not exist */
 async function idsOf(user: string): Promise<{ uid: number; gid: number }> {
   const { exitCode, stdout } = await run('getent', ['passwd', user], { timeoutMs: 5000 });
   const [, , uid, gid] = stdout.split(':');

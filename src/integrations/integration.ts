@@ -40,7 +40,7 @@ export interface SettingsChecker {
    * changing a single setting would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /** Validates the requested settings as far as possible on this machine. Returns their effect, or why they were rejected. */
+  /** Validates the requested settings as far as possible on this machine. Returns their effect or the reason for rejecting them. */
   judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
 }
 
@@ -67,7 +67,7 @@ export interface Integration {
   decide(view: ClusterView): Decision[];
   /**
    * Stops the service's exclusive role on this node immediately, without waiting for a running pass. Called when the node may no longer act
-   * in the role. Resolves with true if anything was running. A service without an exclusive role has neither this method nor `renew`.
+   * in the role. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
    */
   lapse?(host: Host): Promise<boolean>;
   /** Lets this node act in its exclusive role for `leftMs()` from now. Called repeatedly while the role lease is valid. */

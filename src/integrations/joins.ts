@@ -35,7 +35,7 @@ function superseded({ assignments, operations }: ClusterView, service: string): 
     }));
 }
 
-/** Opens, advances or ends the join of one assignment, according to its node's report. */
+/** Opens, advances or ends the join for one assignment, based on the node's report. */
 function joinOf(
   { nodes, operations }: ClusterView,
   assignment: Assignment,
@@ -47,7 +47,7 @@ function joinOf(
   const open: Decision = { kind: 'open-operation', operation: 'join', service, role, node, token, steps };
   const report = reportOf(nodes, assignment);
   if (!latest) {
-    // The log keeps only a limited number of finished operations, so the join of a ready node may be missing. Do not reopen the join.
+    // The log keeps only a limited number of finished operations, so a ready node's join may have been pruned. Do not reopen it.
     const history = operations.filter(({ outcome }) => outcome !== 'running').length;
     return report && report.state !== 'starting' && history >= joinHistoryMin ? [] : [open];
   }

@@ -1,4 +1,4 @@
-// Limits that the integrations share, with units and rationale. A limit for a single integration belongs in its folder.
+// Shared limits for the integrations, with units and rationale. Integration-specific limits belong in that integration's folder.
 
 /** How long a node may keep an exclusive role after its log was last confirmed to be up to date. Long enough to survive a few lost heartbeats, and short enough that users hardly notice when the role moves. */
 export const roleLeaseMs = 2500;
@@ -22,7 +22,7 @@ export const joinHistoryMin = 100;
 export const outputBytesMax = 1024 * 1024;
 /** Maximum number of steps per role in a single pass. A normal plan is far shorter. */
 export const stepsPerPassMax = 20;
-/** Maximum number of attempts per pass for a step that fails with a temporary error. The next pass tries again. */
+/** Maximum number of attempts per pass when a step fails with a temporary error. The next pass tries again. */
 export const attemptsMax = 5;
 /** Initial delay before retrying a failed step. The delay doubles after each failure. */
 export const attemptWaitMs = 100;
@@ -44,7 +44,7 @@ export const stateRestShare = 5;
 export const stateScanMs = 5000;
 /** Maximum number of times to recheck a file that is missing from a state folder. SLURM briefly removes a file before it renames the new version into place. */
 export const missingChecksMax = 8;
-/** Delay between checks for a missing file. In total, the checks take far longer than SLURM needs to replace a file, but far less than the time between two saves. */
+/** Delay between checks for a missing file. In total, the checks take far longer than SLURM needs to replace a file, but are far shorter than the interval between saves. */
 export const missingCheckMs = 4;
 /** Resolution of file timestamps: one 10 ms timer tick plus a margin. A file read within this time of being modified is reread on the next scan, because a second write in the same tick would not update its timestamp. */
 export const changeTimeGrainMs = 12;
@@ -52,7 +52,7 @@ export const changeTimeGrainMs = 12;
 export const stateFilesAtOnce = 3;
 /** Maximum size of a state folder's file list, in bytes. This is ample for 200 000 files. */
 export const fileListBytesMax = 64 * 1024 * 1024;
-/** Maximum number of files in one state copy. This is ample for 50 000 jobs, which have two files each, and keeps the manifest below 50 MB. */
+/** Maximum number of files in one state copy. This is ample for 50 000 jobs with two files each. It also keeps the manifest below 50 MB. */
 export const copyFilesMax = 200_000;
 /** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. A queue with 100 000 jobs takes up less than half of this limit. */
 export const copyFileBytesMax = 256 * 1024 * 1024;

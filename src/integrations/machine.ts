@@ -87,7 +87,7 @@ async function gpusOnPci(host: Host): Promise<Gpu[]> {
         await fileText(host, `${folder}/${device}/modalias`),
       ) ?? [];
     const vendor = gpuVendors.get(vendorId);
-    // AMD's largest GPUs (MI300) have the PCI class "processing accelerator". Devices of this class from other vendors are not GPUs.
+    // AMD's largest GPUs (MI300) have the PCI class "processing accelerator". Other vendors' devices in this class are not GPUs.
     const isGpu = ['03sc00', '03sc02', '03sc80'].includes(kind) || (kind === '12sc00' && vendor === 'amd');
     // Intel's integrated graphics adapter is always at this PCI address.
     const isIntegrated = vendor === 'intel' && /:00:02\.\d$/.test(device);

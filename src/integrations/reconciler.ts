@@ -85,7 +85,7 @@ export async function reconcile<Desired, Observed>(
       const [step] = reconciler.plan(desired, await reconciler.observe(host, desired));
       if (!step) return report({ state: 'ready' });
       if (step.waits) return report({ step: step.part, detail: oneLine(step.summary) });
-      // Do not report a step that keeps failing or waiting as if it had just started: each report would add a log entry.
+      // If a step keeps failing or waiting, do not report it as newly started, because each report would add a log entry.
       const goesOn =
         before?.token === assignment.token &&
         (before.state === 'failing' || before.state === 'starting') &&
@@ -99,7 +99,7 @@ export async function reconcile<Desired, Observed>(
           !(error instanceof ServiceError && (error.permanent || error.hasWaited)),
       );
     }
-    return report({ step: part, detail: `not finished after ${stepsPerPassMax} steps` });
+    return report({ step: part, detail: `the role is still not ready after ${stepsPerPassMax} steps` });
   } catch (error) {
     if (error instanceof Waiting) return report({ step: error.part, detail: oneLine(error.detail) });
     const { reason, message: detail } = serviceErrorFrom(error);
@@ -107,7 +107,7 @@ export async function reconcile<Desired, Observed>(
   }
 }
 
-/** Ends the pass of a ready role: runs all maintenance steps in order, even after a failure. Resolves with the updated report. */
+/** Finishes a ready role's pass by running all maintenance steps in order, even after a failure. Resolves with the updated report. */
 export async function maintain(
   steps: readonly MaintenanceStep[],
   host: Host,

@@ -7,7 +7,7 @@ export class ServiceError extends Error {
   readonly reason: string;
   readonly permanent: boolean;
   /**
-   * True if another attempt in this pass cannot help and would only delay other roles, for example because the program has already retried.
+   * True if another attempt in this pass would only delay other roles, for example because the program has already retried.
    */
   readonly hasWaited: boolean;
 

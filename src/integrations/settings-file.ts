@@ -17,7 +17,9 @@ export function settingsError({ issues }: z.ZodError, known: readonly string[]):
   const where = issue.path.length === 0 ? '' : `${issue.path.join('.')}: `;
   if (issue.code !== 'unrecognized_keys') {
     // Zod writes "Invalid input: expected string, received undefined" if a setting is missing.
-    const why = issue.message.replace(/^Invalid input: /, '').replace(/.* received undefined$/, 'is missing');
+    const why = issue.message
+      .replace(/^Invalid input: /, '')
+      .replace(/.* received undefined$/, 'a value is required');
     return `${where || 'the settings: '}${why}`;
   }
   const [name = ''] = issue.keys;
@@ -25,7 +27,7 @@ export function settingsError({ issues }: z.ZodError, known: readonly string[]):
   return `${where}unknown setting "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`;
 }
 
-/** The known name that is within two edits of `name`; undefined if there is none. */
+/** The closest known name within two edits of `name`; undefined if there is none. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const byDistance = known
     .map(each => ({ each, letters: editDistance(each.toLowerCase(), name.toLowerCase()) }))

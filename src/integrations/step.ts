@@ -8,7 +8,7 @@ export interface Step {
   readonly part: string;
   /** One-line summary shown to the operator. */
   readonly summary: string;
-  /** The step only waits for other nodes, which is not an error. The pass ends at this step. */
+  /** Set if the step only waits for other nodes. Waiting is not an error. The pass ends at this step. */
   readonly waits?: true;
   /** Rejects with a ServiceError or Waiting; any other error is treated as temporary. */
   readonly run: (host: Host) => Promise<unknown>;
@@ -18,7 +18,7 @@ export interface Step {
 export interface MaintenanceStep {
   /** Precedes the error message in the report if the step fails. */
   readonly problem: string;
-  /** A failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
+  /** If set, a failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
   readonly warns?: true;
   /** May resolve with changes to the report. */
   readonly run:
@@ -34,7 +34,7 @@ export function waiting(part: string, summary: string): Step {
   return { part, summary, waits: true, run: async () => {} };
 }
 
-/** A step that reports a problem that the agent cannot fix. */
+/** Returns a step that reports a problem the agent cannot fix. */
 export function failure(part: string, summary: string, error: ServiceError): Step {
   return { part, summary, run: () => Promise.reject(error) };
 }

@@ -10,12 +10,12 @@ const job = z.object({
   id: z.string(),
   name: z.string(),
   user: z.string(),
-  /** SLURM's name for the state, such as `RUNNING`. */
+  /** SLURM job state, such as `RUNNING`. */
   state: z.string(),
   /** Why the job is pending, according to SLURM; empty if it is not pending. */
   reason: z.string(),
   partition: z.string(),
-  /** Compute nodes of a running job, such as `node-[a-c]`. */
+  /** Compute nodes that the job is running on, such as `node-[a-c]`. */
   nodes: z.string(),
   cores: count,
   /** Wall-clock time, in milliseconds since the Unix epoch. */

@@ -2,7 +2,7 @@
 import type { MemberRecord } from './member.ts';
 import type { MembershipEffect, Rejection } from './messages.ts';
 
-/** Upper bounds of the probe time histogram, in milliseconds. */
+/** Upper bounds of the probe time histogram's buckets, in milliseconds. */
 export const probeTimeBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000] as const;
 
 export class Counters {

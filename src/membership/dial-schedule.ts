@@ -43,7 +43,7 @@ export class DialSchedule {
   }
 
   /**
-   * Returns the addresses to dial now, at most `countMax`. A dial counts as in progress until `failed` is called or the address is no
+   * Returns up to `countMax` addresses to dial now. A dial counts as in progress until `failed` is called or the address is no
    * longer wanted.
    */
   take(nowMs: number, countMax: number): string[] {

@@ -92,8 +92,8 @@ export function evaluateLink(node: LocalNode, id: string, nowMs: number): void {
 }
 
 /**
- * True if this node is probably at fault: it is not isolated, but it is receiving messages from fewer than half of its neighbours or its
- * local health is poor.
+ * True if this node is probably at fault: it is receiving messages from fewer than half of its neighbours, or its local health is poor.
+ * Always false for an isolated node.
  */
 export function isDeaf(node: LocalNode, nowMs: number): boolean {
   const { heardAtMs, heardAnyoneAtMs, health } = node;

@@ -1,5 +1,5 @@
 // Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because they contain
-// only IDs of changed members.
+// only the IDs of changed members.
 
 import { bucketOf } from './digest.ts';
 import {
@@ -59,11 +59,11 @@ export class Gossip {
     if (isQueued) this.#flushAtMs = Math.min(this.#flushAtMs, nowMs + gossipWindowMs);
   }
 
-  /** Queues the record of `id` for `neighbour`, even if it was sent before. */
+  /** Queues member `id`'s record for `neighbour`, even if it was sent before. */
   remind(neighbour: string, id: string): void {
     this.#neighbours.get(neighbour)?.unreported.add(id);
   }
-  /** Removes the record of `id` from the queue of `neighbour`, which already has it. */
+  /** Removes member `id`'s record from a neighbour's queue, because the neighbour already has the record. */
   knows(neighbour: string, id: string): void {
     this.#neighbours.get(neighbour)?.unreported.delete(id);
   }
@@ -124,8 +124,8 @@ export class Gossip {
   }
 
   /**
-   * Called when a neighbour has sent all its records in some buckets. If this node requested those buckets, it sends back the records that
-   * the neighbour lacks.
+   * Called when a neighbour has sent all its records for the given buckets. If this node requested those buckets, it sends back the records
+   * that the neighbour lacks.
    */
   complete(neighbour: string, buckets: readonly number[], sent: readonly CarriedRecord[]): void {
     const asked = this.#neighbours.get(neighbour)?.asked;
@@ -151,8 +151,8 @@ export class Gossip {
 
   /**
    * Splits the `wanted` records in `buckets` into as many messages as needed.
-   * @param isWhole whether the messages contain all records in these buckets. If so, the last message with records from a bucket also lists
-   * that bucket, which tells the neighbour to reply with the records that this node lacks
+   * @param isWhole whether the messages contain all records in these buckets. If so, each bucket is listed in the message that completes
+   * it. The neighbour then replies with the records that this node lacks
    */
   #recordsIn(
     buckets: readonly number[],

@@ -51,7 +51,7 @@ export const tcpProbeTimeoutMs = 500;
 export const pingAgainMs = 500;
 /** Time without any message from a member before it is reported as `silent`. Even a member that cannot receive traffic sends at least two messages in this period. */
 export const silentAfterMs = 1500;
-/** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine may just be overloaded: when 48 agents start on two cores, they take 3 s to respond. */
+/** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine may just be overloaded. For example, 48 agents starting on two cores take 3 s to respond. */
 export const stalledAfterMs = 5000;
 /** Number of consecutive successful TCP probes after which a stream with no incoming traffic is considered dead. The node then closes the stream and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
@@ -68,7 +68,7 @@ export const brokenAfterMs = 5_000;
 export const lossResetProbes = 4;
 /** Number of failed probes tolerated while a link's loss rate is waiting to be reset (see `lossResetProbes`). This allows for probes that were sent during the interruption. */
 export const lossResetMissesMax = 3;
-/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, one in four TCP segments is lost six times in a row, which delays it by 12.8 s (RFC 6298). */
+/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link. With 80% packet loss, a quarter of all TCP segments are lost six times in a row. Retransmitting such a segment takes 12.8 s (RFC 6298). */
 export const silenceJudgedMs = 15_000;
 /** Smoothed loss rate above which a link is probed at the minimum interval. */
 export const doubtfulLoss = 0.1;
@@ -76,7 +76,7 @@ export const doubtfulLoss = 0.1;
 export const weakSilenceLoss = 0.3;
 /** Smoothed loss rate above which a link is marked as lossy. The rate must stay above this value for `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. In tests with 20% packet loss, only one of 1282 two-minute runs had two observers above that threshold for 6 s. */
+/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. Moderate packet loss (20%) rarely keeps the rate that high. In 1282 two-minute test runs, only once did two observers both measure such a rate for 6 s. */
 export const lossyAfterMs = 10_000;
 /** Smoothed loss rate below which a lossy link is marked as healthy again. The rate must stay below this value for `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
@@ -103,11 +103,11 @@ export const stalledHoldMs = 8000;
 export const degradedHoldMs = 60_000;
 /** Members whose suspicion timeouts expire within this window are declared dead together. The window is about one probe interval long. */
 export const verdictBatchMs = 2000;
-/** Minimum timeout for an unconfirmed suspicion, multiplied by max(1, log10 N) for N members. This is half of Lifeguard's minimum, because probes run over streams. */
+/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The result is half of Lifeguard's minimum, because probes run over streams. */
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
-/** How long a node waits before vouching for a suspect from which it is still receiving messages. A refutation takes only a few round trips, so by then the accusation has probably been lost. */
+/** How long a node waits before vouching for a suspect that is still sending it messages. A refutation takes only a few round trips, so a suspect that has not refuted the accusation by then probably never received it. */
 export const vouchAfterMs = 1000;
 /** A node considers itself deaf (unable to receive traffic reliably) if more than half of its neighbours have been silent for this long. */
 export const deafAfterMs = 4000;
@@ -133,7 +133,7 @@ export const digestMissesMax = 2;
 export const digestBuckets = 32;
 /** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour waits longer, because it requests a comparison only after two digest mismatches. */
 export const comparisonIntervalMs = 500;
-/** Maximum number of records in one message: 256 records of about 500 bytes stay far below gRPC's limit of 4 MiB. */
+/** Maximum number of records in one message. A typical record takes about 500 bytes, so a full message stays far below gRPC's 4 MiB limit. */
 export const recordsPerMessageMax = 256;
 /** Maximum total size of the records in one message, in bytes. This keeps messages far below gRPC's limit, even if the records are large. */
 export const recordBytesPerMessageMax = 1024 * 1024;
@@ -163,11 +163,11 @@ export const healIntervalMs = 5000;
 
 /** Maximum size of the member table. Additional members are rejected to limit memory usage. */
 export const membersMax = 4096;
-/** Retention period for dead members that were never admitted to the cluster. This allows for a machine being switched off over a weekend. */
+/** Retention period for dead members that were never admitted to the cluster. This is long enough for a machine to be switched off over a weekend. */
 export const reapDeadMs = 7 * 24 * 3600_000;
 /** Retention period for members that left without ever being admitted to the cluster. */
 export const reapLeftMs = 24 * 3600_000;
-/** Maximum number of records kept for dead or departed members that were never admitted. The oldest are dropped first. Each record takes about 35 kB including accusations, and a node with the cluster key could forge thousands. */
+/** Maximum number of records kept for dead or departed members that were never admitted. The oldest are dropped first. A record can take about 35 kB including accusations, and a node with the cluster key could forge thousands. */
 export const endedStrangersMax = 256;
 /** Interval between checks for expired member records. */
 export const reapIntervalMs = 60_000;

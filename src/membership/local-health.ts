@@ -25,8 +25,8 @@ export class LocalHealth {
   }
 
   /**
-   * Converts `nowMs` to attended time, which excludes this node's stalls and never goes backwards. If the tick for `wakeMs` is late by more
-   * than `lateToleranceMs`, attended time stops until the tick arrives.
+   * Converts `nowMs` to "attended time", a clock that excludes this node's stalls and never goes backwards. If the tick for `wakeMs` is
+   * late by more than `lateToleranceMs`, attended time stops until the tick arrives.
    * @param wakeMs attended time at which the next tick is due
    */
   attend(nowMs: number, wakeMs: number): number {

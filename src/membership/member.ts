@@ -36,7 +36,7 @@ export interface ServiceReport {
   readonly evidence?: readonly string[];
 }
 
-/** The description that a member publishes. Each change requires a higher incarnation. */
+/** The description that a member publishes. Each change requires a higher incarnation number. */
 export interface MemberDescription {
   readonly name: string;
   /** Address of the member's agent (HOST:PORT). The address can change, so it does not identify the member. */
@@ -119,8 +119,8 @@ export function accusationText({ id, epoch, incarnation }: Claim | MemberRecord,
 }
 
 /**
- * Compares two claims of one member, for `sort`: by epoch, by incarnation, `alive` before `left`, and finally by the signed text. Only a
- * misbehaving member would sign claims that differ only in their text.
+ * Compares two claims from the same member, for `sort`. Orders them by epoch, then incarnation, then state (`alive` before `left`), and
+ * finally by the signed text. A well-behaved member never signs claims that differ only in their text.
  */
 export function compareClaims(a: OrderedClaim, b: OrderedClaim): number {
   if (a.epoch !== b.epoch) return a.epoch - b.epoch;
@@ -134,8 +134,8 @@ export function compareClaims(a: OrderedClaim, b: OrderedClaim): number {
 type OrderedClaim = Pick<MemberRecord, 'epoch' | 'incarnation' | 'state' | 'signed'>;
 
 /**
- * Merges two records of one member. The record with the newer claim wins. If the claims are equal, the accusations are combined. Returns
- * `a` itself if `b` adds nothing.
+ * Merges two records for the same member. The record with the newer claim wins. If the claims are equal, the accusations are combined.
+ * Returns `a` itself if `b` adds nothing.
  */
 export function mergeRecords(a: MemberRecord, b: MemberRecord): MemberRecord {
   const order = compareClaims(a, b);

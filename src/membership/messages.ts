@@ -1,4 +1,4 @@
-// Inputs and effects of the membership state machine, and the messages between members. The agent encodes the messages.
+// The membership state machine's inputs and effects, and the messages between members. The agent encodes the messages.
 import type { CarriedRecord, MemberDescription, MemberRecord } from './member.ts';
 import type { TcpProbeOutcome } from './prober.ts';
 
@@ -39,13 +39,13 @@ export type MembershipMessage =
     }
   /** Starts anti-entropy. Carries the per-bucket digests of the sender's table. */
   | { readonly kind: 'buckets'; readonly digests: readonly number[] }
-  /** Warns the receiver that another process with the same identity and an earlier boot epoch is running. */
+  /** Warns the receiver that another process is using its identity, with an earlier boot epoch. */
   | { readonly kind: 'duplicate-identity'; readonly epoch: number; readonly address: string };
 
 export type MembershipInput =
   /** Sent at the time returned by `nextWakeMs`. */
   | { readonly kind: 'tick' }
-  /** A stream to `id` has opened. `epoch` is the boot counter of `id`. */
+  /** A stream to `id` has opened. `epoch` is that member's boot counter. */
   | { readonly kind: 'up'; readonly id: string; readonly address: string; readonly epoch: number }
   /** The stream to `id` has ended. `reset`: it failed. `closed`: either side closed it deliberately. */
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }

@@ -44,7 +44,7 @@ interface Probe {
   heardAtMs: number;
   /** The link's loss rate as of `heardAtMs`. */
   lossWhenHeard: number;
-  /** Number of consecutive TCP probes that were accepted while the member itself sent nothing. */
+  /** Number of consecutive TCP probes that succeeded while the member itself sent nothing. */
   stalls: number;
   readonly quality: LinkQuality;
 }
@@ -204,7 +204,7 @@ export class Prober {
     return true;
   }
 
-  /** Called when a TCP probe finishes. Returns the number of consecutive TCP probes that were accepted while the stream was silent. */
+  /** Called when a TCP probe finishes. Returns the number of consecutive TCP probes that succeeded while the stream was silent. */
   tcpProbed(subject: string, outcome: TcpProbeOutcome, nowMs: number): number {
     const probe = this.#probes.get(subject);
     if (!probe) return 0;
@@ -231,7 +231,7 @@ export class Prober {
     );
   }
 
-  /** Returns the actions that are due. `connected` contains the members with an open stream, from which helpers are chosen. */
+  /** Returns the actions that are due. Helpers are chosen from `connected`, the members with an open stream. */
   tick(connected: ReadonlySet<string>, healthMultiplier: number, nowMs: number): ProbeAction[] {
     const actions: ProbeAction[] = [];
     for (const [seq, { origin, originSeq, subject, deadlineMs }] of this.#relays) {
@@ -282,8 +282,8 @@ export class Prober {
   }
 
   /**
-   * Handles a probe timeout. After a direct ping, starts indirect probes and a TCP probe. If those have failed too, reports that the member
-   * is silent.
+   * Handles a probe timeout. If a direct ping timed out, starts indirect probes and a TCP probe. If those have failed too, reports that the
+   * member is silent.
    */
   #end(
     id: string,
@@ -296,7 +296,7 @@ export class Prober {
       this.#late += 1;
       if (connected.has(id)) probe.quality.missed();
       const helpers = this.#helpers(id, connected);
-      // Without helpers, there is still a TCP probe to wait for.
+      // Even without helpers, there is still a TCP probe to wait for.
       probe.helpersAsked = Math.max(1, helpers.length);
       probe.helpersLeft = helpers.length;
       probe.deadlineMs = nowMs + helperTimeoutMs;

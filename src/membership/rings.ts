@@ -16,7 +16,7 @@ export function neighboursFor(members: number): number {
 
 const modulus = 2 ** 32;
 
-/** The hash seed of an ID. The ID is already a hash, so its first 32 bits are enough. */
+/** Derives a hash seed from an ID. The ID is already a hash, so its first 32 bits are enough. */
 function seedOf(id: string): number {
   return Number.parseInt(id.slice(0, 8), 16) >>> 0;
 }
@@ -29,7 +29,7 @@ function placeOf(seed: number, ring: number): number {
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** Tracks the members that a node knows and which of them are its neighbours. */
+/** Tracks the members known to a node, and which of them are its neighbours. */
 export class Neighbourhood {
   readonly #id: string;
   /** Hash seeds of the members, keyed by ID. */

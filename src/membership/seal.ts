@@ -6,6 +6,6 @@ export interface Seal {
   /** Signs `text` with this node's key. */
   sign(text: string): string;
   verify(publicKey: string, text: string, signature: string): boolean;
-  /** The node ID of a public key; empty if the key is invalid. */
+  /** Derives the node ID from a public key; empty if the key is invalid. */
   idOf(publicKey: string): string;
 }

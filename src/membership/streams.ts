@@ -67,7 +67,7 @@ export class Streams {
   }
 
   /**
-   * Members to which this node wants a permanent stream: ring neighbours, Raft peers, and dead members whose stream is still open (they may
+   * Members to which this node keeps a permanent stream: ring neighbours, Raft peers, and dead members whose stream is still open (they may
    * in fact be alive).
    */
   edges(): ReadonlySet<string> {

@@ -22,7 +22,7 @@ export function observersNeeded(watchers: number, others: number): number {
 
 /**
  * Duration of a suspicion in milliseconds.
- * @param evidence each observer's evidence; more observers accuse the suspect than vouch for it
+ * @param evidence each observer's evidence; accusers must outnumber the observers that vouch for the suspect
  * @param needed result of `observersNeeded`
  * @param members number of members in the table
  * @param degraded whether the suspect has lossy links, in which case silence is normal

@@ -40,8 +40,8 @@ function savedRecordFrom(text: string): SavedRecord | undefined {
 }
 
 /**
- * Opens the table in `folder`, which only one process can use at a time. Throws LevelDB's errors. The caller can then replace a damaged
- * folder with an empty one, because any neighbour can send the table again.
+ * Opens the table in `folder`, which only one process can use at a time. LevelDB errors are passed on to the caller, which can replace a
+ * damaged folder with an empty one because any neighbour can resend the table.
  * @param onUnreadable called with the key of each unreadable record
  */
 export async function openTableStore(

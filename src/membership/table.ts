@@ -47,7 +47,7 @@ export interface Hearing {
   readonly same: boolean;
   /** Set if the record accuses this node, or contains a newer or conflicting claim about it. */
   readonly ofSelf?: { readonly claim: Claim | MemberRecord; readonly accusers: readonly string[] };
-  /** Set if two different boots of one identity use the same epoch. */
+  /** Set if two different boots share the same identity and epoch. */
   readonly duplicate?: Claim;
 }
 
@@ -220,8 +220,8 @@ export class Table {
   }
 
   /**
-   * If the table is full, forgets a member that has died or left and was never admitted. This stops a malicious node from filling the table
-   * with fake members to keep new ones out. Returns false if the table remains full.
+   * If the table is full, forgets a dead or departed member that was never admitted. This stops a malicious node from filling the table
+   * with fake members to keep real ones out. Returns false if the table remains full.
    */
   #makeRoom(): boolean {
     if (this.#records.size < membersMax) return true;

@@ -63,7 +63,7 @@ export function reportDuplicate(
   if (id !== node.id) node.streams.send(id, { kind: 'duplicate-identity', epoch, address });
 }
 
-/** Publishes this node's record with the next incarnation. */
+/** Publishes this node's record with the next incarnation number. */
 export function publish(
   node: LocalNode,
   change: Partial<MemberDescription>,

@@ -1,4 +1,4 @@
-// Creates HTML, and updates the page without losing the focus or the scroll position.
+// Creates HTML, and updates the page without losing focus or the scroll position.
 
 interface Html {
   readonly html: string;

@@ -53,7 +53,7 @@ test('a missing log folder is not treated as an empty log', async t => {
 test('a log folder that was emptied is not treated as an empty log', async t => {
   const path = await writtenLog(t);
   await change(path, db => db.clear());
-  assert.match((await loadError(path)).message, /the first record is missing/);
+  assert.match((await loadError(path)).message, /its metadata is missing/);
 });
 
 test('the checksum of an entry detects a changed character', async t => {
@@ -82,7 +82,7 @@ test('a log from a newer version is not reported as damaged, so that the operato
 test('a missing entry is detected in the middle and at the end', async t => {
   for (const [index, expected] of [
     [2, /entry 2 is missing/],
-    [3, /the last entry is 2 instead of 3/],
+    [3, /it ends at entry 2, but should end at entry 3/],
   ] as const) {
     const path = await writtenLog(t);
     await change(path, db => db.del(`entry/000000000000000${index}`));
@@ -96,7 +96,7 @@ test('a truncated LevelDB log file is detected, although LevelDB opens it', asyn
   assert.ok(file);
   const size = (await readFile(join(path, file))).length;
   await truncate(join(path, file), Math.floor(size / 2));
-  assert.match((await loadError(path)).message, /the first record is missing|the last entry is|damaged/);
+  assert.match((await loadError(path)).message, /its metadata is missing|it ends at entry|damaged/);
 });
 
 test('if there is a file in place of the log folder, the error contains its path', async t => {

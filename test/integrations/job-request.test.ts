@@ -101,8 +101,8 @@ test('a dependency gets the new ID of a resubmitted job, and is dropped with a n
   ] as const)
     assert.deepEqual(remapDependency(text, others), { dependency, dropped });
   const { options, leftOut } = sbatchOptions(request('dependency=afterok:8\ncomment=mine\n'), 7, others);
-  assert.ok(options.includes('--comment=clusteros: recovered job 7; without its dependency afterok:8; mine'));
-  assert.equal(leftOut, 'without its dependency afterok:8');
+  assert.ok(options.includes('--comment=clusteros: recovered job 7; dependency afterok:8 was removed; mine'));
+  assert.equal(leftOut, 'dependency afterok:8 was removed');
 });
 
 test("only a comment with ClusterOS's prefix names a previous job", () => {

@@ -226,7 +226,7 @@ test('a dependency that SLURM rejects is dropped with a note, and a job that SLU
   machine.refusal = rejection('Job dependency problem');
   await machine.offer();
   assert.deepEqual(machine.reported, [
-    { formerId: 5, id: 10_001, user: 'games', name: 'x', note: 'without its dependency afterok:2' },
+    { formerId: 5, id: 10_001, user: 'games', name: 'x', note: 'dependency afterok:2 was removed' },
   ]);
   machine.job(10_050, 'name=y\ndependency=afterok:3\n');
   await setAside(machine.host);

@@ -185,7 +185,7 @@ test('invalid settings are refused with the name of the field', () => {
   for (const [value, text] of [
     [{ users: [{ name: 'Ada' }] }, /^users\.0\.name: invalid name "Ada": use 1 to 32/],
     [{ users: [{ name: '-rf' }] }, /^users\.0\.name: invalid name "-rf": use 1 to 32/],
-    [{ users: [{ uid: 2001 }] }, /^users\.0\.name: is missing$/],
+    [{ users: [{ uid: 2001 }] }, /^users\.0\.name: a value is required$/],
     [{ users: [{ name: 'ada', uid: 7 }] }, /^users\.0\.uid: must be at least 1000/],
     [{ users: [{ name: 'ada', uid: 65_534 }] }, /^users\.0\.uid: must not be .* reserved/],
     [{ users: [{ name: 'ada', shell: 'bash -i' }] }, /^users\.0\.shell: must be a path/],

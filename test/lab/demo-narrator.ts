@@ -8,7 +8,6 @@ const silent: ReadonlySet<string> = new Set([
   'agent.ready',
   'agent.waiting',
   'agent.stopping',
-  'cluster.joined',
   'cluster.raised',
   'member.refuted',
 ]);

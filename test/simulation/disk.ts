@@ -56,7 +56,7 @@ export class VirtualDisk {
     return {
       load: async () => {
         if (this.fault !== undefined || (this.#begun && this.saved === nothingSaved))
-          throw new LogStoreError(`the log is damaged (${this.fault ?? 'the first record is missing'})`);
+          throw new LogStoreError(`the log is damaged (${this.fault ?? 'its metadata is missing'})`);
         return this.saved;
       },
       save: async save => {

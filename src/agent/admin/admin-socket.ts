@@ -36,7 +36,8 @@ export async function clearAdminSocket(path: string): Promise<void> {
 }
 
 /**
- * Listens on the unix socket `path`, which only its owner can open. Call `clearAdminSocket` first. Returns a function that stops the server.
+ * Listens on the unix socket `path`. Only the socket's owner can connect. Call `clearAdminSocket` first. Returns a function that stops the
+ * server.
  * @throws StartError if the agent cannot listen on `path`
  */
 export async function serveAdmin(admin: AdminContext, path: string): Promise<() => void> {

@@ -50,7 +50,7 @@ export function backupFrom(text: string): Backup {
 /**
  * Plans a restore: returns the command and a description of each change.
  * @param bound names of secrets that must match data on the machines, and are therefore never restored
- * @param refused reasons why the settings of some services cannot be restored, keyed by service
+ * @param refused the reason why a service's settings cannot be restored, keyed by service
  */
 export function restoreOf(
   { state: kept }: Backup,

@@ -5,7 +5,7 @@ import { denied } from './refusal.ts';
 export interface Caller {
   /** Name shown in the history, such as `ada@example.com`; empty for ClusterOS itself. */
   readonly name: string;
-  /** The WHO argument for `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot get another role. */
+  /** The WHO argument for `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot be granted a role. */
   readonly grantee: string;
   readonly role: AccessRole;
   /** The caller's account on the cluster machines; empty if it is unknown. */
@@ -20,7 +20,7 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   if (accessRoles.indexOf(role) >= accessRoles.indexOf(needed)) return;
   const fix =
     grantee === ''
-      ? 'use your own computer, or run clusterctl as root on a member'
+      ? 'connect from your own computer, or run clusterctl as root on a member'
       : `ask an administrator to run "clusterctl access grant ${grantee} ${needed}"`;
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }

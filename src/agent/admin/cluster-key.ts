@@ -89,7 +89,7 @@ export const createTicket: Handler<'CreateTicket'> = async (admin, { lifeMs }) =
   return { ticket: `${ticketPrefix}${Buffer.from(secret).toString('base64')}`, untilMs };
 };
 
-/** Decides which nodes get the cluster key in exchange for an old key or a ticket. */
+/** Decides which nodes may exchange an old key or a ticket for the cluster key. */
 export function keyCheckOf(admin: AdminContext): KeyCheck {
   const { agent, keys } = admin;
   return async (node, keyId) => {

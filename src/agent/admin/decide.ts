@@ -25,7 +25,7 @@ export const refusalTexts = {
   'ticket-used':
     'another machine has already used the ticket: create a new ticket with "clusterctl ticket create"',
   'too-many-tickets': 'there are too many valid tickets: wait for some to expire',
-  removed: 'the node was removed from the cluster, and its ID cannot join again',
+  removed: 'the node was removed from the cluster, and cannot rejoin with the same ID',
 } as const;
 
 /** Refusals that leave the outcome unknown, because the next leader may still commit the command. */

@@ -24,7 +24,7 @@ export function watch<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   answer: (agent: Agent) => Reply,
 ): void {
-  // Ages, round-trip times and packet loss change constantly, so a change in these values alone does not trigger an update.
+  // Last-seen times, round-trip times and packet loss change constantly, so a change in these values alone does not trigger an update.
   const ignored = ['rttMs', 'seenMs', 'loss'];
   let last = '';
   follow(call, agent, () => {

@@ -1,5 +1,5 @@
 // Adds events to the cluster history, so that they survive restarts. Only the leader records events, to avoid duplicates. Operator commands
-// are not recorded here: the cluster state adds them itself (election/history.ts).
+// are not recorded here, because they are added to the history when they are applied (election/history.ts).
 import { randomUUID } from 'node:crypto';
 import type { RecordedEvent } from '../../election/command.ts';
 import { recordedEventsMax } from '../../election/limits.ts';

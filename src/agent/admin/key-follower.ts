@@ -58,7 +58,7 @@ export class KeyFollower {
     return this.#options.agent.state.clusterKey?.id;
   }
 
-  /** Checks the key after each relevant change, and retries after `keyRetryMs`. */
+  /** Checks the key after each relevant change, and at least every `keyRetryMs`. */
   async #run(): Promise<never> {
     const { agent, keys } = this.#options;
     const situation = () =>

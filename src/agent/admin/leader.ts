@@ -59,7 +59,7 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
   return showLeader(admin, {});
 };
 
-/** Returns each node's voting role and the reason for it, as this agent sees them. */
+/** Returns this agent's view of each node's voting role and the reason for that role. */
 export const showVoting: Handler<'Voting'> = async ({ agent }) => {
   const { wanted, overrides } = agent.state.voting;
   const nodes = [...agent.voterReasons()].map(([id, why]) => ({

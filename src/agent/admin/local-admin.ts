@@ -18,7 +18,7 @@ export interface LocalAdmin extends HealthSource {
 
 const { service } = v1.AdminService;
 
-/** Sets the fields that a reply omits to their default values, as gRPC does for a client. */
+/** Fills in default values for the fields that a reply omits, as gRPC does for a client. */
 function complete<Reply, Output>(
   method: { responseSerialize(reply: Reply): Buffer; responseDeserialize(bytes: Buffer): Output },
   reply: unknown,

@@ -58,7 +58,7 @@ export function linkTo(agent: Agent, member: string): Link__Output {
   };
 }
 
-/** Changes the tags of a member. Each member stores its own tags. */
+/** Changes a member's tags. Each member stores its own tags. */
 export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remove }) => {
   const { id, address } = memberNamed(admin, member);
   try {

@@ -1,4 +1,4 @@
-// Shows and changes the settings of a service. Validates new settings before they are committed, then waits for the service to apply them.
+// Shows and changes a service's settings. Validates new settings before they are committed, then waits for the service to apply them.
 import type { SettingsReply } from '../../api/gen/clusteros/v1/SettingsReply.ts';
 import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
@@ -15,7 +15,7 @@ export const showSettings: Handler<'ShowSettings'> = async ({ agent }, { service
   return { settings: jsonOf(inForce), ...progressOf(agent, service) };
 };
 
-/** Changes the settings of a service. With `dryRun`, returns the effect without changing the settings. */
+/** Changes a service's settings. With `dryRun`, returns the changes without applying them. */
 export const configure: Handler<'Configure'> = async (
   admin,
   { service, settings, from, dryRun, force },

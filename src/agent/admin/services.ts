@@ -85,7 +85,7 @@ function nearness(
   return { copy: 'behind', behindMs: Math.max(0, newest.atMs - copy.atMs) };
 }
 
-/** Moves the exclusive role of a service to another member, and waits until the service is running there. */
+/** Moves a service's exclusive role to another member, and waits until the service is running there. */
 export const moveService: Handler<'MoveService'> = async (admin, { service, member }) => {
   const { agent } = admin;
   const exclusive = exclusiveOf(agent, service);
@@ -103,7 +103,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   if (target === undefined || !standbys.includes(target))
     throw rejected(
       'no-copy',
-      `${member === '' ? 'no member is' : `${member} is not`} a standby with a current copy of the ${service} ${role} state: run "clusterctl service show ${service}"`,
+      `${member === '' ? 'there is no' : `${member} is not a`} standby with a current copy of the ${service} ${role} state: run "clusterctl service show ${service}"`,
     );
   await decide(admin, { kind: 'move', service, role, node: target, from: token });
   const report = () => {
@@ -119,7 +119,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   );
 };
 
-/** Replaces the key of a service, and waits until all reachable members use the new key. */
+/** Replaces a service's key, and waits until all reachable members use the new key. */
 export const rotateKey: Handler<'RotateKey'> = async (admin, { service, dryRun, noWait }) => {
   const { agent } = admin;
   const { keys, commands } = integrationNamed(agent, service);
@@ -190,7 +190,7 @@ export const callService: Handler<'CallService'> = async (admin, { service, verb
   throw unavailable('nobody-answers', `${problem}: run "clusterctl service show ${service}"`);
 };
 
-/** Recovers a service from the data or a snapshot on one member. */
+/** Recovers a service from one member's data, or from a snapshot on that member. */
 export const recoverService: Handler<'RecoverService'> = async (admin, { service, member, argument }) => {
   const { agent } = admin;
   const { id: node } = memberNamed(admin, member);
@@ -219,7 +219,7 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
   return { operation: opened?.id ?? 0 };
 };
 
-/** Discards the stored state of a service, so that the service starts empty. */
+/** Discards a service's stored state, so that the service starts empty. */
 export const forgetService: Handler<'ForgetService'> = async (admin, { service }) => {
   const { agent } = admin;
   const harm =

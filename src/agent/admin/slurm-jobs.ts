@@ -1,4 +1,4 @@
-// Handles the admin API requests that are only about SLURM jobs.
+// Handles the admin API requests that are specific to SLURM jobs.
 import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts';
 import { service } from '../../integrations/slurm/names.ts';
 import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';

@@ -69,7 +69,7 @@ function textOf({ state, undecided, lastIndex }: RecoveryPlan, id: string): stri
     .sort()
     .join(', ');
   return [
-    `Cluster ${state.clusterName} (${former}) in the log of ${state.nodes[id]?.name ?? id}:`,
+    `Cluster ${state.clusterName} (${former}), according to the log on ${state.nodes[id]?.name ?? id}:`,
     `  Log entries: ${lastIndex} (${undecided} possibly uncommitted). The new cluster will keep all entries.`,
     `  Nodes: this node${names === '' ? '' : `, ${names}`}.`,
     `  Role assignments: ${state.assignments.length}. Running operations: ${running}. Secrets: ${Object.keys(state.secrets).length}.`,

@@ -1,4 +1,4 @@
-// `node-agent wifi`: runs the boot program wifi-setup with the tailnet settings of this node. wifi-setup is a separate process, because a
+// `node-agent wifi`: runs the boot program wifi-setup with this node's tailnet settings. wifi-setup is a separate process, because a
 // WiFi change must complete even if it cuts off the SSH session that started it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

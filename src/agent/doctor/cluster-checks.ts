@@ -62,7 +62,7 @@ export function peersFinding(
       ? note('peers', 'this machine is the only member of its cluster')
       : broken(
           'peers',
-          `no other member found: ${waitingFor}`,
+          `no other members found: ${waitingFor}`,
           'start another machine with the same cluster key and tag',
         );
   const reachable = `${others.length - lost.length} of ${others.length} other members reachable`;

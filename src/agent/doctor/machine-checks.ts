@@ -113,7 +113,7 @@ async function controlServer(host: Host, tailscaled: LocalApi): Promise<URL | nu
   return URL.parse(set ?? '') ?? URL.parse(used?.ControlURL ?? '');
 }
 
-/** Returns the check that fails at this stage; empty if the machine is signed in. */
+/** Returns the name of the check that fails at this stage; empty if the machine is signed in. */
 function failedCheck({ name }: Stage): string {
   if (['no-socket', 'not-answering', 'denied'].includes(name)) return 'tailscaled';
   return ['no-address', 'ready'].includes(name) ? '' : 'login';

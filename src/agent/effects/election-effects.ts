@@ -1,5 +1,5 @@
-// Performs the effects of the election core (Raft) on the log and the network, and notifies membership and the services when the cluster
-// state changes.
+// Performs the log and network effects of the election core (Raft). Notifies the membership core and the services when the cluster state
+// changes.
 import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
 import type { ElectionEffect, Role } from '../../election/messages.ts';
 import { type Configuration, emptyConfiguration } from '../../election/quorum.ts';

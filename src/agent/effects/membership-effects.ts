@@ -1,4 +1,4 @@
-// Performs the effects of the membership core on the network and the saved member table. Forwards changes to the election core, the
+// Performs the membership core's effects, such as sending messages and saving the member table. Forwards changes to the election core, the
 // services and the event log.
 import type { MemberAdvice } from '../../election/messages.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
@@ -127,8 +127,8 @@ export class MembershipEffects implements Performer<MembershipEffect> {
   }
 
   /**
-   * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because its reconcilers
-   * produce those reports and would trigger themselves in a loop.
+   * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because the local reconcilers
+   * produce them and would otherwise trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;

@@ -53,7 +53,7 @@ export class OverviewFeed {
     });
     // If the request fails later, the page keeps the last list of jobs. Without a handler, the rejection would crash the agent.
     asked.catch(() => {});
-    // Show a failure immediately, even while the member with the job list is not responding.
+    // Use the last job list, so that the page shows failures immediately even if the member that provides the list is not responding.
     const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }

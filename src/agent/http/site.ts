@@ -100,7 +100,7 @@ const httpStatuses: Readonly<Record<number, number>> = {
   [status.UNAVAILABLE]: 503,
 };
 
-/** Another site can make its own name resolve to this machine, but it cannot use an IP address, an unqualified name or a ts.net name. */
+/** An attacker can make their own domain resolve to this machine, but cannot use an IP address, an unqualified name or a ts.net name. */
 function isOwnName(host: string): boolean {
   const name = host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
   return isIP(name) !== 0 || /^[\w-]+$/.test(name) || /\.ts\.net$/.test(name);

@@ -1,5 +1,5 @@
-// Issues the node's certificates with a certificate authority that is derived from the cluster key. A TLS 1.3 handshake with such a
-// certificate proves both the peer's node id and its possession of the cluster key.
+// Issues the node's certificates, signed by a certificate authority (CA) that is derived from the cluster key. A TLS 1.3 handshake with
+// such a certificate proves both the peer's node id and its possession of the cluster key.
 import 'reflect-metadata';
 import { createHash, createPublicKey, hkdfSync } from 'node:crypto';
 import {
@@ -38,8 +38,8 @@ async function authorityOf(clusterKey: Uint8Array) {
     privateKey: secret.toCryptoKey(algorithm, true, ['sign']),
     publicKey: open.toCryptoKey(algorithm, true, ['verify']),
   };
-  // The name contains a hash of the public key. For a certificate from another cluster, OpenSSL therefore reports an unknown issuer rather
-  // than an invalid signature.
+  // The name contains a hash of the public key. As a result, OpenSSL reports an unknown issuer rather than an invalid signature for a
+  // certificate from another cluster.
   const spki = open.export({ format: 'der', type: 'spki' });
   const subject = `CN=clusteros ${createHash('sha256').update(spki).digest('hex').slice(0, 16)}`;
   const certificate = await X509CertificateGenerator.createSelfSigned({

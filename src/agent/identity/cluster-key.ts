@@ -4,7 +4,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { exitCode, StartError, usageError } from '../start-error.ts';
 
 export const clusterKeyBytes = 32;
-/** Prefix of a ticket. The rest of the ticket has the format of a cluster key. */
+/** Prefix of a ticket. The rest of the ticket has the same format as a cluster key. */
 export const ticketPrefix = 'ticket:';
 
 export interface KeyFile {

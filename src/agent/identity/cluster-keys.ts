@@ -66,7 +66,7 @@ export class ClusterKeys implements Sealer {
   get isOnTrial(): boolean {
     return this.#trial !== undefined;
   }
-  /** True for a node with a ticket, until the cluster state confirms the key that the node received in exchange. */
+  /** True if this node has a ticket. Stays true until the cluster state confirms the key received in exchange. */
   get hasTicket(): boolean {
     return this.#isTicket;
   }
@@ -74,7 +74,7 @@ export class ClusterKeys implements Sealer {
   get isTicket(): boolean {
     return this.#isTicket && !this.isOnTrial;
   }
-  /** False for a key that an operator has copied to this node, until the cluster state confirms it. */
+  /** False if an operator has copied the key to this node and the cluster state has not confirmed it yet. */
   get isConfirmed(): boolean {
     return !this.isOnTrial && (this.#isConfirmed || this.#cluster.state.clusterKey?.id === this.id);
   }
@@ -111,7 +111,7 @@ export class ClusterKeys implements Sealer {
 
   /**
    * Looks up the key `id` that a connecting peer requested. Returns the key and whether it grants full access, or undefined if this node
-   * does not accept it.
+   * does not accept the key.
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;

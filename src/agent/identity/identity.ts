@@ -34,14 +34,14 @@ function rawPublicKey(publicKey: KeyObject): Buffer {
   return publicKey.export({ format: 'der', type: 'spki' }).subarray(-keyBytes);
 }
 
-/** Returns the node id of a public key: the first 16 bytes of the SHA-256 of its 32 raw bytes, in hex. */
+/** Derives the node id from a raw 32-byte public key. The id is the first 16 bytes of the key's SHA-256 hash, in hex. */
 function idOf(raw: Uint8Array): string {
   return createHash('sha256').update(raw).digest('hex').slice(0, 32);
 }
 
 /**
- * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because an attacker could choose
- * their last bytes.
+ * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because an attacker could choose the
+ * last bytes of such a key.
  */
 export function idIn({ publicKey }: X509Certificate): string {
   return publicKey.asymmetricKeyType === 'ed25519' ? idOf(rawPublicKey(publicKey)) : '';

@@ -1,5 +1,5 @@
-// Reads and writes the cluster key files. The operator's file contains one key. Other tools may read and change this file. The data folder
-// contains all of this node's keys, so that the node can rejoin its cluster after the key has been replaced.
+// Reads and writes the cluster key files. The operator's file contains one key, and other tools may read or change that file. The data
+// folder contains all of this node's keys, so that the node can rejoin its cluster after the key has been replaced.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -18,8 +18,8 @@ const storedShape = z.object({ current: keyShape, former: z.array(keyShape), nex
 export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataDir));
 
 /**
- * Opens the keys of this node. A key or ticket in `path` takes precedence if this node has never used it, because an operator put it there.
- * If `path` contains an old key, for example from a configuration tool, the current key replaces it.
+ * Loads this node's keys. If `path` contains a key or ticket that this node has never used, an operator must have put it there, so it takes
+ * precedence. If `path` contains an old key, for example from a configuration tool, the file is overwritten with the current key.
  * @param onCopy called after an attempt to replace `path`, or when the file is invalid
  * @throws StartError if there is no valid key
  */

@@ -38,7 +38,7 @@ export function sealerFrom(
   };
 }
 
-/** Returns the nonce of a ciphertext as text. The nonce stays the same when a secret is re-encrypted with a new cluster key. */
+/** Returns a ciphertext's nonce as text. The nonce stays the same when a secret is re-encrypted with a new cluster key. */
 export const nonceOf = (sealed: string): string => sealed.slice(0, (nacl.secretbox.nonceLength / 3) * 4);
 
 /**

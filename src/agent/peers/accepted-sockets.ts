@@ -27,7 +27,7 @@ export class AcceptedSockets {
     return [...this.#ids.values()];
   }
 
-  /** Closes the connection from `remote` after `streamCloseMs`, in case the peer does not close it. */
+  /** Closes the connection from `remote` after `streamCloseMs`, unless the peer closes it first. */
   closeSoon(remote: string): void {
     const socket = this.#ids.keys().find(each => `${each.remoteAddress}:${each.remotePort}` === remote);
     setTimeout(() => socket?.destroy(), streamCloseMs).unref();

@@ -104,7 +104,7 @@ export class PeerCalls {
     return this.ask(peer, name, question, serviceCallTimeoutMs);
   }
 
-  /** Returns the token and the generation of the state copy on `peer`. The token is 0 if there is no copy. */
+  /** Returns the token and generation of the state copy on `peer`. The token is 0 if there is no copy. */
   describeCopy(peer: PeerAddress): Promise<DescribeCopyReply__Output> {
     return this.#ask(peer, service.DescribeCopy, {});
   }
@@ -128,7 +128,7 @@ export class PeerCalls {
           resolve(reply);
           return;
         }
-        // The connection may be broken, so discard it, unless an earlier failure already has. The next request reconnects.
+        // The connection may be broken, so discard it if it is still the current one. The next request reconnects.
         if (this.#connections.get(key)?.client === client) this.#end(key);
         // Use `details`, because gRPC prefixes `message` with the status code.
         reject(error && Object.assign(error, { message: error.details }));

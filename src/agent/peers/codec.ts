@@ -72,7 +72,7 @@ export function helloFrame({ record, ...greeting }: Greeting, protocol: number):
   return { hello: { ...greeting, protocol, ...shown } };
 }
 
-/** Encodes a message. The frame field is named after the message kind, in camel case. */
+/** Encodes a message. The frame's field name is the message kind in camel case. */
 export function encodeMessage({ message }: PeerMessage): Frame {
   const { kind, ...fields } = message;
   const encoded = {

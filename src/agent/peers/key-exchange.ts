@@ -28,7 +28,7 @@ export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
 export interface KeyHandlers {
   readonly check: KeyCheck;
-  /** Receives a cluster key that a peer has sent to this node. Rejects if this node does not need the key. */
+  /** Called with a cluster key received from a peer. Rejects if this node does not need the key. */
   readonly onKey: (key: Uint8Array) => Promise<void>;
 }
 

@@ -78,7 +78,7 @@ export class KnownMembers {
     return this.#directory.isRemoved(id);
   }
 
-  /** Returns the signed record of the node `id`, by default of this node; undefined if the node is unknown. */
+  /** Returns the signed record of the node `id` (this node by default); undefined if the node is unknown. */
   signedRecord(id = this.#own): SignedClaim | undefined {
     return this.#directory.record(id)?.signed;
   }
@@ -90,8 +90,8 @@ export class KnownMembers {
 
   /**
    * Returns the device (stable id) of the member `id`; empty if unknown. The newest record wins, because a member gets a new device id when
-   * it logs in to the tailnet again. A record without a device, which a member may send shortly after it boots, does not clear the known
-   * device.
+   * it logs in to the tailnet again. Shortly after booting, a member may send a record without a device. Such a record does not clear the
+   * known device.
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {

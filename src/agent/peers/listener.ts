@@ -98,8 +98,8 @@ export async function listen(address: string, options: ListenOptions): Promise<L
 }
 
 /**
- * Runs the handshake on one connection. Each connection has its own TLS server. This costs about a millisecond, but identifies the
- * connection that failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
+ * Runs the handshake on one connection. Each connection has its own TLS server, which costs about a millisecond but shows which connection
+ * failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
  */
 async function shakeHands(
   socket: Socket,

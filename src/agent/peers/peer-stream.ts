@@ -133,8 +133,8 @@ export class PeerStream {
 }
 
 /**
- * Approximate size of a value in bytes. The exact size is not known yet, because gRPC encodes a frame only after it has sent all earlier
- * frames.
+ * Returns the approximate size of a value in bytes. The exact size is not known yet, because gRPC encodes a frame only after it has sent
+ * all earlier frames.
  */
 function sizeOf(value: unknown): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length;

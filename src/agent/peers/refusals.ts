@@ -61,8 +61,8 @@ export function checkedRefusal(refusal: Refusal, isLaterBoot: (proof: SignedClai
 }
 
 /**
- * Returns what is wrong with a peer's certificate; undefined if a TLS handshake failed for another reason. @param error OpenSSL message or
- * code
+ * Returns what is wrong with a peer's certificate; undefined if the TLS handshake failed for another reason.
+ * @param error OpenSSL message or code
  */
 export function certificateProblem(error: string): Refusal | undefined {
   if (/expired|not.yet.valid/i.test(error))

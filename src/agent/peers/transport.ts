@@ -1,5 +1,5 @@
-// Opens and accepts the streams between this node and its peers (gRPC over mTLS), at most one for each peer. The id of a peer comes from
-// the key in its certificate, never from its messages.
+// Opens and accepts the streams between this node and its peers (gRPC over mTLS), at most one for each peer. A peer's id comes from the key
+// in its certificate, never from its messages.
 import {
   type MethodDefinition,
   Server,
@@ -295,7 +295,7 @@ export class GrpcPeerTransport implements PeerTransport {
 
   #accept(call: ServerDuplexStream<Frame__Output, Frame>): void {
     const timer = setTimeout(
-      () => refuse(call, 'protocol', 'the peer did not send Hello in time'),
+      () => refuse(call, 'protocol', 'the peer did not send a Hello in time'),
       handshakeBusyTimeoutMs,
     );
     call.on('error', () => clearTimeout(timer));
@@ -349,7 +349,7 @@ export class GrpcPeerTransport implements PeerTransport {
     const stream = new PeerStream(side, epoch, this.#unsent);
     const former = this.#streams.get(id);
     if (former && epoch < former.epoch) {
-      // The peer is the outdated boot. If this node dialled, `superseded` would wrongly refer to this node.
+      // The peer is from an earlier boot. If this node dialled, `superseded` would wrongly refer to this node.
       const reason = dialledByUs ? 'protocol' : 'superseded';
       fail(reason, `a later boot of the same node (${former.epoch}) is also running`);
       this.#onEvent({ kind: 'outdated', id, address: listens, epoch });
@@ -367,7 +367,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#onEvent({ kind: 'up', id, address: dialledByUs ? address : listens, epoch });
   }
 
-  /** Makes `stream` the stream to its peer, in place of `former`. */
+  /** Makes `stream` the active stream to its peer, replacing `former`. */
   #adopt(stream: PeerStream, former: PeerStream | undefined): void {
     const { id } = stream.side;
     if (former) {

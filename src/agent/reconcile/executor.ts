@@ -17,7 +17,7 @@ export interface Executor {
 /**
  * @param group one of the `roleGroups` of an integration. To find the code behind `group.pass`, start at {@link slurmIntegration} or
  * {@link k3sIntegration}
- * @param onReports receives all reports of the group after each change
+ * @param onReports receives all of the group's reports after each change
  */
 export function executorOf(
   group: RoleGroup,

@@ -1,6 +1,6 @@
-// The lease for exclusive roles. This node may act in an exclusive role only while the lease is valid. If the role has already moved to
-// another node, that node waits until this lease is guaranteed to have expired, or until this node has released the role. The role lease is
-// based on the election lease (election/lease.ts).
+// The lease for exclusive roles. This node may act in an exclusive role only while the lease is valid. If the role has moved, the new
+// holder waits until this node has released the role or its lease is guaranteed to have expired. The role lease is based on the election
+// lease (election/lease.ts).
 import type { Assignment } from '../../election/cluster-state.ts';
 import type { RoleLeaseView } from '../../integrations/cluster-view.ts';
 import { roleLeaseAloneMs, roleLeaseMs, roleLeaseRenewMs } from '../../integrations/limits.ts';
@@ -11,9 +11,9 @@ export interface RoleLeaseOptions {
   readonly self: string;
   readonly environment: Pick<Environment, 'nowMs' | 'setTimer'>;
   readonly membership: Pick<Membership, 'record'>;
-  /** Called when the lease expires, for each service whose exclusive role this node holds or has just lost. */
+  /** Called when the lease expires, once per service for which this node holds or has just lost the exclusive role. */
   readonly onLapse: (service: string) => void;
-  /** Called periodically while the lease is valid, with the services whose exclusive role this node holds. */
+  /** Called periodically while the lease is valid. `services` lists the services for which this node holds the exclusive role. */
   readonly onRenewed: (services: ReadonlySet<string>) => void;
 }
 
@@ -70,7 +70,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
 
     decided(assignments, isOnlyMember = false) {
       if (isAlone && !isOnlyMember) {
-        // The next renewal must shorten the longer lease that the service received while this node was alone.
+        // The service received a longer lease while this node was the only member. The next renewal must shorten that lease.
         untilMs = Math.min(untilMs, nowMs() + roleLeaseMs);
         renewedAtMs = Number.NEGATIVE_INFINITY;
       }
@@ -81,9 +81,9 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
       for (const { token } of exclusive) knownSinceMs.getOrInsert(token, nowMs());
       const before = held;
       held = new Set(exclusive.filter(({ node }) => node === self).map(({ service }) => service));
-      // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader. Otherwise,
-      // two nodes could run the service, because the new holder waits only one lease period. Count at least one lease period from the start
-      // of this process, because an earlier process on this node may have just renewed the lease.
+      // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader.
+      // Otherwise, two nodes could run the service, because the new holder waits only one lease period. Count at least one lease period
+      // from the start of this process, because an earlier process on this node may have just renewed the lease.
       for (const service of before.symmetricDifference(held))
         watch(service, Math.max(untilMs, startedAtMs + lifeMs()));
     },

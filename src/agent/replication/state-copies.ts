@@ -29,7 +29,7 @@ export interface StateCopiesOptions {
   readonly onProblem: (why: string) => void;
 }
 
-/** A state copy. `atMs` is the time at which the state was read, on the wall clock of the node that holds the role. */
+/** A state copy. `atMs` is the time at which the state was read, according to the role holder's wall clock. */
 export type DatedCopy = CopyName & { readonly atMs: number };
 
 const noCopy: DatedCopy = { token: 0, generation: 0, atMs: 0 };
@@ -81,7 +81,7 @@ export class StateCopies implements Copies {
     return this.#store.content(sha256);
   }
 
-  /** The newest state that this node serves to the standbys; undefined if it does not hold the role or has not read the folder yet. */
+  /** The newest state served to the standbys; undefined if this node does not hold the role or has not read the folder yet. */
   get served(): CopyName | undefined {
     const newest = this.newest();
     return newest?.token === this.#source?.token ? newest : undefined;
@@ -95,7 +95,7 @@ export class StateCopies implements Copies {
   }
 
   /**
-   * Yields the newest manifest for the standby `id`, whose copy is `held`. Waits up to `stateLongPollMs` for a manifest newer than `held`.
+   * Yields the newest manifest for the standby `id`. Waits up to `stateLongPollMs` for a manifest newer than the standby's copy, `held`.
    */
   async *partsFor(id: string, held: CopyName): AsyncGenerator<ManifestPart> {
     const token = this.served?.token ?? held.token;
@@ -131,7 +131,7 @@ export class StateCopies implements Copies {
     cancel();
   }
 
-  /** Starts serving `folder`, after repairing it if a crash interrupted `materialise`. Resolves after the first scan. */
+  /** Starts serving `folder`. If a crash interrupted `materialise`, repairs the folder first. Resolves after the first scan. */
   hold(token: number, folder: string): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;

@@ -30,7 +30,7 @@ export class StateLink {
     return manifestFrom(parts, held);
   }
 
-  /** Fetches the contents of `files` and passes them to `take` to verify. Rejects if the peer no longer has one of the files. */
+  /** Fetches the contents of `files` and passes them to `take` for verification. Rejects if the peer no longer has one of the files. */
   async contents(
     files: readonly StateFile[],
     take: (file: StateFile, content: Uint8Array) => Promise<void>,

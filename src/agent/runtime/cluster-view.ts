@@ -19,7 +19,7 @@ function standingOf(id: string, configuration: Configuration): ViewNode['standin
   return configuration.learners.includes(id) ? 'learner' : 'observer';
 }
 
-/** Returns the name of a member from the cluster state. Falls back to the name in the member's record, then to its id. */
+/** Returns a member's name from the cluster state. Falls back to the name in the member's record, then to its id. */
 export function nameOf(id: string, state: ClusterState, record: MemberRecord | undefined): string {
   return state.nodes[id]?.name ?? record?.name ?? id;
 }

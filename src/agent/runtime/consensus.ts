@@ -57,7 +57,7 @@ export class Consensus {
   get waitingFor(): string {
     return this.state.clusterId === '' ? this.waitingText : '';
   }
-  /** Index of the last entry in the log, and of the last one applied to the cluster state. */
+  /** Indexes of the last log entry and of the last entry applied to the cluster state. */
   get logIndexes(): { readonly last: number; readonly applied: number } {
     return { last: this.#core.raft.lastIndex, applied: this.appliedIndex };
   }
@@ -71,8 +71,8 @@ export class Consensus {
   }
 
   /**
-   * Transfers leadership from this node to a voter (id; empty for the most up-to-date one). Resolves with undefined once this node has
-   * stepped down, or with the reason if the transfer fails.
+   * Transfers leadership from this node to the voter with the id `target`, or to the most up-to-date voter if `target` is empty. Resolves
+   * with undefined once this node has stepped down, or with the reason if the transfer fails.
    */
   async handOver(target: string): Promise<string | undefined> {
     return (await this.#ask(request => ({ kind: 'transfer', request, target }))).refused;

@@ -13,7 +13,7 @@ export type PeerMessage =
   | { readonly layer: 'membership'; readonly message: MembershipMessage }
   | { readonly layer: 'election'; readonly message: ElectionMessage };
 
-/** Why a connection to a peer failed. `refused`: the machine responds, but nothing is listening on the port. */
+/** Why a connection to a peer failed. `refused` means that the machine responds, but nothing is listening on the port. */
 export type UnreachableReason =
   | 'no-answer'
   | 'refused'
@@ -23,7 +23,7 @@ export type UnreachableReason =
   | 'clock'
   /** The tailnet does not allow a peer at this address. */
   | 'device'
-  /** The peer's tailnet device does not match the device named by the peer or its record. */
+  /** The peer's tailnet device does not match the device in its Hello or its record. */
   | 'other-device'
   | 'protocol'
   | 'duplicate'
@@ -92,9 +92,9 @@ export interface PeerTransport {
 }
 
 export interface Environment {
-  /** Monotonic clock, milliseconds from an arbitrary start. */
+  /** Monotonic time, in milliseconds since an arbitrary starting point. */
   nowMs(): number;
-  /** Wall clock, milliseconds since 1970. Use only for display and for deadlines shared with other nodes or users. */
+  /** Wall-clock time, in milliseconds since 1970. Use only for display and for deadlines shared with other nodes or users. */
   wallMs(): number;
   random(): number;
   secretBytes(count: number): Uint8Array;

@@ -10,19 +10,18 @@ export const events = {
   'agent.stalled': ['warn', 'The agent was stalled, for example because the machine is overloaded.'],
   'agent.expelled': ['error', 'This node no longer belongs to the cluster, and its agent is stopping.'],
   'cluster.founded': ['info', 'This node created a new cluster.'],
-  'cluster.joined': ['info', 'This node joined a cluster.'],
-  'cluster.abandoned': ['info', 'This node left its own cluster to join a larger one.'],
+  'cluster.abandoned': ['info', 'This node left its cluster to join another one.'],
   'cluster.recovered': ['warn', 'An operator recreated a lost cluster from one of its nodes.'],
   'cluster.raised': ['info', 'All members support a newer cluster version, which is now in use.'],
   'cluster.conflict': ['error', 'Another cluster with the same key is reachable.'],
-  'identity.conflict': ['error', 'Two machines use the same identity.'],
+  'identity.conflict': ['error', 'Two machines are using the same identity.'],
   'member.alive': ['info', 'A member is reachable.'],
   'member.suspected': ['warn', 'A member is not responding.'],
   'member.degraded': ['warn', 'Most packets to a member are lost or late.'],
   'member.failed': ['warn', 'A member failed.'],
   'members.failed-together': ['error', 'Several members failed at the same time.'],
   'member.left': ['info', "A member's agent was stopped."],
-  'member.refuted': ['warn', 'A suspect member has confirmed that it is alive.'],
+  'member.refuted': ['warn', 'This node was suspected of having failed, and refuted the suspicion.'],
   'member.disbelieved': ['warn', 'This node rejected a member record.'],
   'member.too-old': ['warn', 'A member is running an agent that is too old for the cluster.'],
   'member.log-lost': ['error', 'A member lost log entries that it had acknowledged.'],
@@ -35,11 +34,8 @@ export const events = {
   'leader.elected': ['info', 'A member became the leader.'],
   'leader.lost': ['warn', 'No leader is known.'],
   'voters.changed': ['info', 'The set of voters has changed.'],
-  'disk.problem': [
-    'error',
-    'The disk with the data folder is nearly full or slow, so this node cannot be the leader.',
-  ],
-  'disk.recovered': ['info', 'The disk with the data folder is healthy again.'],
+  'disk.problem': ['error', 'The data disk is slow or nearly full, so this node cannot be the leader.'],
+  'disk.recovered': ['info', 'The data disk is healthy again.'],
   'table.write-failed': ['warn', 'This node could not save the member table and is keeping it in memory.'],
   'ticket.created': ['info', 'An operator created a ticket that lets one machine join.'],
   'approval.changed': ['info', 'An operator changed whether new machines need approval.'],
@@ -61,7 +57,7 @@ export const events = {
   'operation.failed': ['error', 'An operation failed; the message gives the reason.'],
   'job.recovered': ['warn', 'ClusterOS resubmitted a job that SLURM had not saved, and put it on hold.'],
   'job.lost': ['error', 'ClusterOS could not resubmit a job that SLURM had not saved.'],
-  'peer.key-refused': ['error', 'A peer has a different cluster key.'],
+  'peer.key-refused': ['error', 'A peer has a different cluster key, an invalid ticket or a wrong clock.'],
   'peer.turned-away': ['warn', 'This node rejected a connection.'],
   'peer.other-device': ['error', "Another tailnet device is using a member's identity."],
   'access.failed': ['warn', 'Users cannot reach this member over the tailnet; the message gives the reason.'],
@@ -86,7 +82,7 @@ export type EventName = keyof typeof events;
 export const isEventName = (name: string): name is EventName => Object.hasOwn(events, name);
 
 export interface ClusterEvent {
-  /** Wall clock, milliseconds since 1970. */
+  /** Wall-clock time, in milliseconds since 1970. */
   readonly atMs: number;
   readonly event: EventName;
   readonly level: EventLevel;

@@ -40,12 +40,12 @@ export class PeerProblems {
         `${address} rejected this node: ${detail}. To rejoin as a new node, move this node's data folder aside, check that the node has the current cluster key or a ticket, and start the agent`,
       );
     else if (reason === 'superseded') {
-      const message = `${address} reports that ${detail}, but this agent is boot ${options.epoch}: ${cloneFix}`;
+      const message = `${address} reports that ${detail}, but this agent is from boot ${options.epoch}: ${cloneFix}`;
       this.#report('identity.conflict', message);
       onFatal(new IdentityConflict(message));
     } else if (['clock', 'key-refused', 'old-key'].includes(reason)) {
       this.#report('peer.key-refused', `cannot connect to ${address}: ${detail}`, { address });
-      // A wrong clock says nothing about the key. The agent keeps trying, because a time server may correct the clock.
+      // A clock error does not mean that the key is wrong. The agent keeps trying, because a time server may correct the clock.
       if (reason !== 'clock') this.#checkKey(address, found.length, reason === 'old-key' ? detail : '');
     }
   }
@@ -61,15 +61,15 @@ export class PeerProblems {
   }
 
   /**
-   * Reports that two processes use the same identity. The process from the earlier boot stops. With equal epochs, both processes stop,
-   * because neither can be trusted.
+   * Reports that two processes are using the same identity. The process from the earlier boot stops. If the epochs are equal, both
+   * processes stop, because neither can be trusted.
    */
   duplicate(id: string, epoch: number, address: string, yields: boolean): void {
     const { options, nameOf, onFatal } = this.#context;
     const isOwn = id === options.id;
     const message = isOwn
       ? `${address} (boot ${epoch}) uses the same identity as this node (boot ${options.epoch}): ${cloneFix}`
-      : `two agents use the identity of ${nameOf(id)}: the one at ${address} (boot ${epoch}) is running from a cloned or restored disk`;
+      : `two agents are using the identity of ${nameOf(id)}: the one at ${address} (boot ${epoch}) is running from a cloned or restored disk`;
     this.#report('identity.conflict', message, { id, epoch, address }, isOwn ? '' : id);
     if (isOwn && yields) onFatal(new IdentityConflict(message, address));
   }

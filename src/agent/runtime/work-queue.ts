@@ -35,7 +35,7 @@ export class WorkQueue<Input, Effect = unknown> {
   /** Number of inputs that were dropped because the queue was full. */
   dropped = 0;
 
-  /** @param onFatal called after a broken invariant or a failed save; the process must then exit */
+  /** @param onFatal called if an invariant is violated or a save fails; the process must then exit */
   constructor(
     core: Core<Input, Effect>,
     environment: Pick<Environment, 'nowMs' | 'setTimer'>,

@@ -5,7 +5,7 @@ import type { z } from 'zod';
 import { StartError } from '../start-error.ts';
 
 /**
- * Replaces `path` durably: temporary file, fsync, rename, fsync of the folder. Mode 0600.
+ * Replaces `path` durably: writes and syncs a temporary file (mode 0600), renames it, then syncs the folder.
  * @throws StartError if the file cannot be written
  */
 export async function writeDurably(path: string, data: string): Promise<void> {
@@ -16,7 +16,10 @@ export async function writeDurably(path: string, data: string): Promise<void> {
     await folder.sync();
   } catch (error) {
     const { code = (error as Error).message } = error as NodeJS.ErrnoException;
-    const fix = code === 'ENOSPC' ? 'free some space on its disk' : 'check its folder and its disk ("dmesg")';
+    const fix =
+      code === 'ENOSPC'
+        ? 'free some space on its disk'
+        : 'check the folder and look for disk errors in "dmesg"';
     throw new StartError(`cannot write ${path} (${code}): ${fix}, then start the agent again`);
   }
 }

@@ -34,7 +34,8 @@ export function logDiskOf(dataDir: string): LogDisk {
 }
 
 /**
- * Ensures that there is enough space to open the log, deleting the reserve file if necessary. @throws StartError if the disk is still full
+ * Ensures that there is enough space to open the log, deleting the reserve file if necessary.
+ * @throws StartError if the disk is still full
  */
 export async function makeRoom(disk: LogDisk, dataDir: string): Promise<void> {
   if ((await disk.freeBytes()) >= diskNeededBytes) return;

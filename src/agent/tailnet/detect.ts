@@ -1,5 +1,4 @@
-// Decides from the settings and the installed software whether this agent uses a tailnet, and waits for the machine's
-// tailnet address.
+// Determines whether this agent uses a tailnet, based on the settings and the installed software. Waits for the machine's tailnet address.
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';

@@ -1,5 +1,4 @@
-// Watches tailscaled: this machine's address and device, the devices that can be members, and warnings. Also checks the
-// device behind a peer's address.
+// Polls tailscaled for this machine's address and device, potential members, and warnings. Also checks the device behind a peer's address.
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { EnrolmentVerdict } from '../../integrations/tailscale/enrolment.ts';
@@ -53,7 +52,7 @@ export class TailnetWatcher implements PeerGate {
   #isClosed = false;
   #state = unknown;
   #listener: TailnetListener = () => {};
-  /** Time since which at least one connection has always been relayed; undefined if no connection is relayed. */
+  /** Start of the current period with at least one relayed connection; undefined if no connection is relayed. */
   #relayedSinceMs: number | undefined;
   #cancelPoll: () => void = () => {};
 

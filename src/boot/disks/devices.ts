@@ -1,4 +1,4 @@
-// Lists the disks of this machine and everything on them, and finds the disks that hold the running system. Does not open any disk.
+// Lists this machine's disks and everything on them, and finds the disks that hold the running system. Does not open any disk.
 import { z } from 'zod';
 import type { Host } from '../../integrations/host.ts';
 import { BootError } from '../exit.ts';
@@ -8,11 +8,11 @@ const text = z
   .string()
   .nullish()
   .transform(value => value?.trim() ?? '');
-/** The columns of lsblk(8) that the boot programs use. */
+/** The lsblk(8) columns that the boot programs use. */
 const columns = z.object({
   kname: z.string(),
   path: z.string(),
-  /** Disk, part, loop, lvm, crypt, raid1, rom and so on. */
+  /** Device type: disk, part, loop, lvm, crypt, raid1, rom and so on. */
   type: z.string(),
   size: z.coerce.number(),
   ro: z.boolean(),
@@ -29,7 +29,7 @@ const columns = z.object({
 });
 
 export interface Device extends z.infer<typeof columns> {
-  /** Kernel names of the underlying devices: none for a disk, the disk for a partition, several disks for a RAID. */
+  /** Kernel names of the underlying devices: none for a disk, the disk for a partition, several disks for a RAID array. */
   readonly parents: readonly string[];
 }
 

@@ -31,7 +31,7 @@ export const isHostName = (name: string): boolean =>
 
 /**
  * Returns `node-` followed by the last six digits of the first card's MAC address. Wired cards come before WiFi cards.
- * @param otherwise a hexadecimal machine ID to use if the machine has no network card
+ * @param otherwise the hardware hash (`machineIdentity`), used if the machine has no network card
  */
 export function derivedHostName(cards: readonly Card[], otherwise: string): string | undefined {
   const [first] = cards.toSorted((a, b) => Number(a.isWifi) - Number(b.isWifi) || (a.name < b.name ? -1 : 1));

@@ -1,4 +1,4 @@
-// Creates the identity of this machine on its first boot, and detects a disk that comes from another machine. The old identity is moved to
+// Creates this machine's identity on its first boot, and detects a disk that comes from another machine. The old identity is moved to
 // a subfolder on the same file system rather than deleted, so that an operator can restore it.
 import { z } from 'zod';
 import { textOrEmpty } from '../../integrations/file-text.ts';

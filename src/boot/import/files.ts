@@ -38,7 +38,7 @@ const systemFiles =
   /^(\._.*|\.ds_store|\.fseventsd|\.spotlight-v100|\.trash.*|\.temporaryitems|\.documentrevisions-v100|\.apdisk|\.volumeicon\.icns|\.metadata_never_index|system volume information|\$recycle\.bin|recycler|desktop\.ini|thumbs\.db|autorun\.inf|indexervolumeguid|wpsettings\.dat|fsck\d{4}\.rec|lost\+found)$/;
 
 export interface Sorted {
-  /** Maps each file to the names under which it was found. A file with several names is not imported. */
+  /** Maps each file to the names under which it was found. A file that appears under several names is not imported. */
   readonly found: ReadonlyMap<ImportedFile, readonly string[]>;
   readonly leftovers: readonly string[];
   readonly unknown: readonly string[];

@@ -90,7 +90,7 @@ async function newText(host: Host, kind: ImportedFile, path: string): Promise<st
   if (now.trim() === text.trim()) return now;
   return {
     why: `differs from the cluster key that this machine already has (${targets[kind]})`,
-    fix: `delete this file. To move the machine to another cluster, run "clusterctl member remove" in its current cluster, delete ${targets[kind]} and /var/lib/clusteros on the machine, and restart it`,
+    fix: `delete this file. To move the machine to another cluster, run "clusterctl member remove" in its current cluster. Then delete ${targets[kind]} and /var/lib/clusteros on the machine, and reboot`,
   };
 }
 
@@ -122,7 +122,7 @@ async function nodeYamlVerdict(host: Host, text: string): Promise<Problem | unde
 
 async function install(host: Host, path: string, text: string): Promise<void> {
   const folder = dirname(path);
-  // Keep the permissions of an existing folder: the Debian package creates /etc/clusteros with a different mode.
+  // Keep an existing folder's permissions: the Debian package creates /etc/clusteros with a different mode.
   if ((await host.listFolder(folder)).length === 0) await host.ensureFolder(folder, { mode: 0o700 });
   await host.writeFile(path, text, { mode: 0o600 });
 }

@@ -5,7 +5,7 @@ export const mountTimeoutMs = 30_000;
 /** Timeout for `node-agent info`. The command takes half a second, or up to half a minute on a slow board running from a slow USB stick. */
 export const agentTimeoutMs = 60_000;
 /**
- * Maximum amount of free space to overwrite after an import, in bytes. This is twice the size of the standard settings partition and takes
- * 20 s to write on a slow USB stick.
+ * Maximum amount of free space to overwrite after an import, in bytes. This is twice the size of the standard settings partition. Writing
+ * this much data takes 20 s on a slow USB stick.
  */
 export const freeSpaceBytesMax = 64 * 2 ** 20;

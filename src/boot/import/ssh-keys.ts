@@ -11,7 +11,7 @@ const types = [
   'sk-ssh-ed25519@openssh.com',
   'sk-ecdsa-sha2-nistp256@openssh.com',
 ];
-/** Options, type, key, comment. The options are one word, but may contain spaces inside quotes, as in `command="ls -l"`. */
+/** A line consists of options, type, key and comment. The options field may contain spaces only inside quotes, as in `command="ls -l"`. */
 const format = new RegExp(
   `^(?:(?:"(?:\\\\"|\\\\(?!")|[^"\\\\])*"|[^\\s"])+\\s+)?(${types.join('|')})\\s+(\\S+)`,
 );
@@ -49,7 +49,7 @@ export function sshKeysProblem(text: string): Problem | undefined {
   if (wrong < 0) return undefined;
   return {
     why: `has an invalid public key on line ${wrong + 1}`,
-    fix: `write TYPE KEY COMMENT, as in a file that ends in .pub; TYPE is one of ${types.join(', ')}`,
+    fix: `use the format TYPE KEY COMMENT, as in a file that ends in .pub; TYPE is one of ${types.join(', ')}`,
   };
 }
 

@@ -1,4 +1,4 @@
-// Determines what is on a disk before it is erased. Only reads the disk.
+// Determines what is on a disk before it is erased. Never writes to the disk.
 import { type FileHandle, open } from 'node:fs/promises';
 import { z } from 'zod';
 import type { Host } from '../../integrations/host.ts';
@@ -34,7 +34,7 @@ export async function contentOf(host: Host, { path, size }: Device): Promise<Con
     await using disk = await open(path, 'r');
     const { exitCode, stdout } = await host.run('sfdisk', ['--json', path], { timeoutMs: probeTimeoutMs });
     const table = exitCode === 0 ? tableShape.parse(JSON.parse(stdout)).partitiontable : undefined;
-    // sfdisk also reports an empty partition table for a file system without one, such as FAT.
+    // sfdisk also reports an empty partition table if a file system, such as FAT, was created directly on the disk.
     if (table === undefined || table.partitions.length === 0) {
       const signature = await signatureOf(host, path);
       if (signature !== '') return something(signature);
@@ -85,7 +85,7 @@ async function hasBooted(host: Host, path: string, rootBytes: number): Promise<b
   return stdout.trim() !== '';
 }
 
-/** Whether the start and the end of the disk, and samples from the rest, contain only zeros. */
+/** Whether the disk contains only zeros at its start, at its end, and in samples taken in between. */
 async function isBlank(disk: FileHandle, sizeBytes: number): Promise<boolean> {
   const samples = Array.from({ length: blankSamples }, (_, index) =>
     Math.floor((sizeBytes / blankSamples) * index),

@@ -68,12 +68,12 @@ const others = [
 ];
 
 /**
- * Returns filter rules for rsync, which applies the first rule that matches. Paths start at the root of the copied system.
+ * Returns filter rules for rsync, which applies the first rule that matches. Paths are relative to the root of the system being copied.
  * @param dataFolder the agent's data folder
  */
 export function copyFilters(dataFolder: string): readonly string[] {
   return [
-    // Copy the container images, for machines without internet access, but not the state files in the same folder.
+    // Copy the container images, which machines without internet access need. Skip the state files in the same folder.
     '+ /var/lib/rancher/k3s/agent/images/***',
     '+ /var/lib/rancher/k3s/agent/',
     ...[...identities, `${dataFolder}/*`, ...others].map(path => `- ${path}`),

@@ -85,7 +85,7 @@ export class Installation {
       `size=${espMib}MiB, type=${partitionTypes.esp}, name=esp`,
       `type=${partitionTypes.root}, name=${unfinishedName}`,
     ];
-    // Writing a new partition table would not on its own erase all old file system, volume and pool signatures.
+    // Writing a new partition table is not enough to erase all old file system, volume and pool signatures.
     const args = ['--wipe=always', '--wipe-partitions=always', this.#path];
     await this.#journal.must('sfdisk', args, table.join('\n'));
     await this.#appear();

@@ -1,5 +1,5 @@
-// Prints the progress of an installation and keeps a log. The log holds no secrets: programs get only paths and numbers as arguments, and no
-// program prints the content of a file.
+// Prints the progress of an installation and keeps a log. The log holds no secrets: programs get only paths and numbers as arguments, and
+// no program prints the content of a file.
 import type { Host, Outcome } from '../../integrations/host.ts';
 import { BootError } from '../exit.ts';
 import { installCommandTimeoutMs } from './limits.ts';
@@ -34,7 +34,7 @@ export class Journal {
     return outcome;
   }
 
-  /** Runs a program that must succeed. Resolves with its stdout. @throws BootError with the end of the program's output */
+  /** Runs a program that must succeed. Resolves with its stdout. @throws BootError with the last lines of the program's output */
   async must(program: string, args: readonly string[], input?: string): Promise<string> {
     const { exitCode, stdout, stderr } = await this.run(program, args, input);
     if (exitCode === 0) return stdout;

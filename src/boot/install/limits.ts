@@ -22,8 +22,8 @@ export const busyPollMs = 100;
 /** How long to wait for a disk that is busy but has no visible mounts or volumes. A process that was just killed may need a moment to exit. */
 export const busyGraceMs = 3000;
 /**
- * How long to wait for a disk with an interrupted installation. When the installer is killed, the kernel flushes the copied data before
- * unmounting, which can take minutes on a slow disk.
+ * How long to wait for a busy disk after an interrupted installation. When the installer is killed, the kernel flushes the copied data
+ * before unmounting, which can take minutes on a slow disk.
  */
 export const writeBackGraceMs = 300_000;
 /** Interval between progress messages while waiting for a disk. */

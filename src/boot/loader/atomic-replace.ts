@@ -10,7 +10,7 @@ export interface Placing {
   readonly place: string;
   /** Writes the new files to `staging`. If `make` fails, `place` stays unchanged. */
   make(): Promise<void>;
-  /** Flushes the file system of `place` to the disk. */
+  /** Flushes the file system that contains `place` to disk. */
   sync(): Promise<void>;
 }
 

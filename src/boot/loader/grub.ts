@@ -17,7 +17,7 @@ export const partitionTypes = {
 export const efiTargets = { x64: 'x86_64-efi', arm64: 'arm64-efi' } as const;
 
 /**
- * Removable media loader file names. The firmware falls back to these if it has no boot entry for the disk (UEFI 2.10, section
+ * Boot loader file names for removable media. The firmware falls back to these if it has no boot entry for the disk (UEFI 2.10, section
  * 3.5.1.1).
  */
 export const removableLoaders = { x64: 'BOOTX64.EFI', arm64: 'BOOTAA64.EFI' } as const;
@@ -56,7 +56,7 @@ export function grubForBios(disk: string): readonly string[] {
 /** The command that writes grub.cfg. */
 export const grubMenu: readonly string[] = ['update-grub'];
 
-/** Checks the boot loaders of a disk whose root and ESP are mounted under `target`. Returns any problems. */
+/** Checks the boot loaders of a disk whose root file system and ESP are mounted under `target`. Returns any problems. */
 export async function bootProblems(
   host: Host,
   target: string,

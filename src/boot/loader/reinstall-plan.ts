@@ -1,4 +1,4 @@
-// Decides whether to reinstall the boot loaders of the system disk, and with which commands. Has no side effects.
+// Decides whether to reinstall the system disk's boot loaders, and which commands to run. Has no side effects.
 import { above, type Device, systemDisks } from '../disks/devices.ts';
 import { BootError } from '../exit.ts';
 import {

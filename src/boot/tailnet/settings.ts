@@ -1,4 +1,4 @@
-// Reads the settings of tailscale-auth from /etc/clusteros/tailscale.env or from systemd credentials. Error messages never contain values.
+// Reads the tailscale-auth settings from /etc/clusteros/tailscale.env or from systemd credentials. Error messages never contain values.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OAuthClient } from '../../integrations/tailscale/auth-key.ts';
@@ -19,7 +19,7 @@ export interface SignInSettings {
   readonly hostname: string;
   /** Empty to use Tailscale's control server. */
   readonly loginServer: string;
-  /** File that the settings were read from, for messages. */
+  /** File that the settings were read from. Used in messages. */
   readonly source: string;
 }
 
@@ -58,7 +58,7 @@ const names = Object.keys(checks);
 
 /**
  * Parses a settings file and checks the values.
- * @param source the name of the file, for errors
+ * @param source file name to use in error messages
  * @throws BootError with the line, the name and a hint
  */
 export function settingsFrom(text: string, source: string): Map<string, string> {
@@ -101,7 +101,7 @@ export function signInSettings(found: ReadonlyMap<string, string>, source: strin
 /**
  * Reads the settings file, then each credential named after a setting.
  * @param file path from the command line. If undefined, reads the systemd credential tailscale.env or, if there is none, the default file
- * @param credentials $CREDENTIALS_DIRECTORY, where systemd puts the files of LoadCredential=
+ * @param credentials $CREDENTIALS_DIRECTORY, where systemd puts the files loaded with LoadCredential=
  * @throws BootError with a hint, for example if other users can read the file
  */
 export async function readSettings(

@@ -188,7 +188,7 @@ export class SignIn {
     return settings.oauth?.apiUrl ?? apiUrl ?? (settings.loginServer || tailscaleApi);
   }
 
-  /** Creates an auth key through the API. Retries temporary failures, such as a missing network or a busy API. */
+  /** Creates an auth key through the API. Retries temporary failures, such as a network outage or a busy API. */
   async #createKey(client: OAuthClient): Promise<string> {
     const { settings, secrets, say, timeoutMs } = this.#options;
     const { tags, hostname, authKey } = settings;

@@ -49,7 +49,7 @@ export async function waitUntilReady(api: LocalApi, { timeoutMs, onStage }: Wait
   }
 }
 
-/** Returns the pause before the next poll. It grows with the time already waited, so that it makes a long wait at most 10% longer. */
+/** Returns the delay before the next poll. The delay grows with the elapsed time, but adds at most 10% to a long wait. */
 export function pollPauseMs(waitedMs: number): number {
   return Math.min(stagePollMsMax, Math.max(stagePollMs, waitedMs / 10));
 }

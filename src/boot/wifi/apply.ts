@@ -9,14 +9,14 @@ import { type WifiSettings, wifiSettingsFrom } from './settings.ts';
 
 export const wifiSettingsFile = '/etc/clusteros/wifi.env';
 
-/** The machine, and the options of `wifi-setup` that select files and cards. */
+/** The machine to configure, and the `wifi-setup` options that select its files and cards. */
 export interface WifiMachine {
   readonly host: Host;
   readonly say: (line: string) => void;
   /** Path of wifi.env. Settings that are still being tried are in {@link trialFile} instead. */
   readonly settings: string;
   readonly netplanDir: string;
-  /** Folder for temporary files: the input for netplan's check, and a marker for settings not yet applied. */
+  /** Folder for temporary files: the YAML for netplan to check, and a marker for settings that have not been applied yet. */
   readonly runDir: string;
   readonly netplan: string;
   /** Names of the cards to configure; undefined for all WiFi cards. */

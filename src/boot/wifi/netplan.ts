@@ -7,7 +7,7 @@ import { isCutByWpaSupplicant, type WifiNetwork, type WifiSettings } from './set
 
 export const wifiNetplanFile = '60-clusteros-wifi.yaml';
 
-/** Returns the WiFi cards among the network interfaces of a machine. */
+/** Selects the WiFi cards from a machine's network interfaces. */
 export function wifiCards(interfaces: readonly string[]): string[] {
   return interfaces.filter(name => /^wl[a-z0-9]+$/.test(name)).sort();
 }
@@ -40,7 +40,7 @@ export function wifiNetplan(
   return `# Written by wifi-setup, which overwrites changes. Edit /etc/clusteros/wifi.env instead. Wired networks are preferred (route metric ${wiredRouteMetric}).\n${text}`;
 }
 
-/** Derives the pre-shared key, 64 hexadecimal digits, from a passphrase (IEEE 802.11i, H.4; wpa_passphrase(8)). */
+/** Derives the pre-shared key (64 hexadecimal digits) from a passphrase (IEEE 802.11i, H.4; wpa_passphrase(8)). */
 const pskOf = (ssid: string, passphrase: string) =>
   pbkdf2Sync(passphrase, ssid, 4096, 32, 'sha1').toString('hex');
 

@@ -18,7 +18,7 @@ import { wifiSettingsFrom } from './settings.ts';
 export interface WifiTrial {
   /** The new content of wifi.env. */
   readonly text: string;
-  /** Name of the file with the new settings, for errors. */
+  /** Name of the file that contains the new settings. Used in error messages. */
   readonly source: string;
   readonly timeoutMs: number;
   readonly look: () => Promise<Reach>;
@@ -83,7 +83,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   return 'kept the new WiFi settings: the tailnet is reachable';
 }
 
-/** Resolves once the tailnet has been up for a few seconds. @throws BootError with the reason on timeout */
+/** Resolves once the tailnet has been up for a few seconds. @throws BootError on timeout, with the reason */
 async function untilStable(
   machine: WifiMachine,
   { timeoutMs, look, nowMs, stop }: WifiTrial,

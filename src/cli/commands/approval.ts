@@ -15,7 +15,7 @@ const machineNoun: Noun<NewMachine__Output> = {
 export function addApproval(program: Verb): void {
   program
     .verb('approval', 'List the machines that are waiting for approval, or turn approval on or off.', formats)
-    .argument('[MODE]', 'on to require approval for new machines, off to let them join automatically')
+    .argument('[MODE]', '"on" requires approval for new machines; "off" lets them join automatically')
     .run((session, _flags, mode?: string) =>
       approval(session, mode === undefined ? '' : wordFrom('MODE', mode, ['on', 'off'])),
     );

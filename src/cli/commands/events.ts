@@ -1,4 +1,4 @@
-// `clusterctl events`: prints the history of the cluster, or the events of one agent, oldest first.
+// `clusterctl events`: prints the cluster history, or one agent's events, oldest first.
 import type { Event__Output } from '../../api/gen/clusteros/v1/Event.ts';
 import { formats, type Noun, printList, watchPrinter } from '../output.ts';
 import { note } from '../shell.ts';
@@ -7,7 +7,7 @@ import { checkNames } from './members.ts';
 
 const eventNoun: Noun<Event__Output> = {
   columns: [
-    // Print UTC, because the machines of a cluster may be in different time zones.
+    // Print UTC, because a cluster's machines may be in different time zones.
     { title: 'TIME', widthMin: 20, cell: ({ atMs }) => new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z') },
     { title: 'EVENT', widthMin: 18, cell: ({ event }) => event },
     { title: 'MEMBER', widthMin: 8, cell: ({ member }) => member },

@@ -146,7 +146,7 @@ async function isConfirmed(
   return !dryRun;
 }
 
-/** Prints and returns the datastores of all servers that respond, newest first. */
+/** Prints and returns the datastore status of each server that responds, newest first. */
 async function datastores(session: Session): Promise<readonly (Datastore & { readonly member: string })[]> {
   const { shell } = session;
   const { answers } = await askServers<Datastore>(session, 'datastore');

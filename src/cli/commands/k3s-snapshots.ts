@@ -81,7 +81,7 @@ export async function askServers<Answer>(
   readonly isComplete: boolean;
 }> {
   const servers = (await client.members()).members.filter(isServer);
-  if (servers.length === 0) note(shell, 'No member is a Kubernetes server.');
+  if (servers.length === 0) note(shell, 'This cluster has no Kubernetes servers.');
   const silent: string[] = [];
   const asked = servers.map(async ({ name: member, state }) => {
     try {

@@ -91,7 +91,7 @@ async function createKey(shell: Shell, out: string): Promise<void> {
   );
   const copy = `ssh root@NODE 'umask 077; cat > ${defaultPath}' < ${path}`;
   hint(shell, `copy the key to every node over an encrypted connection: ${copy}`);
-  hint(shell, 'never put the key in command arguments, chats, tickets or repositories');
+  hint(shell, 'never put the key in command arguments, chat messages, issue trackers or repositories');
 }
 
 export interface RotateFlags {

@@ -34,7 +34,7 @@ export function addRemove(member: Verb): void {
     .option('--yes', 'do not ask for confirmation', false)
     .option(
       '--rotate',
-      'rotate the cluster key, munge key and k3s server token. By default, only the two keys are rotated, and only if the member is dead or has left',
+      'rotate the cluster key, munge key and k3s server token. By default, only the cluster key and munge key are rotated, and only if the member is dead or has left',
     )
     .option('--no-rotate', 'do not replace any keys')
     .addHelpText('before', examples)
@@ -57,7 +57,7 @@ async function remove(
     ['voter', 'leader'].includes(role) &&
       'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&
-      `Roles of ${name}: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
+      `${name} has these roles: ${services.map(each => `${each.service} ${each.role}`).join(', ')}.`,
     rotates &&
       `The other members will get new keys because ${name} holds the current ones. USB sticks with the old cluster key will stop working. To keep the keys, use --no-rotate.`,
   ]

@@ -39,7 +39,10 @@ export function addMembers(parent: Verb, name: string): void {
       '--state <STATE>',
       `show only members in these states (comma-separated): ${memberStates.join(', ')}`,
     )
-    .option('--role <ROLE>', `comma-separated roles of the members to show: ${memberRoles.join(', ')}`)
+    .option(
+      '--role <ROLE>',
+      `show only members with these roles (comma-separated): ${memberRoles.join(', ')}`,
+    )
     .option('-w, --watch', `print members as they change, ${untilStopped}`, false)
     .run(members);
 }

@@ -145,7 +145,7 @@ function movable(): Argument {
     .argParser(text => wordFrom('SERVICE', text, names));
 }
 
-/** Prints the roles of a service. The exit code is 6 if the exclusive role is not ready. */
+/** Prints a service's roles. Returns exit code 6 if the exclusive role is not ready. */
 async function printService(session: Session, reply: ShowServiceReply__Output): Promise<number> {
   const { service, parts } = reply;
   const value = parts.map(({ report, ...part }) => ({ ...part, ...report }));

@@ -15,7 +15,7 @@ export function addStatus(program: Verb): void {
       'Show the health of the cluster. Exits with code 6 if something needs attention.',
       detailFormats,
     )
-    .option('--short', 'show only two lines, as shown at login', false)
+    .option('--short', 'show only the two-line summary that appears at login', false)
     .run(async (session, { short }) => {
       const health = await askHealth(session.client);
       await (short ? printShort : printChecks)(session, health);

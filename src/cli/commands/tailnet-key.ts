@@ -77,7 +77,7 @@ function addCreate(keys: Verb): void {
     .option('--ttl <DURATION>', 'lifetime of the key', '15m')
     .option(
       '--tags <TAGS>',
-      'tags of the new machine, such as tag:cluster,tag:gpu (default: the tags of the OAuth client)',
+      "tags for the new machine, such as tag:cluster,tag:gpu (default: the OAuth client's tags)",
       '',
     )
     .option('--description <TEXT>', 'description in the Tailscale admin console', 'clusteros new machine')

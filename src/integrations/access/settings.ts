@@ -19,9 +19,7 @@ const entry = z.strictObject({
     )
     // Login names are not case-sensitive, but tags are.
     .transform(value => (value.startsWith('tag:') ? value : value.toLowerCase()))
-    .describe(
-      'The login name of a Tailscale user, `*@DOMAIN` for all users of a domain, or the tag of a device.',
-    ),
+    .describe('A Tailscale login name, `*@DOMAIN` for all users in a domain, or a device tag.'),
   role: z.enum(accessRoles).describe('What the user or device may do.'),
   account: z
     .string()
@@ -48,7 +46,7 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
   if (!data) {
     const why = settingsError(error, ['entries', ...Object.keys(entry.shape)]);
     // Omit the entry's index from the message, because operators never see these indexes.
-    return { refused: why.replace(/^entries\.\d+\.(\w+): /, 'the $1 ') };
+    return { refused: why.replace(/^entries\.\d+\.(\w+): /, '$1: ') };
   }
   const names = data.entries.map(({ who }) => who);
   const twice = names.find((who, at) => names.indexOf(who) !== at);

@@ -11,7 +11,7 @@ export interface Volume {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** The volume with the home folders; undefined if GlusterFS has no such volume on this machine. */
+/** The volume that holds the home folders; undefined if GlusterFS has no such volume on this machine. */
 export async function volumeOn(host: Host): Promise<Volume | undefined> {
   const { exitCode, stdout, stderr } = await run(host, `volume info ${volumeName}`);
   if (exitCode === 0) return volumeFrom(stdout);

@@ -64,7 +64,7 @@ async function presentMount(host: Host): Promise<Present | undefined> {
 
 type Present = { readonly source: string; readonly type: string };
 
-/** The systemd unit. @throws Waiting while no member stores the home folders */
+/** Returns the text of the mount unit. @throws Waiting while no member stores the home folders */
 async function unitText(host: Host, view: ClusterView, storage: string): Promise<string> {
   if (storage !== 'replicated') {
     await need(host, 'mount.nfs', 'nfs-common');
@@ -142,7 +142,7 @@ function isWanted({ source, type }: Present, text: string): boolean {
   return text.replace(/^What=(.+)\/$/m, 'What=$1').includes(`\nWhat=${source.replace(/(.)\/$/, '$1')}\n`);
 }
 
-/** Asks the mounted file system for its size. Fails if the storage is not responding. */
+/** Queries the size of the mounted file system. Fails if the storage is not responding. */
 function statHome(host: Host): Promise<Outcome> {
   // Use the C locale so that the error message is not translated.
   const command = ['LC_ALL=C', 'stat', '--file-system', '--format', '%a %b %S', homeFolder];

@@ -1,7 +1,7 @@
 // Names and paths used by the home integration.
 import type { SecretKey } from '../integration.ts';
 
-/** Seed of the key that signs all members' GlusterFS certificates. An Ed25519 key is 32 bytes long (RFC 8032). */
+/** Seed for the key that signs all members' GlusterFS certificates. An Ed25519 key is 32 bytes long (RFC 8032). */
 export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };
 /** Join steps for the `storage` role, in order. */
 export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume'];

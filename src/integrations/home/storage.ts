@@ -114,13 +114,13 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     'server.root-squash': 'on',
     // How many seconds writes hang when a storage member dies. The default is 42.
     'network.ping-timeout': '10',
-    // Number of seconds between searches for files that are missing from a copy. The default is 600.
+    // Number of seconds between scans for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
     // Disable these caches. With them, members often read stale data from a file that another member has just written.
     'performance.quick-read': 'off',
     'performance.stat-prefetch': 'off',
-    // Allow writes only while two of three copies are available. Otherwise, the same file could be changed on both sides of a network
-    // partition.
+    // Allow writes only while at least two of the three copies are available. Otherwise, the same file could be changed on both sides of a
+    // network partition.
     'cluster.quorum-type': 'auto',
     'auth.allow': nodes
       .map(({ ip }) => ip)
@@ -130,7 +130,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 }
 
 /**
- * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding a replica later interrupts programs
+ * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding one later interrupts programs
  * that use the files. Does not wait for members that are down or failing, but adds their copies later.
  */
 function planVolume(

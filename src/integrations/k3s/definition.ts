@@ -21,7 +21,7 @@ export const k3s: Definition = {
   },
 };
 
-/** Checks the requirements for air-gapped operation. k3s runs without images or a default route until a pod needs them. */
+/** Checks the requirements for air-gapped operation. Missing images or a missing default route go unnoticed until a pod needs them. */
 async function airGapWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
   const warnings: Warning[] = [];
   const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], { timeoutMs });

@@ -26,13 +26,13 @@ export const wordLines = 500;
 export const fatalLines = 10;
 /** Timeout for a single API request. etcd considers requests slow after 100 ms and times them out after a few seconds. */
 export const apiTimeoutMs = 10_000;
-/** Maximum number of old server tokens that a server keeps for restoring snapshots. */
+/** Maximum number of previous tokens that a server keeps for restoring snapshots. */
 export const formerTokensMax = 8;
 /** Timeout for creating the volumes folder. Writes can stall temporarily when a storage member fails. */
 export const volumesTimeoutMs = 15_000;
 /** Join token lifetime, long enough for one k3s startup. The k3s default is one day. */
 export const joinTokenLifeMs = 900_000;
-/** Period during which a repeated request returns the same join token, in case the first response was lost. */
+/** How long a repeated request returns the same join token, in case the first response was lost. */
 export const joinTokenReuseMs = 600_000;
 /** Lease age after which a node is considered stopped. A kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
 export const leaseGoneMs = 60_000;

@@ -40,7 +40,7 @@ export const folders = {
   images: `${data}/agent/images`,
 } as const;
 
-/** Recognises the container image archives that k3s imports from `folders.images` when it starts (docs.k3s.io, airgap). */
+/** True for a container image archive that k3s imports from `folders.images` at startup (docs.k3s.io, airgap). */
 export const isImageArchive = (name: string): boolean =>
   /\.(tar(\.(gz|zst|lz4|bz2))?|tgz|tzst|tbz)$/.test(name);
 
@@ -57,7 +57,7 @@ export const files = {
   keptToken: `${data}/server/token`,
   tombstone: `${data}/server/db/etcd/tombstone`,
   authority: `${data}/server/tls/server-ca.crt`,
-  /** The StorageClass on the shared home folders. k3s applies all files in this folder (docs.k3s.io, installation/packaged-components). */
+  /** The StorageClass for the shared home folders. k3s applies all files in this folder (docs.k3s.io, installation/packaged-components). */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
   /** The provisioner bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,

@@ -124,7 +124,7 @@ export class NodeRoles implements RoleGroup {
   }
 }
 
-/** Evidence for the leader, the version of the settings that k3s uses, and any non-fatal problems. */
+/** Returns evidence for the leader, the settings version that k3s is running with, and any non-fatal problems. */
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
   // Once the leader has recorded the certificate authority, no server will create a new cluster, so the CA files must survive a power cut.
   const problem = view.secret(caSecret) ? '' : await syncFiles(host);

@@ -15,11 +15,11 @@ export const evidence = {
   ca: (hash: string) => `ca=${hash}`,
   /** The server's datastore is encrypted with this version of the server token. */
   token: (id: string) => `token=${id}`,
-  /** A server can carry out this recovery operation. Until the leader has this evidence, no other server loses its role. */
+  /** A server can carry out this recovery operation. The other servers keep their roles until the leader has this evidence. */
   able: (operation: number) => `able=${operation}`,
   /** A server has completed this recovery operation. */
   restored: (operation: number) => `restored=${operation}`,
-  // The coordinator reports the following evidence, each with the token of the role assignment that it refers to.
+  // The coordinator reports the following evidence, each with the token of the relevant role assignment.
   drained: (token: number) => `drained=${token}`,
   gone: (token: number) => `gone=${token}`,
   /** A server that has never joined has been unreachable for a long time. */

@@ -9,7 +9,7 @@ export interface Version {
   readonly patch: number;
 }
 
-/** The k3s version of a member; undefined when it is unknown. */
+/** A member's k3s version; undefined when it is unknown. */
 export function versionOf({
   capabilities,
 }: {

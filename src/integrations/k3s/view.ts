@@ -22,7 +22,7 @@ export function holdersOf(view: ClusterView, role: string): readonly Holder[] {
 
 export const coordinatorOf = (view: ClusterView) => holdersOf(view, roles.coordinator)[0];
 
-/** The assignment of a role to this node. */
+/** This node's assignment for `role`, if any. */
 export const ownRole = (view: ClusterView, role: string) =>
   holdersOf(view, role).find(({ node }) => node === view.self.id);
 
@@ -33,7 +33,7 @@ export const isHere = ({ state }: ViewNode) => state === 'alive' || state === 'd
 /** True for a member that is dead or has left, but not for a suspect member. */
 export const isAway = ({ state }: ViewNode) => state === 'dead' || state === 'left';
 
-/** True for a reachable server that reports that it has joined. */
+/** True if the server is reachable and reports that it has joined. */
 export const isServing = ({ member, report }: Holder) => isHere(member) && hasJoined(report);
 
 const byId = (a: ViewNode, b: ViewNode) => (a.id < b.id ? -1 : 1);

@@ -19,7 +19,7 @@ export async function slurmCapabilities(host: Host): Promise<string[]> {
   return found;
 }
 
-/** slurmd 22.05 needs systemd and cgroup v2 to limit jobs, and does not start when one of these cgroup controllers is missing. */
+/** slurmd 22.05 needs systemd and cgroup v2 to limit jobs, and does not start if any of these cgroup controllers is missing. */
 async function canConfine(host: Host): Promise<boolean> {
   const controllers = (await textOrEmpty(host, '/sys/fs/cgroup/cgroup.controllers')).trim().split(' ');
   return (await hasSystemd(host)) && ['cpuset', 'cpu', 'memory'].every(each => controllers.includes(each));

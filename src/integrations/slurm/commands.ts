@@ -4,7 +4,7 @@ import { errorFrom } from './errors.ts';
 import { slurmQueryTimeoutMs } from './limits.ts';
 
 /**
- * Resolves with the output of a program. `what` describes the action in error messages.
+ * Runs a program and resolves with its output. `what` describes the action in error messages.
  * @param ignored matches error messages that can be ignored
  * @throws ServiceError when the program fails with another error
  */

@@ -67,12 +67,12 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   },
 ];
 
-/** Builds the error from `words`, a program's error message. `what` describes the action that failed. */
+/** Converts a program's error message, `words`, to a ServiceError. `what` describes the action that failed. */
 export function errorFrom(what: string, words: string): ServiceError {
   const message = oneLine(words) || 'no error message';
   const { code, fix } = reasons.find(({ pattern }) => pattern.test(words)) ?? { code: 'unexpected' };
   const detail = fix === undefined ? message : `${fix} (${message})`;
-  // SLURM's commands have already retried for several seconds when they report that they cannot reach slurmctld.
+  // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds.
   return new ServiceError(
     code,
     isPermanent(code),

@@ -18,7 +18,7 @@ export const stopDaemonTimeoutMs = 5000;
 export const logTailLines = 5;
 /** Polling interval while waiting for a daemon or unit to start or stop. */
 export const stopPollMs = 50;
-/** How long slurmctld may take to list a node after its slurmd has started. This normally takes 20 ms. A node that is still missing after this time has been deleted from slurmctld. */
+/** How long slurmctld may take to list a node after its slurmd has started. This normally takes 20 ms. If the node is still missing after this time, it must have been deleted from slurmctld. */
 export const registrationTimeoutMs = 5000;
 /** Polling interval while waiting for slurmd to register. */
 export const registrationPollMs = 250;
@@ -26,7 +26,7 @@ export const registrationPollMs = 250;
 export const memoryReserveShare = 0.05;
 /** Minimum memory that a worker reserves for the operating system and the agent, in MiB. */
 export const memoryReserveMib = 512;
-/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. Differences caused by a kernel update are below this threshold. */
+/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. A kernel update changes the value by less than this. */
 export const memoryToleranceShare = 1 / 16;
 /** Default memory per CPU for a job, in MiB. The default is lowered if any worker has less memory per CPU. */
 export const memoryPerCpuMibDefault = 1024;
@@ -42,11 +42,11 @@ export const extraLinesMax = 64;
 export const extraLineLengthMax = 500;
 /** Default number of months to keep accounting records. This is enough for a complete report on the previous year. */
 export const accountingMonthsDefault = 24;
-/** Maximum number of months to keep accounting records: ten years. The database must stay small enough to move with the controller role. */
+/** Maximum number of months to keep accounting records (ten years). The database must stay small enough to move with the controller role. */
 export const accountingMonthsMax = 120;
 /** Timeout for creating an empty MariaDB database (measured: 0.3 s). MariaDB writes 126 MB, so a slow disk needs more time. */
 export const databaseMakeTimeoutMs = 60_000;
-/** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but longer if MariaDB has to replay its log after a crash. */
+/** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but can take longer if MariaDB has to replay its log after a crash. */
 export const databaseAnswerTimeoutMs = 30_000;
 /** Timeout for dumping or loading all accounting records. The records may take up a gigabyte, and the disk may be slow. */
 export const databaseCopyTimeoutMs = 600_000;
@@ -70,11 +70,11 @@ export const gpusPerMachineMax = 64;
 export const takeOverTimeoutMs = 20_000;
 /** Maximum number of nodes that can be the SLURM controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */
 export const controllersMax = 3;
-/** How many months a slurmd release may lag behind the slurmctld release. SLURM accepts the previous two releases, or three since 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
+/** How many months a slurmd release may lag behind the slurmctld release. SLURM accepts the two previous releases, or the previous three starting with 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
 /** Delay after slurmctld starts before nodes with running jobs re-register. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = 30_000;
-/** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register, and a job must not start in the same second that its node registers. */
+/** How long job scheduling is paused after a crash or failover. slurmctld asks the nodes to register within three seconds of starting. A job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
 /** How long the controller waits for the workers to switch to a new munge key before it starts slurmctld again. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */
 export const workerKeyTimeoutMs = 10_000;
@@ -104,7 +104,7 @@ export const slurmNodesMax = 1024;
 export const jobIdMax = 67_043_328;
 /** Number of job IDs to skip after the largest known ID when slurmctld starts. The gap prevents ID reuse, because srun jobs and array tasks use IDs without creating a job folder. slurmctld may assign 2000 IDs a second, and saves its state every 5 s. */
 export const jobIdGap = 10_000;
-/** Maximum number of recorded job submissions. This is enough for 200 submissions a second during the 5 s between slurmctld's saves. Each record is a small file in the state folder. */
+/** Maximum number of recorded job submissions. slurmctld saves its state every 5 s, so this is enough for 200 submissions a second. Each record is a small file in the state folder. */
 export const requestsMax = 1024;
 /** Timeout for sbatch when it resubmits a lost job. sbatch may retry for several seconds. If the script contains "#SBATCH --wait", sbatch blocks until the job ends, and a held job never ends. */
 export const offerTimeoutMs = 10_000;

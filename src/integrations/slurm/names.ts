@@ -62,7 +62,7 @@ export const folders = {
   requests: '/var/lib/slurm/slurmctld/requests',
   /** Jobs that slurmctld had acknowledged but not saved. They are in the state folder, so standby nodes copy them too. */
   unrecorded: '/var/lib/slurm/slurmctld/unrecorded',
-  /** Script and environment of the job that is being resubmitted. The folder is in memory, and only the job's user can read the files. */
+  /** Script and environment of the job being resubmitted. The folder is in memory, and only the job's user can read the files. */
   offer: '/run/clusteros-offer',
 } as const;
 

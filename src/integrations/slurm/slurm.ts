@@ -83,8 +83,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       const assignment = controllerAssignment(view);
       if (assignment?.node !== view.self.id) return;
       if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld may keep running while the agent restarts. slurmctld is stopped when the process
-        // named in the lease exits, so use PID 1, which always exists.
+        // No other node can have the role, so slurmctld may keep running while the agent restarts. The supervisor stops slurmctld when the
+        // process named in the lease exits, so use PID 1, which always exists.
         await lease.renew(host, () => view.roleLease.leftMs(), 1);
         return;
       }
@@ -263,19 +263,19 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
   return [{ service, role: 'worker', token: 0, state: 'absent', step: '', reason: '', detail }];
 }
 
-/** Adds the version of the settings that slurmctld uses, or why slurmctld rejected the latest settings. */
+/** Adds the settings version that slurmctld is using, or the reason why it rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
   const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl service configure slurm"`;
   return { ...report, detail };
 }
 
-/** Adds the munge key that a ready role uses. The pass has just checked the role, so this is the key that was current when it began. */
+/** Adds the munge key's ID to a ready role's report. The role uses the key that was current when the pass began. */
 function withKey({ secretId }: ClusterView, report: ServiceReport): ServiceReport {
   return { ...report, keyId: secretId(mungeKey.name) };
 }
 
-/** Adds a note to the report of a ready worker that cannot limit jobs to the memory that they requested. */
+/** Adds a note to a ready worker's report if the worker cannot enforce job memory limits. */
 function withConfinement(view: ClusterView, report: ServiceReport): ServiceReport {
   if (report.state !== 'ready' || report.detail !== '' || confines(view)) return report;
   const detail =
@@ -283,7 +283,7 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
   return { ...report, detail };
 }
 
-/** Describes the jobs that are still running on a worker that an operator is draining. */
+/** Describes the jobs still running on a draining worker. */
 async function jobsLeft(host: Host, { self }: ClusterView): Promise<Partial<ServiceReport>> {
   const jobs = await jobsOn(host, self.name);
   if (jobs.length === 0) return { state: 'drained' };

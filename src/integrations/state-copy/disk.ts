@@ -77,7 +77,7 @@ export const realDisk = {
   /** Recursively changes a folder's ownership to `user` and that user's group. */
   own: (folder: string, user: string) =>
     run('chown', ['--recursive', '--no-dereference', `${user}:`, folder]),
-  /** Syncs the contents of files and the names in folders, so that they survive a power cut. All paths must be on the same disk. */
+  /** Syncs file contents and folder entries, so that they survive a power cut. All paths must be on the same disk. */
   async sync([first = '', ...others]: readonly string[]): Promise<void> {
     await run('sync', others.length >= syncEachMax ? ['--file-system', first] : [first, ...others]);
   },

@@ -1,4 +1,4 @@
-// The manifest of a state copy: path, size, permissions and content hash of each file.
+// A state copy's manifest lists each file's path, size, permissions and content hash.
 import { copyBytesMax, copyFileBytesMax, copyFilesMax, copyPathBytesMax } from '../limits.ts';
 import { inPieces } from './time-slices.ts';
 
@@ -20,7 +20,7 @@ export interface CopyName {
 }
 
 export interface Manifest extends CopyName {
-  /** Time at which the holder read the folder, according to the holder's wall clock. Only for display. */
+  /** Time at which the holder read the folder, according to the holder's wall clock. Used only for display. */
   readonly atMs: number;
   /** Files, keyed by path. */
   readonly files: ReadonlyMap<string, StateFile>;
@@ -34,17 +34,20 @@ export function isNewer(a: CopyName, b: CopyName | undefined): boolean {
 /** Rejects with an error if the manifest is too large, or if a file could end up outside the state folder. */
 export async function checkManifest({ token, generation, files }: Manifest): Promise<void> {
   if (!isCount(token) || !isCount(generation))
-    throw new Error(`invalid token or generation: ${token}, ${generation}`);
+    throw new Error(`the state copy has an invalid token (${token}) or generation (${generation})`);
   if (files.size > copyFilesMax)
-    throw new Error(`too many files: ${files.size} (the limit is ${copyFilesMax})`);
+    throw new Error(`the state copy has too many files: ${files.size} (the limit is ${copyFilesMax})`);
   let total = 0;
   await inPieces(files.values(), ({ path, bytes, mode, sha256 }) => {
     const isValid = isCount(bytes, copyFileBytesMax) && isCount(mode, 0o777) && /^[0-9a-f]{64}$/.test(sha256);
     if (!isSafePath(path) || !isValid)
-      throw new Error(`invalid file ${JSON.stringify({ path: path.slice(0, 100), bytes, mode, sha256 })}`);
+      throw new Error(
+        `invalid file in the state copy: ${JSON.stringify({ path: path.slice(0, 100), bytes, mode, sha256 })}`,
+      );
     total += bytes;
   });
-  if (total > copyBytesMax) throw new Error(`too large: ${total} bytes (the limit is ${copyBytesMax})`);
+  if (total > copyBytesMax)
+    throw new Error(`the state copy is too large: ${total} bytes (the limit is ${copyBytesMax})`);
 }
 
 function isCount(value: number, max = Number.MAX_SAFE_INTEGER): boolean {

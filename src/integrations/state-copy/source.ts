@@ -78,7 +78,7 @@ export class StateSource {
       const startedMs = performance.now();
       const former = changes;
       changes = await disk.changesIn(folder).catch(() => '');
-      // Read the folder once more after a change, because new files may have been incomplete, or missing from a new subfolder.
+      // Read the folder once more after a change, because new files may have been incomplete or not yet created in a new subfolder.
       if (changes !== former || isRecent || idleMs >= stateScanMs) {
         isRecent = (await this.#publish()) || changes !== former;
         idleMs = 0;
@@ -130,7 +130,7 @@ export class StateSource {
     return files;
   }
 
-  /** Missing top-level files that existed before, or whose previous version exists. */
+  /** Top-level files that are missing, although they existed before or their previous version still exists. */
   #missingIn(files: Files): readonly string[] {
     const { store, rules } = this.#options;
     const former = [...files.keys()].filter(path => path.endsWith(rules.formerSuffix));

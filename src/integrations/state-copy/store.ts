@@ -68,7 +68,7 @@ export class CopyStore {
     return [...new Map(lacking.map(file => [file.sha256, file])).values()];
   }
 
-  /** Stores the content of a file for a later `commit`. @throws Error if the hash does not match */
+  /** Stores a file's content for a later `commit`. @throws Error if the hash does not match */
   async put(sha256: string, content: Uint8Array): Promise<void> {
     if ((await sha256Of(content)) !== sha256)
       throw new Error(`the content does not match its hash ${sha256}`);
@@ -82,7 +82,7 @@ export class CopyStore {
   }
 
   /**
-   * Makes `manifest` the current copy. Once this resolves, the copy survives a power cut. The contents of the previous copy stay until the
+   * Makes `manifest` the current copy. Once this resolves, the copy survives a power cut. The previous copy's contents are kept until the
    * next commit, because a standby may still be fetching them.
    * @throws Error if the manifest is invalid or not newer, if content is missing, or if the disk fails. After an error, the old copy
    * remains
@@ -126,7 +126,7 @@ export class CopyStore {
   async materialise(target: string, owner: string | undefined): Promise<Manifest> {
     return this.#change(async () => {
       const manifest = this.#manifest;
-      if (!manifest) throw new Error(`there is no copy${this.#damage ? `: ${this.#damage}` : ''}`);
+      if (!manifest) throw new Error(`this node has no state copy${this.#damage ? `: ${this.#damage}` : ''}`);
       const content = async (sha256: string) => {
         const found = await this.content(sha256);
         if (!found) throw new Error(`the copy in ${this.#folder} is damaged`);
@@ -146,7 +146,7 @@ export class CopyStore {
   /** Runs one change at a time. */
   #change<Result>(act: () => Promise<Result>): Promise<Result> {
     return this.#mutex.run(async () => {
-      if (this.#isClosed) throw new Error('the store is closed');
+      if (this.#isClosed) throw new Error('the state copy store is closed');
       if (this.#isBroken) await this.#reopen();
       return act();
     });

@@ -1,4 +1,4 @@
-// Creates an auth key for one machine with Tailscale's API: exchanges the credentials of an OAuth client for an access token (RFC 6749,
+// Uses Tailscale's API to create an auth key for one machine: exchanges an OAuth client's credentials for an access token (RFC 6749,
 // 4.4), and uses the token to create the key. Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another
 // server.
 // Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error texts from Tailscale's issue tracker.

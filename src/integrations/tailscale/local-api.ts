@@ -1,4 +1,4 @@
-// Client for tailscaled's LocalAPI: HTTP over a unix socket. The fake in test/integrations/tailscale/fake-tailscaled.ts and a real
+// Client for tailscaled's LocalAPI: HTTP over a Unix socket. The fake in test/integrations/tailscale/fake-tailscaled.ts and a real
 // tailscaled both pass test/contract/local-api.suite.ts.
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';

@@ -21,7 +21,7 @@ const peer = z.object({
   HostName: text,
   /** Ends in a dot; empty if MagicDNS is disabled. */
   DNSName: text,
-  /** IPv4 before IPv6. */
+  /** IPv4 addresses come first. */
   TailscaleIPs: list.transform(ips => ips.sort((a, b) => Number(a.includes(':')) - Number(b.includes(':')))),
   Tags: list,
   /** Whether the device is connected to the control server. This does not mean that the device can be reached. */
@@ -30,13 +30,13 @@ const peer = z.object({
   CurAddr: text,
   /** DERP region that relays the device's traffic if there is no direct path. */
   Relay: text,
-  /** Relay inside the tailnet. */
+  /** Peer relay (a node in the tailnet) that carries the device's traffic; empty if there is none. */
   PeerRelay: text,
   /** Whether packets were sent to the device in the last few minutes. */
   Active: flag,
   /** Whether the device's key has expired. Such a device cannot be reached. */
   Expired: flag,
-  /** RFC 3339; absent for a key that does not expire. */
+  /** RFC 3339 timestamp; empty if the key does not expire. */
   KeyExpiry: text,
   /** Whether the device belongs to another tailnet and is listed only because this node is shared with its user. */
   ShareeNode: flag,
@@ -69,8 +69,8 @@ export const statusShape = z.object({
 export type Status = z.infer<typeof statusShape>;
 
 /**
- * Returns the devices that can be members, sorted by stable ID. Other devices, such as phones and laptops, never appear.
- * @param tag tag of the cluster's devices, such as `tag:cluster`
+ * Returns the devices that can be members, sorted by stable ID. Other devices, such as phones and laptops, are excluded.
+ * @param tag the tag that identifies the cluster's devices, such as `tag:cluster`
  */
 export function membersIn({ Peer }: Status, tag: string): readonly Device[] {
   return Peer.filter(({ Tags, ShareeNode }) => !ShareeNode && Tags.includes(tag)).sort((a, b) =>

@@ -11,14 +11,14 @@ export interface Stage {
     | 'needs-approval'
     | 'stopped'
     | 'no-address'
-    /** On the tailnet, but without the cluster's tag, so the members do not recognise this machine. */
+    /** This machine is on the tailnet but lacks the cluster's tag, so the members do not recognise it. */
     | 'untagged'
     | 'ready';
   /** One-line description of the stage. */
   readonly text: string;
   /** One-line fix; empty if no action is needed. */
   readonly fix: string;
-  /** Tailnet addresses that are on an interface of this machine, IPv4 first; empty unless ready. */
+  /** Tailnet addresses assigned to this machine's interfaces, IPv4 first. Empty unless the stage is `ready`. */
   readonly addresses: readonly string[];
 }
 
@@ -53,7 +53,7 @@ const stagesBefore: Readonly<
 };
 
 /**
- * @param bound the addresses in `status` that are on an interface of this machine
+ * @param bound the addresses in `status` that are assigned to this machine's interfaces
  * @param tag the tag that the machine must have; undefined if it needs none
  */
 export function stageOf(

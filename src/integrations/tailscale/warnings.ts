@@ -1,4 +1,4 @@
-// Current and upcoming tailnet problems on this node, each with its fix. Pure.
+// Lists current and upcoming tailnet problems on this node, each with its fix. Pure.
 import type { EnrolmentVerdict } from './enrolment.ts';
 import { keyExpiryErrorDays, keyExpiryNoticeDays, keyExpiryWarningDays, peersNamedMax } from './limits.ts';
 import { type Device, membersIn, nameOf, type Status } from './schemas.ts';
@@ -26,7 +26,7 @@ export interface WarningInputs {
   readonly status: Status;
   /** Tag that members must have. */
   readonly tag: string;
-  /** Milliseconds since 1970. */
+  /** Current time, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   readonly enrolment: EnrolmentVerdict;
 }
@@ -102,7 +102,7 @@ function keyWarnings(self: Device, nowMs: number): TailnetWarning[] {
       severity:
         leftDays <= keyExpiryErrorDays ? 'error' : leftDays <= keyExpiryWarningDays ? 'warning' : 'notice',
       text: `the tailnet key for ${nameOf(self)} expires on ${self.KeyExpiry.slice(0, 10)}`,
-      fix: 'give the node a tag with "tailscale-auth" (keys of tagged nodes do not expire), or disable key expiry in the admin console before that date',
+      fix: 'give the node a tag with "tailscale-auth --renew" (keys of tagged nodes do not expire), or disable key expiry in the admin console before that date',
     },
   ];
 }

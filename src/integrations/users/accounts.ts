@@ -7,7 +7,7 @@ import { messageOf } from '../service-error.ts';
 import { accountTimeoutMs, processEndMs } from './limits.ts';
 import type { User, UserSettings } from './settings.ts';
 
-/** Names of the groups with the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
+/** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
 export async function systemGroups(host: Host): Promise<readonly string[]> {
   return (await linesOf(host, '/etc/group'))
     .filter(([, , gid]) => Number(gid) < 100)
@@ -34,7 +34,7 @@ async function idsOf(
   return new Map(entries.map(([name = '', , id]) => [name, Number(id)]));
 }
 
-/** The users whose account on this machine has the ID from the settings. */
+/** The users whose UID on this machine matches the settings. */
 export async function withTheirId(host: Host, users: readonly User[]): Promise<readonly User[]> {
   const ids = await idsOf(host, 'passwd', users);
   return users.filter(({ name, uid }) => ids.get(name) === uid);

@@ -1,5 +1,5 @@
-// Creates missing home folders, with the files from /etc/skel. Only child processes access the folders, because an unresponsive file server
-// would block an agent thread forever.
+// Creates missing home folders and populates them from /etc/skel. Only child processes access the folders, because an unresponsive file
+// server would block an agent thread forever.
 import type { Host } from '../host.ts';
 import { accountTimeoutMs } from './limits.ts';
 import type { User } from './settings.ts';

@@ -1,6 +1,6 @@
 // Limits for the users integration, with units and rationale.
 
-/** Maximum number of cluster-wide users that ClusterOS creates. Larger sites use a directory such as LDAP. */
+/** Maximum number of cluster-wide users that ClusterOS creates. Larger sites use a directory service such as LDAP. */
 export const usersMax = 256;
 /** Lowest UID and GID that ClusterOS assigns. Debian's user IDs start at 1000, and systemd's at 60001. */
 export const firstSharedId = 20_000;

@@ -42,7 +42,7 @@ const user = z
       .array(sshKey)
       .max(sshKeysMax)
       .default([])
-      .describe('Public SSH keys as in authorized_keys, without options.'),
+      .describe('Public SSH keys in authorized_keys format, without options.'),
   })
   .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
 const group = z.strictObject({
@@ -58,7 +58,7 @@ export const shape = z.strictObject({
     .max(userNumberMax)
     .default(0)
     .describe(
-      'Highest ID that has ever been used. ClusterOS updates this value. IDs are never reused, because the files of a removed user still carry that ID.',
+      'Highest ID that has ever been used. ClusterOS updates this value. IDs are never reused, because files keep their owner ID after the user is removed.',
     ),
 });
 

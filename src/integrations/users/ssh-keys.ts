@@ -7,11 +7,11 @@ import type { User } from './settings.ts';
 
 const folder = '/etc/ssh/clusteros';
 const configFolder = '/etc/ssh/sshd_config.d';
-/** sshd uses the first value of a setting (sshd_config(5)), and Debian's sshd_config includes this folder first. */
+/** sshd uses the first value it finds for a setting (sshd_config(5)), and Debian's sshd_config includes this folder first. */
 const configFile = `${configFolder}/50-clusteros-users.conf`;
 
 /**
- * Installs the keys of these users, and deletes the keys of all others. Does nothing without sshd. Resolves with one message for each
+ * Installs these users' keys and deletes all others. Does nothing without sshd. Resolves with one message for each
  * problem.
  */
 export async function matchSshKeys(host: Host, users: readonly User[]): Promise<readonly string[]> {
@@ -44,7 +44,7 @@ async function keyFiles(host: Host): Promise<string | undefined> {
   return exitCode === 0 ? (/^authorizedkeysfile (.*)$/m.exec(stdout)?.[1] ?? '') : undefined;
 }
 
-/** Deletes the keys and the sshd setting for them. */
+/** Deletes the keys and the sshd setting that points to them. */
 export async function removeSshKeys(host: Host): Promise<void> {
   for (const name of await host.listFolder(folder)) await host.removeFile(`${folder}/${name}`);
   if ((await textOf(host, configFile)) === undefined) return;

@@ -69,7 +69,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
       ),
     ];
   try {
-    // Remove the keys of removed users first, so that they cannot log in again. The second `matchSshKeys` call reports any problems.
+    // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
     await matchSshKeys(host, await withTheirId(host, wanted.users));
     const accountProblems = await matchAccounts(host, listFile, wanted);
     // An account with the same name but a different ID belongs to a different user.

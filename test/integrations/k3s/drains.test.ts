@@ -74,7 +74,7 @@ test('the operation names the pods that block a drain, the reasons, and the comm
     name: 'drain',
     state: 'running',
     detail:
-      '"clusterctl member drain doris --deadline 10m --requeue" (also ends SLURM jobs) or "k3s kubectl delete pod -n NAMESPACE NAME" deletes the remaining pods: ' +
+      'run "clusterctl member drain doris --deadline 10m --requeue" (also ends SLURM jobs) or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ' +
       'default/lone (not managed by a controller), default/web (PodDisruptionBudget)',
   });
   const { index } = bench.log;

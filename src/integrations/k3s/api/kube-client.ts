@@ -162,7 +162,7 @@ function kubernetesCalls(root: string) {
     },
     /** Succeeds even if the node does not exist. */
     deleteNode: (name: string): Promise<void> => remove(`/api/v1/nodes/${name}`),
-    /** Deletes the password that k3s requires from a machine that joins under this node name. Succeeds even if there is no password. */
+    /** Deletes the password that a machine must present to join under this node name. Succeeds even if there is no password. */
     deleteNodePassword: (node: string): Promise<void> =>
       remove(`/api/v1/namespaces/kube-system/secrets/${node}.node-password.k3s`),
   };
@@ -192,8 +192,8 @@ function datastoreCalls(root: string) {
       return members.map(({ ID: id, name, isLearner }) => ({ id, name, isLearner }));
     },
     /**
-     * Succeeds even if the member does not exist. etcd refuses the removal when too few of the remaining voters have ever started
-     * (`api-refused`) or are connected (`api-unreachable`, which may be temporary).
+     * Succeeds even if the member does not exist. etcd refuses the removal if too few of the remaining voters have ever started
+     * (`api-refused`), or if too few are connected (`api-unreachable`, which may be temporary).
      */
     async removeEtcdMember(id: string): Promise<void> {
       const removal = ask(() => etcdIn(root), 'POST /v3/cluster/member/remove', { body: { ID: id } });

@@ -55,7 +55,7 @@ const names = z.strictObject({
     .string()
     .regex(/^(v1\.\d{1,3}\.\d{1,3})?$/, 'expected a version such as v1.33.13')
     .default('')
-    .describe('Members with an older k3s version are not assigned a role. Empty means no minimum.'),
+    .describe('Minimum k3s version that a member needs to get a role. Empty means no minimum.'),
   clusterCidr: cidr.default('10.42.0.0/16').describe('Address range for pods.'),
   serviceCidr: cidr.default('10.43.0.0/16').describe('Address range for services.'),
   clusterDns: ip
@@ -77,7 +77,7 @@ const names = z.strictObject({
   embeddedRegistry: z
     .boolean()
     .default(false)
-    .describe('Whether to enable the registry mirror of k3s, which shares container images between nodes.'),
+    .describe('Whether to enable the k3s registry mirror, which shares container images between nodes.'),
   tlsSans: z
     .array(z.string().regex(/^[A-Za-z0-9.:-]{1,253}$/, 'expected a host name or IP address'))
     .max(32)

@@ -50,8 +50,7 @@ export class Admissions {
   async #admit(host: Host, view: ClusterView, asker: string, role: string): Promise<string> {
     const member = holdersOf(view, role).find(({ node }) => node === asker)?.member;
     if (!member) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
-    // k3s exits on a server that etcd has removed. If the coordinator admitted the server again now, the `leave` operation would never
-    // finish.
+    // k3s exits when its server is removed from etcd. Readmitting the server at this point would keep the `leave` operation from finishing.
     if (leaveOf(view, asker)) throw wait("this node's role is being unassigned");
     if (role === roles.server) this.#assertNoneJoins(view, asker);
     const etcd = await this.#removeFormer(view, member);

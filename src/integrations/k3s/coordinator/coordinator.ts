@@ -29,7 +29,7 @@ import { changeDue, drainingOf, holdUpOf, isGone, memberOf, staying } from './no
 interface Observation extends Etcd {
   /** The pods on nodes that are being drained, keyed by node name. */
   readonly pods: ReadonlyMap<string, readonly KubePod[]>;
-  /** Wall clock. */
+  /** Wall-clock time of the observation. */
   readonly atMs: number;
 }
 
@@ -45,7 +45,7 @@ export class Coordinator implements RoleGroup {
   #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: 0 };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
-  /** When each lost server and each etcd member without a Node was first seen (wall clock). */
+  /** Wall-clock time at which the coordinator first noticed each lost server and each orphaned etcd member. */
   #lostSince: ReadonlyMap<string, number> = new Map();
   #last: ServiceReport | undefined;
   #lastAtMs = 0;
@@ -171,7 +171,7 @@ export class Coordinator implements RoleGroup {
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }
 
-  /** Runs the tasks sequentially. Resolves with the reason for each failed task, keyed by node name. */
+  /** Runs the tasks sequentially. Resolves with the error message of each failed task, keyed by node name. */
   async #workOn(
     view: ClusterView,
     tasks: readonly { readonly name: string; readonly run: () => Promise<void> }[],

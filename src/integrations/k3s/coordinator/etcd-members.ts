@@ -54,7 +54,7 @@ export function assertMajorityWithout(view: ClusterView, etcd: Etcd, leaving: Et
 }
 
 /**
- * True when etcd keeps its majority without `leaving`. A voter counts as available if its node has recently renewed its lease and its
+ * True if etcd would keep its majority without `leaving`. A voter counts as available if its node has recently renewed its lease and its
  * ClusterOS member is alive. A learner has no vote, so removing it is always safe.
  */
 export function holdsWithout(view: ClusterView, { members, nodes }: Etcd, leaving: EtcdMember): boolean {
@@ -75,9 +75,9 @@ export interface Orphan extends EtcdMember {
 }
 
 /**
- * Finds etcd members that have no Node, and whose ClusterOS member is not a server, is losing the server role, or is waiting for admission
- * after an earlier join. Excludes servers that may be joining, because their nodes are about to register. Also excludes unnamed members
- * (which have never started), because k3s itself drops learners that make no progress.
+ * Finds orphaned etcd members. An orphan has no Node, and its ClusterOS member is not a server, is losing the server role, or is waiting to
+ * be readmitted. Excludes servers that may be joining, because their nodes are about to register. Also excludes unnamed members (which have
+ * never started), because k3s itself drops learners that make no progress.
  */
 export function orphansIn(view: ClusterView, { members, nodes }: Etcd): readonly Orphan[] {
   return members.flatMap(member => {

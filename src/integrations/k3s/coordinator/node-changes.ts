@@ -20,7 +20,7 @@ export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining
   return leaveOf(view, id) && { reason: "this node's role is being unassigned", forceAtMs: 0 };
 }
 
-/** The ID of the member that a Node belongs to, from the label that the Node registered with; empty for nodes without this label. */
+/** The ID of a Node's member, taken from the label set at registration; empty if the Node has no such label. */
 export const memberOf = (node: KubeNode) => node.labels[memberLabel] ?? '';
 
 /** True when the node has stopped, judging by its lease. */
@@ -60,7 +60,7 @@ function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   return changed.length === 0 ? undefined : Object.fromEntries(changed);
 }
 
-/** Updates the taints from the settings. The annotation lists the taints that ClusterOS has set. */
+/** Updates the taints to match the settings. The annotation lists the taints that ClusterOS has set. */
 function taintChange(node: KubeNode, rules: readonly KubeTaint[]): NodeChange | undefined {
   const textOf = ({ key, value, effect }: KubeTaint) => JSON.stringify(`${key}=${value}:${effect}`);
   const listOf = (texts: readonly string[]) => `[${[...new Set(texts)].sort().join()}]`;
@@ -107,6 +107,6 @@ export function holdUpOf(
   // The fix comes first, because long lines are truncated.
   const drain = `"clusterctl member drain ${member} --deadline 10m --requeue" (also ends SLURM jobs)`;
   return oneLine(
-    `${drain} or "k3s kubectl delete pod -n NAMESPACE NAME" deletes the remaining pods: ${named}`,
+    `run ${drain} or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ${named}`,
   );
 }

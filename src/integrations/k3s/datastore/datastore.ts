@@ -19,8 +19,8 @@ export async function setAside(host: Host, nowMs: number): Promise<void> {
 }
 
 /**
- * Resets the cluster: makes this server the only member of its datastore, at its current address. The datastore either keeps its data or is
- * restored from `snapshot`. A copy of the old datastore is kept in `db.before-LABEL`. After a crash, call this again with the same label.
+ * Resets the cluster: makes this server the only etcd member, at its current address. The datastore either keeps its data or is restored
+ * from `snapshot`. A copy of the old datastore is kept in `db.before-LABEL`. After a crash, call this again with the same label.
  * k3s must not be running.
  * @param snapshot name of a snapshot; empty to keep the current data
  * @throws ServiceError

@@ -22,7 +22,7 @@ interface WalRecord {
   readonly data: ReadonlyMap<number, number>;
 }
 
-/** Returns the last entry of the log on this machine, or undefined if there is no readable datastore. */
+/** Returns the last log entry on this machine, or undefined if there is no readable datastore. */
 export async function logEndOf(host: Host): Promise<LogEnd | undefined> {
   return endOf((await lastSegments(host)).map(({ bytes }) => bytes));
 }
@@ -82,7 +82,7 @@ async function lastSegments(
 }
 
 /**
- * Each record starts with its length in 8 bytes (little-endian; the highest byte contains the number of padding bytes after the record). A
+ * Each record starts with an 8-byte, little-endian length, whose highest byte holds the number of padding bytes after the record. A
  * walpb.Record follows, with the fields 1 = type, 2 = checksum, 3 = data (etcd, server/storage/wal/decoder.go). A record that was truncated
  * by a power cut marks the end of the log.
  */

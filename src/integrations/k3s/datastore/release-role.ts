@@ -12,8 +12,8 @@ import { leaveOf } from '../view.ts';
 import { setAside } from './datastore.ts';
 
 /**
- * Stops and cleans up the k3s service described by `mark`, if needed. Resolves with the report that the leader needs to complete the
- * `leave` operation, even when k3s was never started for the role; undefined when there is nothing to report.
+ * Stops and cleans up the k3s service described by `mark`, if needed. Resolves with a report, or undefined if there is nothing to report.
+ * The leader needs the report to complete the `leave` operation, even if k3s was never started for the role.
  */
 export async function released(
   host: Host,

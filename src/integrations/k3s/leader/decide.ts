@@ -114,16 +114,16 @@ function serverChanges(view: ClusterView): Decision[] {
       .map(leave);
   if (!servers.every(isServing)) return [];
   const next = nextServers(view);
-  // Two servers are less reliable than one, and a drain can take arbitrarily long, so drain all agents that are due for promotion before
-  // promoting any of them.
+  // Drain all agents that are due for promotion before promoting any of them. A drain can take arbitrarily long, and in the meantime two
+  // servers would be less reliable than one.
   const agent = holdersOf(view, roles.agent).find(({ member }) => next.includes(member));
   if (agent) return [leave(agent)];
   return next.slice(0, 1).map(({ id }) => ({ kind: 'assign', service, role: roles.server, node: id }));
 }
 
 /**
- * Returns the servers to remove: all servers that an operator has reassigned or, failing that, one server that is surplus or must be
- * replaced. Among surplus servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
+ * Returns the servers to remove. Servers that an operator has reassigned come first. If there are none, returns one server that is surplus
+ * or must be replaced. Among surplus servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;

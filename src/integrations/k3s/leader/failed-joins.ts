@@ -66,9 +66,9 @@ export function replaceable(view: ClusterView, hopeless: readonly Holder[]): Hol
 }
 
 /**
- * True when etcd has a majority now and keeps it without `leaving`, according to the members' own reports. If `leaving` has never joined,
- * only servers that have joined count as voters. Otherwise, a server that has never joined counts as an unreachable voter, because it may
- * already have a vote. The coordinator repeats this check against etcd's own member list before removing a member.
+ * True if etcd has a majority now and would keep it without `leaving`, according to the members' own reports. If `leaving` has never
+ * joined, only servers that have joined count as voters. Otherwise, a server that has never joined counts as an unreachable voter, because
+ * it may already have a vote. The coordinator repeats this check against etcd's own member list before removing a member.
  */
 export function mayLose(view: ClusterView, leaving: Holder): boolean {
   const servers = holdersOf(view, roles.server);

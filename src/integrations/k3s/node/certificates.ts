@@ -1,5 +1,5 @@
-// Warns before the k3s certificates on this machine expire. k3s renews them only when it starts, and only in the last 120 days before they
-// expire (docs.k3s.io, cli/certificate), so k3s would stop working after a year without a restart.
+// Warns before the k3s certificates on this machine expire. k3s renews them only at startup, and only within 120 days of expiry
+// (docs.k3s.io, cli/certificate). Without a restart, k3s stops working after a year.
 import { X509Certificate } from 'node:crypto';
 import type { Host } from '../../host.ts';
 import { oneLine } from '../../service-error.ts';

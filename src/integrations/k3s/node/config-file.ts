@@ -61,7 +61,7 @@ const textOf = (values: Record<string, unknown>) => configMark + stringify(value
 /** The URL of the Kubernetes API on a server. */
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
 
-/** The server that k3s joins with these settings: a URL, or `found` if it creates the cluster. Ignored once k3s is an etcd member. */
+/** The URL of the server to join, or `found` if these settings create the cluster. k3s ignores this once it is an etcd member. */
 export function joinLineOf(text: string): string | undefined {
   return /^cluster-init: true$/m.test(text) ? 'found' : /^server: (\S+)$/m.exec(text)?.[1];
 }

@@ -44,7 +44,7 @@ const failures: readonly Failure[] = [
     code: 'stale-credentials',
     pattern: /newer than datastore and could cause a cluster outage/i,
     needs: 'change',
-    fix: 'stale files from a previous server are preventing k3s from starting: move the cred and tls folders in /var/lib/rancher/k3s/server aside',
+    fix: 'stale files from a previous server are preventing k3s from starting: move the cred and tls folders out of /var/lib/rancher/k3s/server',
   },
   {
     code: 'node-password-rejected',
@@ -109,7 +109,7 @@ const failures: readonly Failure[] = [
     code: 'datastore-differs',
     pattern: /found data inconsistency with peers/i,
     needs: 'admission',
-    fix: "this server's datastore is inconsistent with the other servers: the agent will move it aside, and the server will rejoin",
+    fix: "this server's datastore is inconsistent with those of the other servers: the agent will move it aside, and the server will rejoin",
   },
   {
     code: 'etcd-busy',

@@ -39,7 +39,7 @@ export class FlannelWatch {
   }
 }
 
-/** Servers take turns in the order of their IDs, and wait until all other reachable servers are ready. */
+/** Servers take turns in ID order, and wait until all other reachable servers are ready. */
 function isOwnTurn(view: ClusterView, lostMs: number): boolean {
   const servers = holdersOf(view, roles.server);
   const others = servers.filter(({ node }) => node !== view.self.id);

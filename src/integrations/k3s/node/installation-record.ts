@@ -1,5 +1,5 @@
-// Records the cluster, the role and the settings with which k3s was last started on this machine. The agent never changes a k3s
-// installation that lacks this record, because it was set up outside ClusterOS.
+// Records the cluster, the role and the settings with which k3s was last started on this machine. A k3s installation without this record
+// was set up outside ClusterOS, so the agent never changes it.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';

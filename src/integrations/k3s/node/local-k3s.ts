@@ -20,7 +20,7 @@ export interface Means {
   readonly restarts: Restarts;
 }
 
-/** k3s on this machine. */
+/** The state of k3s on this machine. */
 export interface OwnK3s extends Place {
   readonly mark: Mark | undefined;
   readonly traces: Traces;
@@ -62,9 +62,9 @@ export async function letIn(view: ClusterView, counterparts: Counterparts, role:
 }
 
 /**
- * Removes the kubelet certificate of a node that the cluster may have removed. k3s would try this certificate first, and then fail to use
- * its token, because it sends the second request without the body ("ContentLength=189 with Body length 0", k3s v1.35.1, pkg/agent/config,
- * getNodeNamedCrt). k3s must not be running.
+ * Deletes the kubelet certificate, in case the cluster has removed this node. Otherwise, k3s would try the old certificate first, and its
+ * fallback to the token would fail because the second request has no body ("ContentLength=189 with Body length 0", k3s v1.35.1,
+ * pkg/agent/config, getNodeNamedCrt). k3s must not be running.
  */
 export async function forgetKubelet(host: Host): Promise<void> {
   await host.removeFile(files.kubeletCertificate);

@@ -24,7 +24,7 @@ export async function removeEmptied(host: Host): Promise<void> {
     }
 }
 
-/** Syncs the k3s files to disk. Resolves with the problem, or with an empty string on success. */
+/** Syncs the k3s files to disk. Resolves with an error message, or with an empty string on success. */
 export async function syncFiles(host: Host): Promise<string> {
   const { exitCode, stderr } = await host.run('sync', ['--file-system', folders.data, folders.etc], {
     timeoutMs: copyTimeoutMs,

@@ -7,11 +7,11 @@ import { errorFrom, failureIn, isPermanent } from './failures.ts';
 /** The state of k3s on this machine, as observed by a pass. */
 export interface Life {
   readonly running: boolean;
-  /** Identifies the settings. A change of settings skips the backoff. */
+  /** Identifies the settings. The backoff is skipped when they change. */
   readonly key: string;
   /** The log since the last start. */
   readonly words: string;
-  /** Wall clock. */
+  /** Wall-clock time. */
   readonly nowMs: number;
 }
 
@@ -27,7 +27,7 @@ export class Restarts {
   /** True if the next start should skip the backoff and ignore the old log. */
   #isFixed = true;
 
-  /** Wall clock; negative infinity if this process has not started k3s. */
+  /** Wall-clock time of the last start; negative infinity if this process has not started k3s. */
   get startedAtMs(): number {
     return this.#startedAtMs;
   }
@@ -78,7 +78,6 @@ export class Restarts {
     return found ? `${what}: ${found.failure.fix} (${found.line})` : what;
   }
 
-  /** Records a start. */
   started({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): void {
     const wasSound = nowMs - this.#startedAtMs > healthyAfterMs;
     this.#count = key === this.#key && !wasSound ? this.#count + 1 : 1;

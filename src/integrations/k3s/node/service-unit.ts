@@ -1,7 +1,7 @@
 // Runs k3s as a service. With systemd, k3s runs as our own unit, or as an operator's unit with our drop-in. Without systemd, k3s is a
 // process that outlives the agent. The agent does not wait for systemd, because starting k3s with a bad token would block forever (k3s,
-// install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, restarts k3s after an exit, because a restart does not
-// fix every failure.
+// install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an exit, because a restart
+// does not fix every failure.
 import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';
 import { daemonAppearTimeoutMs } from '../../limits.ts';
@@ -176,7 +176,7 @@ export async function runFreely(
   timeoutMs: number,
 ): Promise<Outcome> {
   if (!(await hasSystemd(host))) return host.run(program, args, { timeoutMs });
-  // The options --wait and --pipe need D-Bus, which a minimal Debian does not have. systemd-run waits for a oneshot unit without them.
+  // --wait and --pipe need D-Bus, which a minimal Debian system lacks. systemd-run waits for a oneshot unit even without them.
   const logFile = `/run/clusteros-k3s-${name}.log`;
   await host.writeFile(logFile, '', { mode: 0o600 });
   const unit = [

@@ -23,7 +23,7 @@ const signing = { name: 'ECDSA', hash: 'SHA-256' };
 
 /**
  * Returns a kubeconfig for `server` (a URL) with a new credential that is valid for `lifeMs` from `nowMs`. The context, cluster and user
- * are all set to `name`.
+ * are all called `name`.
  * @throws ServiceError when this machine is not a server
  */
 export async function kubeconfig(

@@ -1,5 +1,5 @@
-// Exposes the shared home folders to pods as the `home` StorageClass. k3s includes the local-path provisioner, but manages its settings
-// itself, so a second instance of the same program provides this class (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
+// Exposes the shared home folders to pods as the `home` StorageClass. k3s controls the settings of its bundled local-path provisioner, so
+// this class uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 import type { ClusterView } from '../../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
 import { isMounted } from '../../home/mount.ts';
@@ -18,7 +18,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const settings = settingsIn(view);
   if (!settings) return '';
   const present = await textOf(host, files.homeManifest);
-  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second one is the helper, which has a
+  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is the helper, which has a
   // shell. There are no images if an operator has disabled the component.
   const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(

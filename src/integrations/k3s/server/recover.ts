@@ -1,5 +1,5 @@
-// The steps of a recovery on the chosen server: check that it can recover, stop k3s, wait until all other servers have stopped, and reset the
-// datastore. Old datastores are never deleted.
+// Runs a recovery on the chosen server: checks that recovery is possible, stops k3s, waits until all other servers have stopped, and resets
+// the datastore. Old datastores are never deleted.
 import type { ClusterView, OperationView, ServiceReport } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import { Waiting } from '../../reconciler.ts';
@@ -29,7 +29,7 @@ async function assertRecoverable(
     if (traces.isMember && isOf(view, mark)) return;
     throw failure(
       'no-datastore',
-      'this server has no datastore for this cluster: choose another server ("clusterctl k3s recover")',
+      'this server has no datastore for this cluster: choose another server with "clusterctl k3s recover"',
     );
   }
   if (isForeign(traces, mark, view)) throw foreignK3s();
@@ -79,7 +79,7 @@ export async function recover(
   return undefined;
 }
 
-/** Writes the settings and tokens that a k3s server needs, because they are missing on a machine with a new disk. */
+/** Writes the settings and tokens that a k3s server needs, because a machine with a new disk does not have them. */
 async function prepareServer(host: Host, view: ClusterView, snapshot: string): Promise<void> {
   const present = tokenFrom(view) ?? '';
   // The restored datastore may need an old token. The coordinator rotates the token after startup.
@@ -93,7 +93,7 @@ async function prepareServer(host: Host, view: ClusterView, snapshot: string): P
 }
 
 /**
- * Finds the secret of the server token that decrypts a snapshot: the current secret, or one that this machine used before. Resolves with
+ * Finds the token secret that decrypts a snapshot: either the current secret or one that this machine used before. Resolves with
  * undefined if none of them matches. k3s stores token-encrypted data under a key that contains the token's hash (k3s,
  * pkg/cluster, storageKey).
  */

@@ -49,8 +49,8 @@ async function keepFormerToken(host: Host, next: string): Promise<void> {
 }
 
 /**
- * The CA hash that is included in join tokens, as 64 hex digits. A joining node uses it to verify that a server belongs
- * to this cluster. The hash covers the whole file, or only the root certificate if the file contains several certificates (k3s,
+ * The CA hash that is included in join tokens, as 64 hex digits. A joining node uses it to verify that a server belongs to this cluster.
+ * The hash covers the whole CA file, or only the root certificate if the file contains several certificates (k3s,
  * pkg/clientaccess/token.go). Undefined until k3s has created the CA.
  */
 export async function authorityHash(host: Host): Promise<string | undefined> {

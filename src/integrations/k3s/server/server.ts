@@ -59,7 +59,7 @@ export class K3sServer {
     const token = tokenFrom(view);
     const isFirst = !view.secret(caSecret);
     const isCoordinator = coordinatorOf(view)?.node === view.self.id;
-    if (token === undefined) throw new Waiting('admission', "waiting for the cluster's join token");
+    if (token === undefined) throw new Waiting('admission', 'waiting for the server token');
     if (isFirst && !isCoordinator)
       throw new Waiting('admission', 'waiting for the first server, which creates the cluster');
     const own = await inspect(host, view, markFile, 'server');
@@ -171,7 +171,7 @@ export class K3sServer {
     throw new Waiting(problem === '' ? 'ready' : 'answering', restarts.progress(life, problem || why));
   }
 
-  /** The step that fixes the failure in the log; undefined if there is nothing to fix now. */
+  /** The step that fixes the logged failure; undefined if there is nothing to fix now. */
   #fix(pass: Pass, life: Life): Step | undefined {
     const { view, running, traces, isFirst, isLeaving, isCoordinator } = pass;
     const { restarts } = this.#means;
@@ -186,7 +186,7 @@ export class K3sServer {
     if (restarts.waitMs(life) > 0) return undefined;
     const isAlone = holdersOf(view, roles.server).length === 1;
     if (failure === 'address-changed' && isAlone)
-      return action('answering', 'reset the cluster to the new address of its only server', host =>
+      return action('answering', 'reset the cluster: its only server has a new address', host =>
         this.#readdress(host, life),
       );
     const isFixable = traces.isMember ? fixedInEtcd.has(failure) : fixedByCoordinator.has(failure);
@@ -252,7 +252,7 @@ function isReencrypted(view: ClusterView): boolean {
 }
 
 /**
- * Servers restart one at a time, in the order of their IDs. Each server restarts once all preceding servers are running with the latest
+ * Servers restart one at a time, in ID order. Each server restarts once all preceding servers are running with the latest
  * settings and all others are ready.
  */
 function isOwnTurn(view: ClusterView): boolean {

@@ -58,7 +58,7 @@ export async function missingAccountingStep(
   if (stateToken < token)
     return waiting(
       'database',
-      'waiting for slurmctld to take over the state, which contains the accounting data',
+      'waiting for the controller to take over the state folder, which contains the accounting data',
     );
   const step = (part: string, summary: string, run: () => Promise<unknown>) =>
     action(part, summary, () =>

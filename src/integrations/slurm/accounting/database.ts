@@ -1,5 +1,5 @@
-// Runs the database for slurmdbd: a separate MariaDB on the controller's machine. Clients can connect only through a Unix socket. Clients
-// are authenticated by their UID, so no password is needed.
+// Runs the database for slurmdbd: a separate MariaDB on the controller's machine. Clients connect only through a Unix socket and are
+// authenticated by UID, so no password is needed.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
@@ -31,7 +31,7 @@ export const mariadbd: Daemon = {
   log: `${folders.log}/clusteros-database.log`,
 };
 
-/** Options of mariadbd(8). For slurmdbd's requirements, see slurm.schedmd.com/accounting.html, "MySQL Configuration". */
+/** Options for mariadbd(8). For slurmdbd's requirements, see slurm.schedmd.com/accounting.html, "MySQL Configuration". */
 const confText = `[mariadbd]
 datadir=${data}
 socket=${databaseSocket}

@@ -39,7 +39,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
 
 /**
  * The fatal error that slurmd reports for the checked configuration, such as "PrologFlags=Contain is required for use with
- * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the GPUs of the node and exits (slurmd(8)). slurmd 24.11 does not
+ * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). slurmd 24.11 does not
  * exit, so it is killed after the timeout.
  */
 async function contradictionIn(host: Host): Promise<string> {

@@ -1,5 +1,5 @@
-// Writes SLURM's configuration on each node, for slurmd, job steps and SLURM's commands. When another node becomes the controller, slurm.conf
-// changes, and slurmd must read it again. SLURM's commands read the file every time they run.
+// Writes SLURM's configuration on each node, for slurmd, job steps and SLURM's commands. When another node becomes the controller,
+// slurm.conf changes, and slurmd must reread it. SLURM's commands read the file every time they run.
 import type { ClusterView } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';

@@ -32,8 +32,8 @@ export function jobMemoryMib(node: Pick<ViewNode, 'capabilities'> | undefined): 
 
 /**
  * Memory per CPU, in MiB, for jobs that do not request memory. Returns the operator's setting, if there is one. Otherwise, returns
- * `memoryPerCpuMibDefault`, or less if a worker has less memory per CPU, so that each worker can run one such job per CPU. Without a
- * default, a job would get all the memory of a machine.
+ * `memoryPerCpuMibDefault`, lowered if necessary so that each worker can run one such job per CPU. Without a default, a job would get all
+ * of a machine's memory.
  */
 export function memoryPerCpuMib(view: ClusterView): number {
   const { memoryPerCpuMib: set } = settingsIn(view);

@@ -31,7 +31,7 @@ const partition = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      'Whether this partition runs the jobs that do not specify one. Exactly one partition must be the default.',
+      'Whether jobs use this partition if they do not specify one. Exactly one partition must be the default.',
     ),
   tags: z
     .record(tagName, textual.pipe(tagName))
@@ -107,7 +107,7 @@ export type Accounting = z.infer<typeof accounting>;
 
 export const defaultSettings = shape.parse({ partitions: [{ name: 'main', default: true }] });
 
-/** The complete settings in `value`, or the reason why they are invalid. */
+/** Parses `value`. Returns the settings with defaults filled in, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): SlurmSettings | { readonly refused: string } {
   const { data, error } = shape.safeParse(value);
   const names = [shape, partition, accounting].flatMap(each => Object.keys(each.shape));

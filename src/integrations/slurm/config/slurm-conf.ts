@@ -17,7 +17,7 @@ export interface SlurmConf {
   readonly memoryPerCpuMib?: number;
   /** Whether the machine can limit jobs to the resources that they requested (capabilities.ts). */
   readonly confines?: boolean;
-  /** Address at which the daemon that reads this file can reach slurmdbd. If undefined, accounting is disabled. */
+  /** slurmdbd's address, as seen by the daemon that reads this file. If undefined, accounting is disabled. */
   readonly accountingHost?: string;
   /**
    * Only for slurmctld: the operator's lines for this machine. They are copied into the file instead of loaded with Include, so that the

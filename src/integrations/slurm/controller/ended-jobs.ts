@@ -1,6 +1,6 @@
 // Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it lists these jobs as running, and other jobs
-// cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It asks the nodes to register three seconds after it
-// starts, which is too early to find these jobs, and then only every 20 pings, which takes almost seven minutes (ping_nodes.c).
+// cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It first asks the nodes to register three seconds after it
+// starts, which is too early to find these jobs. After that, it asks only every 20 pings (almost seven minutes; see ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';

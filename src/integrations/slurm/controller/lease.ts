@@ -9,7 +9,7 @@ import { files, leaseEndText } from '../names.ts';
 
 /**
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
- * ID. The clock of /proc/uptime keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
+ * ID. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
  * If the agent has exited, nothing replicates slurmctld's state. The supervisor then sends SIGTERM, so that slurmctld saves its state and
  * exits. The supervisor also sends SIGTERM shortly before the lease ends, because a hung agent cannot renew the lease. slurmctld holds

@@ -77,7 +77,7 @@ async function keepPartitions(
     const present = nodes.filter(({ partitions }) => partitions.includes(partition.name));
     if (wanted.length === present.length && wanted.every(each => present.includes(each))) continue;
     const names = wanted.map(({ name }) => name).join(',');
-    // A new partition does not exist in slurmctld if slurmctld rejected the latest settings.
+    // If slurmctld rejected the latest settings, a new partition may not exist yet.
     const unknown = /invalid partition name/i;
     await scontrol(host, ['update', `partitionname=${partition.name}`, `nodes=${names}`], unknown);
   }

@@ -1,5 +1,5 @@
 // Starts and stops slurmctld. Never starts slurmctld while it may still be running on another node. If slurmctld rejects the configuration,
-// starts slurmctld with a fallback configuration.
+// retries with a fallback.
 import { dirname } from 'node:path';
 import type { Copies } from '../../copies.ts';
 import { isGenerated, textOrEmpty } from '../../file-text.ts';

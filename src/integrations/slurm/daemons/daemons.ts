@@ -44,7 +44,7 @@ type Command = readonly [string, ...string[]];
 /**
  * Starts a daemon and waits for its PID file, so that the agent does not start a second instance.
  * @param command runs the daemon in the foreground
- * @throws ServiceError with the reason from new lines of the log or from the daemon's output
+ * @throws ServiceError with the reason, taken from new log lines or the daemon's output
  */
 export async function startDaemon(host: Host, daemon: Daemon, command: Command): Promise<void> {
   const { program, log } = daemon;
@@ -52,7 +52,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
   const logLength = (await textOrEmpty(host, log)).length;
-  // systemd keeps the unit of the previous process while job steps are running in it, so each start needs a new unit name.
+  // systemd keeps the previous process's unit while job steps are running in it, so each start needs a new unit name.
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
@@ -66,8 +66,8 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
 }
 
 /**
- * The command that runs a daemon in its own systemd unit (systemd-run(1)), so restarting the agent does not stop the daemon. Also, the
- * resource limits of the agent's unit do not apply to jobs, and slurmd can create cgroups for job steps.
+ * The command that runs a daemon in its own systemd unit (systemd-run(1)), so restarting the agent does not stop the daemon. A separate
+ * unit also exempts jobs from the agent's resource limits, and lets slurmd create cgroups for job steps.
  */
 function inUnit(unit: string, command: Command): Command {
   const properties = [

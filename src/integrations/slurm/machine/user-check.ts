@@ -1,5 +1,5 @@
-// Checks that users have the same UID on all machines. SLURM identifies the owner of a job by UID, but the same UID may belong to different
-// users on different machines. At most once a minute, each worker compares the users who have jobs in the queue with its own users.
+// Checks that users have the same UID on all machines. SLURM identifies a job's owner by UID, but the same UID may belong to different
+// users on different machines. At most once a minute, each worker compares the owners of queued jobs with its own users.
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import { entriesOf } from '../../getent.ts';
@@ -39,7 +39,7 @@ export class QueueUsers {
   };
 }
 
-/** On a worker: returns a function that compares the users in the queue with the users of this machine. */
+/** On a worker: returns a function that compares the owners of queued jobs with this machine's users. */
 export function userWatch(counterparts: Counterparts): Check {
   const isDue = every(userCheckMs);
   let found: readonly string[] = [];

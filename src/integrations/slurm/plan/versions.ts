@@ -7,7 +7,7 @@ export function versionOf(node: Pick<ViewNode, 'capabilities'> | undefined): str
   return node?.capabilities.find(each => each.startsWith('slurm='))?.slice('slurm='.length);
 }
 
-/** The release of a version, such as `22.05` for `22.05.8`; undefined for an invalid version. */
+/** Extracts the release from a version, such as `22.05` for `22.05.8`; undefined for an invalid version. */
 export function releaseOf(version: string | undefined): string | undefined {
   return /^\d\d\.\d\d(?=\.|$)/.exec(version ?? '')?.[0];
 }

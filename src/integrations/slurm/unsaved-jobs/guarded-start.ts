@@ -1,5 +1,6 @@
-// Starts slurmctld without losing jobs or reusing their IDs. First saves the jobs that the previous slurmctld had not saved. Then sets the
-// next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, it starts without it.
+// Starts slurmctld without losing jobs or reusing their IDs. First sets aside the jobs that the previous slurmctld had not saved. Then sets
+// the next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, it is started without the
+// script.
 
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';

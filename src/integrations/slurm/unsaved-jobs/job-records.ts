@@ -1,8 +1,8 @@
-// Converts recovered jobs to and from the records in the cluster state, from which every member can list them.
+// Converts recovered jobs to and from records in the cluster state, so that every member can list them.
 import { z } from 'zod';
 import type { ServiceRecord } from '../../cluster-view.ts';
 
-/** A job that slurmctld had acknowledged and that was lost with the controller's machine. */
+/** A job that slurmctld had acknowledged but lost when the controller's machine failed. */
 export interface RecoveredJob {
   readonly formerId: number;
   /** The new ID; 0 when the job was not resubmitted. */

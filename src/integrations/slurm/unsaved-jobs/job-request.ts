@@ -59,7 +59,7 @@ export function resubmitBlocker({ fields }: JobRequest): string | undefined {
 export type NewIds = ReadonlyMap<number, number>;
 
 /**
- * The options for sbatch, and a description of what was left out. The description is empty if nothing was left out.
+ * The options for sbatch, and a description of anything that was left out (empty if nothing was).
  * @param keepsDependency false if SLURM has rejected the job's dependencies
  */
 export function sbatchOptions(
@@ -69,7 +69,7 @@ export function sbatchOptions(
   keepsDependency = true,
 ): { readonly options: readonly string[]; readonly leftOut: string } {
   const { dependency, dropped } = remapDependency(fields.get('dependency') ?? '', newIds, keepsDependency);
-  const leftOut = dropped === '' ? '' : `without its dependency ${dropped}`;
+  const leftOut = dropped === '' ? '' : `dependency ${dropped} was removed`;
   const comments = [`${commentMark}${formerId}`, leftOut, comment].filter(each => each !== '');
   const nodes = given(fields.get('max_nodes'));
   const options = [
@@ -129,7 +129,7 @@ const minutes = (value: string) => (value === '4294967295' ? 'UNLIMITED' : value
 /** For example, turns `gres:gpu:2` into `2`. */
 const gpus = (value: string) => value.replaceAll('gres:gpu:', '');
 const hasBit = (value: string, bit: number) => Math.floor(Number(value) / 2 ** bit) % 2 === 1;
-/** The value of the field `nice` for `--nice=0`. */
+/** The value of the `nice` field for `--nice=0`. */
 const niceZero = 2_147_483_648;
 /** The meaning of each bit of mail_type, lowest bit first. */
 const mailTypes: readonly string[] = [

@@ -10,8 +10,8 @@ import { requestVariable } from './job-submit.ts';
 import { environmentFrom, nextJobIdIn } from './state-files.ts';
 
 /**
- * A file of a job that was set aside, such as `1234.script`. The file `offered` or `refused` contains the result: the job's new ID, or 0 if
- * the job was not resubmitted, and a note.
+ * The path of a file that belongs to a set-aside job, such as `1234.script`. The `offered` or `refused` file contains the result: the job's
+ * new ID (0 if it was not resubmitted) and a note.
  */
 export function unrecordedFile(
   id: number,
@@ -63,7 +63,7 @@ export async function setAside(
   return { firstJobId, isKnown: next !== undefined };
 }
 
-/** Maps the IDs of all jobs to their folders. */
+/** Maps each job's ID to its folder. */
 async function jobFolders(host: Host): Promise<ReadonlyMap<number, string>> {
   const found = new Map<number, string>();
   for (let hash = 0; hash < 10; hash++) {
@@ -74,7 +74,7 @@ async function jobFolders(host: Host): Promise<ReadonlyMap<number, string>> {
   return found;
 }
 
-/** Jobs that were resubmitted as job `next` or later have been lost again, and must be resubmitted. */
+/** If a resubmitted job got the ID `next` or higher, it has been lost again and must be resubmitted once more. */
 async function forgetLostResults(host: Host, next: number): Promise<void> {
   for (const id of await unrecordedIds(host)) {
     const path = unrecordedFile(id, 'offered');

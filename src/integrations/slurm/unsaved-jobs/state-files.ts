@@ -1,4 +1,4 @@
-// Reads slurmctld's binary files: the next job ID in job_state, and the environment of a job. Pure.
+// Reads slurmctld's binary files: the next job ID in job_state, and a job's environment. Pure.
 import { jobIdMax } from '../limits.ts';
 
 const mark = 'PROTOCOL_VERSION';
@@ -24,9 +24,9 @@ export function nextJobIdIn(bytes: Uint8Array): number | undefined {
 }
 
 /**
- * The variables in the `environment` file of a job, with their bytes unchanged (latin1); undefined when the file is incomplete. The file
- * contains a 32-bit count and then NAME=value strings, each followed by a zero byte. Numbers are little-endian, as on all machines that this
- * project supports.
+ * The variables in a job's `environment` file, with their bytes unchanged (latin1); undefined when the file is incomplete. The file
+ * contains a 32-bit count and then NAME=value strings, each followed by a zero byte. Numbers are little-endian, as on all supported
+ * machines.
  */
 export function environmentFrom(bytes: Uint8Array): ReadonlyMap<string, string> | undefined {
   if (bytes.byteLength < 4) return undefined;

@@ -4,7 +4,7 @@ import type { Host } from '../../host.ts';
 import { gpusPerMachineMax } from '../limits.ts';
 
 export interface GpuDevice {
-  /** The type that SLURM shows for the GPU: its vendor. */
+  /** The GPU's vendor, which SLURM shows as its type. */
   readonly type: 'nvidia' | 'amd';
   /** Path of the device file. */
   readonly file: string;

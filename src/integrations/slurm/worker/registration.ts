@@ -96,7 +96,7 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
   });
   if (isRegistered) return;
-  // A node that was deleted in slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Running job
+  // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Running job
   // steps are separate processes and continue.
   await stopDaemon(host, slurmd);
   const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;

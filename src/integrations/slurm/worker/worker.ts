@@ -64,12 +64,12 @@ export async function missingWorkerStep(
     gres: gresText(gpus),
   };
   if (isRunning) return missingRegistrationStep(host, view, { ...resources, isGresOurs: isOurs(present) });
-  return action('slurmd', `start slurmd for ${controller.ip}:${controllerPort}`, () =>
+  return action('slurmd', `start slurmd with the controller at ${controller.ip}:${controllerPort}`, () =>
     startWorker(host, view.self.name, resources),
   );
 }
 
-/** Why slurmd must not start yet. */
+/** Returns a step that explains why slurmd must not start yet; undefined if it may start. */
 async function startBlocker(host: Host, view: ClusterView, controller: ViewNode): Promise<Step | undefined> {
   if ((await host.which('slurmd')) === undefined)
     return failure('slurmd', 'slurmd is not installed', missingProgram('slurmd', 'slurmd'));
@@ -87,7 +87,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   // Without a controller, slurmd would wait for at least 9 s and then exit.
   if (!isServing(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
   if ((await textOrEmpty(host, files.slurmConf)) !== nodeConfText(view))
-    return waiting('slurmd', `waiting for the current ${files.slurmConf}`);
+    return waiting('slurmd', `waiting for ${files.slurmConf} to be updated`);
   return undefined;
 }
 
