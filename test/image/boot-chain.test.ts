@@ -165,9 +165,13 @@ test('if tailscaled has missed that the network is up, tailscale-auth restarts i
   assert.notEqual((await machine.run(['tailscale', 'status'])).exitCode, 0);
   await done(machine, ['systemctl', 'restart', '--no-block', 'tailscale-auth']);
   const explain = () => journalOf(machine, ['tailscaled', 'tailscale-auth']);
-  await until(machine, { what: 'tailscale-auth to succeed', explain }, async () => {
-    return (await machine.run(['systemctl', 'is-active', 'tailscale-auth'])).exitCode === 0;
-  });
+  await until(
+    machine,
+    { what: 'tailscale-auth to succeed', timeoutMs: chainTimeoutMs, explain },
+    async () => {
+      return (await machine.run(['systemctl', 'is-active', 'tailscale-auth'])).exitCode === 0;
+    },
+  );
   await done(machine, ['wait-for-tailscale', '--timeout', '60s'], 90_000);
 });
 
