@@ -20,7 +20,7 @@ const loopback = new BlockList();
 loopback.addSubnet('127.0.0.0', 8, 'ipv4');
 loopback.addAddress('::1', 'ipv6');
 
-/** @param ip may be an IPv4 address in IPv6 notation, as on a dual-stack socket */
+/** Also recognises IPv4 addresses in IPv6 notation, which is how a dual-stack socket reports them. */
 export function isLoopbackAddress(ip: string): boolean {
   return isWithin(loopback, ip.replace(/^::ffff:/, ''));
 }

@@ -91,7 +91,7 @@ export class Agent {
     await this.close();
   }
 
-  /** Stops without notifying the other members, as in a crash, but completes pending disk writes. */
+  /** Completes pending disk writes and stops without notifying the other members. To them, this looks like a crash. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#halt();
@@ -165,7 +165,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns the number of integration changes that the leader has yet to propose, as seen by this node. */
+  /** Returns how many changes the integrations still need the leader to propose, based on this node's state. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }

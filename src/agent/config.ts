@@ -132,7 +132,7 @@ export function variableOf(name: string): string {
 }
 
 export interface ConfigInputs {
-  /** Settings file specified on the command line. Defaults to the standard settings file, which is optional. */
+  /** Settings file specified on the command line. If undefined, the default settings file is used if it exists. */
   readonly file: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Settings from the command line: dotted name, value and flag. */
@@ -168,7 +168,7 @@ export async function loadConfig({ file, environment, flags }: ConfigInputs): Pr
   return { values: Object.fromEntries(values), sources: Object.fromEntries(sources) };
 }
 
-/** Parses the text of a flag or variable, including comma-separated lists and booleans. */
+/** Parses the value of a flag or environment variable, including comma-separated lists and booleans. */
 function settingFrom(name: string, text: string): unknown {
   if (name === 'peers') return text === '' ? [] : text.split(',').map(each => each.trim());
   if (name === 'tags') return tagsFrom(text);

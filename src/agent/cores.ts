@@ -23,7 +23,8 @@ export class Cores {
   }
 
   /**
-   * Loads the Raft log and the member table. The cores' timeouts start now, so start the agent without delay.
+   * Loads the Raft log and the member table. The cores' timeouts start running immediately, so the caller must start the agent without
+   * delay.
    * @throws StartError if the configured name conflicts with the saved one; LogStoreError if the log is damaged
    */
   static async load(options: CoreOptions, environment: Omit<Environment, 'transport'>): Promise<Cores> {
@@ -76,7 +77,7 @@ export class Cores {
  */
 function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: ClusterState): void {
   const present = nodes[id]?.name;
-  // The leader appends a number to a name that is already taken.
+  // Ignore a numeric suffix, because the leader appends one if a name is already taken.
   if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
   throw usageError(
     `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,

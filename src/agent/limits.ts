@@ -14,7 +14,7 @@ export const tableRetryMs = 10_000;
 export const handOverPauseMs = 100;
 /** How long a stopping node waits for its leave message to propagate. This covers several gossip intervals. */
 export const leaveGraceMs = 400;
-/** Maximum time between reconciler passes. Regular passes repair drift on the machine even if the cluster state has not changed. */
+/** Maximum time between reconciler passes. Periodic passes repair configuration drift even if the cluster state has not changed. */
 export const reconcileIntervalMs = 10_000;
 /** Delay before a reconciler's next pass if the last pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
@@ -22,7 +22,7 @@ export const reconcileSoonMs = 2000;
 export const settleMs = 2500;
 /** How long a single node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
 export const aloneSettleMs = 60_000;
-/** Time limit for the TCP connection, the TLS handshake and both Hello messages. Even a relayed connection completes within this time. */
+/** Time limit for the TCP connection, the TLS handshake and both Hello messages. This is long enough even for a relayed connection. */
 export const handshakeTimeoutMs = 5000;
 /** Overall handshake timeout for a peer that accepts TCP connections but is too busy to respond promptly. */
 export const handshakeBusyTimeoutMs = 20_000;
@@ -30,7 +30,7 @@ export const handshakeBusyTimeoutMs = 20_000;
 export const streamBufferBytesMax = 4 * 1024 * 1024;
 /** Maximum number of unsent bytes across all streams. Without this limit, a large number of stalled peers could exhaust memory. */
 export const streamsBufferBytesMax = 32 * 1024 * 1024;
-/** Number of bytes each stream may always buffer, even if the total exceeds `streamsBufferBytesMax`. A healthy peer rarely needs more. */
+/** Number of bytes that each stream is always allowed to buffer, even if the total exceeds `streamsBufferBytesMax`. A healthy peer rarely needs more. */
 export const streamBufferBytesMin = 64 * 1024;
 /** How long to wait after a stream ends to see whether gRPC also cancels it. This distinguishes a broken connection from a clean close by the peer. */
 export const streamEndMs = 50;
@@ -40,7 +40,7 @@ export const streamCloseMs = 1000;
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
 /** Age at which a certificate is due for renewal. The agent renews it before the next handshake. */
 export const certificateRenewMs = 24 * 3600 * 1000;
-/** Number of cluster key rejections after which a new node exits with an error. This does not apply once the node has connected to a peer. */
+/** A new node exits with an error after peers have rejected its cluster key this many times. The limit no longer applies once the node has connected to a peer. */
 export const keyRefusalsMax = 3;
 /** Minimum time between events about the same peer problem. */
 export const problemRepeatMs = 600_000;
@@ -48,7 +48,7 @@ export const problemRepeatMs = 600_000;
 export const problemsRememberedMax = 1000;
 /** Interval between free space checks on the data disk. The check does not call fsync, so an idle disk can sleep. */
 export const diskCheckMs = 2000;
-/** If a log write takes longer than this, the disk is considered slow. If the leader's disk hangs, the other voters elect a new leader well before this deadline. */
+/** If a log write takes longer than this, the disk is considered slow. Failover does not depend on this deadline: if the leader's disk hangs, the other voters elect a new leader much sooner. */
 export const diskDeadlineMs = 5000;
 /** How long a disk is still considered slow after a slow write. This is shorter than the delay before a voter with a slow disk is replaced. */
 export const diskSlowHoldMs = 30_000;
@@ -68,7 +68,7 @@ export const stopTimeoutMs = 5000;
 export const handshakesPerSecond = 20;
 /** Number of handshakes allowed in a burst before `handshakesPerSecond` applies. */
 export const handshakeBurst = 40;
-/** Fraction of the handshake limits that one address may use, so that a hostile device cannot lock out other machines. */
+/** Fraction of the handshake limits that one address is allowed to use, so that a hostile device cannot lock out other machines. */
 export const handshakeShare = 0.25;
 /** Maximum number of addresses tracked for handshake rate limiting. This is enough for the largest supported cluster. */
 export const handshakeSourcesMax = 4096;
@@ -82,11 +82,11 @@ export const callsPerConnectionMax = 32;
 export const peerCallIdleMs = 60_000;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
-/** Maximum time to wait for a moved role to start on its new node. The previous holder must first stop the service, and the new holder must install the state copy. */
+/** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install the state copy. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
-/** Retry interval for the readiness notification to systemd. Without this notification, units that depend on the agent never start. */
+/** Retry interval for the readiness notification to systemd. Units that depend on the agent cannot start until systemd receives this notification. */
 export const notifyRetryMs = 5000;
 /** Number of keep-alive pings sent per systemd watchdog period, so that one late ping does not trigger a restart. */
 export const watchdogPingsPerPeriod = 3;
@@ -100,7 +100,7 @@ export const tailnetRetryMs = 1000;
 export const tailnetPollMs = 2000;
 /** How long a connection must stay relayed before the agent reports it. If a direct path exists, Tailscale finds it within seconds. */
 export const relayedNoticeMs = 55_000;
-/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. The time is short because a rejected device may be tagged at any moment. */
+/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. The time is short, so that a rejected device can connect soon after an operator tags it. */
 export const whoisCacheMs = 2000;
 /** Maximum number of cached device lookups, so that a network scan cannot exhaust memory. This is enough for the largest supported cluster. */
 export const whoisRememberedMax = 4096;
@@ -118,9 +118,9 @@ export const decisionTimeoutMs = 3000;
 export const decisionRetryMs = 200;
 /** Maximum time to wait for this node to apply a committed command. If the wait times out, the response may show stale state. */
 export const decisionSeenMs = 1000;
-/** Timeout for a request to another member. The member may need to run a program, and the connection may be relayed. */
+/** Timeout for a request to another member. This allows time for a relayed connection and for the member to run a program. */
 export const peerAnswerTimeoutMs = 3000;
-/** Timeout for an operator's command to a service on another member, such as taking a multi-gigabyte snapshot. */
+/** Timeout for an operator's command to a service on another member. Some commands are slow, such as taking a multi-gigabyte snapshot. */
 export const serviceCallTimeoutMs = 150_000;
 /** Minimum duration of a process stall that is reported as an event. Shorter stalls are only counted. */
 export const stallReportMs = 1000;
@@ -136,7 +136,7 @@ export const httpHeaderBytesMax = 4 * 1024;
 export const httpConnectionsMax = 32;
 /** How long a monitored member can go without responding directly before it is shown as silent, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
 export const directSilenceMs = 6000;
-/** How long the holder of an exclusive role waits for a new state before telling a standby that nothing has changed. */
+/** How long the holder of an exclusive role waits for its state to change before telling a standby that nothing has changed. */
 export const stateLongPollMs = 1000;
 /** Idle timeout for the connection between a standby and the role holder. Without this timeout, a connection to a crashed machine would stay open. */
 export const stateSilenceMs = 4000;
@@ -158,13 +158,13 @@ export const releaseAckMs = 1000;
 export const removalNoticeMs = 500;
 /** Maximum number of pending cluster keys that a node stores. Multiple keys are pending only if several operators rotate the key concurrently. */
 export const nextKeysMax = 4;
-/** Timeout for fetching the cluster key from a peer. The cluster may first need to record that a ticket was used. */
+/** Timeout for fetching the cluster key from a peer. This allows time for the cluster to record that a ticket was used. */
 export const keyRequestTimeoutMs = 15_000;
 /** Maximum number of old cluster keys that the cluster remembers. A member that was offline during a key rotation can rejoin only if the cluster still remembers its key. */
 export const formerKeysMax = 256;
 /** Retry interval for fetching a missing cluster key. */
 export const keyRetryMs = 2000;
-/** Polling interval while waiting for all members to switch to a new cluster key. Members switch within milliseconds. */
+/** Polling interval while waiting for all members to switch to a new cluster key. The interval is short because members switch within milliseconds. */
 export const keyPollMs = 200;
 /** How long a node provisionally uses a cluster key from a peer. If the cluster state has not confirmed the key by then, the node reverts to its own key. Joining a cluster takes a few seconds, or half a minute on slow machines. */
 export const keyTrialMs = 60_000;
@@ -172,11 +172,11 @@ export const keyTrialMs = 60_000;
 export const voterReplacedMs = 10_000;
 /** Time limit for notifying the other process before a node exits because of a duplicate identity. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
-/** Maximum number of open connections per address. A machine normally runs one agent, but tests run many. */
+/** Maximum number of open connections per address. A machine normally runs one agent, but the limit is high because tests run many agents on one machine. */
 export const addressSocketsMax = 256;
 /** How long the leader batches events before adding them to the history. A machine failure causes about ten events within a second. */
 export const historyDelayMs = 1000;
-/** Maximum length of a history message. A program's error message can be several kilobytes long. */
+/** Maximum length of a history message. Longer messages are truncated, because a program's error output can be several kilobytes long. */
 export const historyMessageMax = 500;
 /** How long job, pod and load data is cached. Collecting it runs squeue and scontrol on one member and queries every other member. */
 export const workloadLifeMs = 5000;
@@ -186,7 +186,7 @@ export const overviewIntervalMs = 2000;
 export const overviewEventsMax = 50;
 /** Maximum size of a request from the web page. The longest field is the drain reason. */
 export const httpBodyBytesMax = 4096;
-/** Retry interval when the agent cannot listen for users on the tailnet. Another program may be using the port temporarily. */
+/** Retry interval when the agent cannot listen for user connections on the tailnet, for example because another program is temporarily using the port. */
 export const accessRetryMs = 10_000;
 /** Idle timeout for a web page's event stream. The agent sends data every two seconds unless it is overloaded. */
 export const streamTimeoutMs = 30_000;
@@ -198,5 +198,5 @@ export const httpAnswerTimeoutMs = 15_000;
 export const accessChangeMs = 1000;
 /** Maximum number of connections from one user's computer. A browser opens up to six per page. */
 export const userSocketsMax = 16;
-/** Maximum size of a request from an unauthorised caller. The agent responds with an error explaining why access was denied. */
+/** Maximum size of a request from an unauthorised caller. The agent reads such a request only so that it can explain why access was denied. */
 export const refusedMessageBytesMax = 1024;

@@ -141,7 +141,7 @@ try {
     console.error(`error: ${error.message}`);
     await endProcess(error instanceof StartError ? error.exitCode : exitCode.failed);
   }
-  // This is a bug, so print the stack trace for the bug report. The data on disk is consistent, and systemd restarts the agent.
+  // Any other error is a bug, so print the stack trace for the bug report. The data on disk is consistent, and systemd restarts the agent.
   console.error(error);
   await endProcess(exitCode.failed);
 }

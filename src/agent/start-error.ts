@@ -16,7 +16,7 @@ export class StartError extends Error {
 
 export const usageError = (message: string) => new StartError(message, exitCode.usage);
 
-/** Another process is running with this node's identity. A restart does not help, so the next start must fail as well. */
+/** Another process is running with this node's identity. Restarting does not resolve the conflict, so the agent refuses to start again. */
 export class IdentityConflict extends StartError {
   /** HOST:PORT of the other process; empty if unknown. */
   readonly address: string;

@@ -1,4 +1,4 @@
-// A client for the admin API (admin.proto). The client does not encrypt traffic, so it uses only local sockets and the tailnet.
+// A client for the admin API (admin.proto). The client does not encrypt traffic, so it connects only over a local socket or the tailnet.
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
 import type {
@@ -15,9 +15,9 @@ const replyBytesMax = 32 * 1024 * 1024;
 /** If the agent stops or hangs, streams fail within the keepalive interval plus the keepalive timeout. */
 const keepaliveIntervalMs = 10_000;
 const keepaliveTimeoutMs = 5000;
-/** Interval between attempts to reconnect to the agent. gRPC's default interval grows to two minutes. */
+/** Interval between attempts to reconnect to the agent. By default, gRPC would back off for up to two minutes. */
 const reconnectBackoffMs = 250;
-/** Delay before clusterctl shows that it is still connecting. */
+/** How long clusterctl waits for a connection before it prints a "connecting" message. */
 const connectNoticeMs = 100;
 /** Metadata key for the reason code of a rejected call. */
 export const reasonKey = 'clusteros-reason';
@@ -40,7 +40,7 @@ export type AdminErrorReason =
   | 'not-found'
   /** The request is invalid or not allowed; `detail` has the reason. */
   | 'refused'
-  /** The agent has a different version and does not support the call. */
+  /** The agent is running a different version and does not support the call. */
   | 'unsupported'
   /** Any other error from the agent. */
   | 'failed';
@@ -74,12 +74,13 @@ const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
 
 /**
  * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. See `admin.proto` for details. Methods reject only with
- * AdminError. Watches continue until the caller stops, and reject with `no-agent` if the agent stops.
+ * AdminError. A watch runs until the caller stops iterating, or rejects with `no-agent` if the agent shuts down.
  *
  * The agent's handlers for these methods are in the `requests` table in src/agent/admin/requests.ts.
  */
 export type AdminClient = {
-  // gRPC has both `Members` and `members`. Filter the names instead of renaming them, so that "go to definition" still works.
+  // gRPC generates each method under two names, such as `Members` and `members`. Filter out the capitalised names instead of mapping them,
+  // so that "go to definition" still works.
   readonly [Name in keyof AdminServiceClient as Name extends Uncapitalize<Name>
     ? Name
     : never]: AdminServiceClient[Name] extends (
@@ -101,15 +102,15 @@ export type AdminClient = {
 /** The methods that return a stream. */
 const streams: ReadonlySet<string> = new Set(['watchMembers', 'watchOperations', 'events', 'diagnose']);
 
-/** The methods by name. */
+/** The gRPC client's methods, keyed by name. */
 type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
 
 /**
  * Creates a client for the agent at `endpoint`. The client connects on the first call and reconnects if the connection is lost.
- * @param endpoint `unix:PATH`, or `tcp:MEMBER,MEMBER,...` for any of these members on the tailnet
+ * @param endpoint `unix:PATH`, or `tcp:MEMBER,MEMBER,...` to connect to any of the listed members over the tailnet
  * @param timeoutMs per-call timeout; for watches, applies only to establishing the connection
  * @param user name of the local user, for the cluster history
- * @param onDelay called if connecting takes a while
+ * @param onDelay called if connecting takes longer than `connectNoticeMs`
  */
 export function openAdminClient(
   endpoint: string,
@@ -144,7 +145,7 @@ export function openAdminClient(
     request: { readonly follow?: boolean },
   ): AsyncGenerator<unknown, void> {
     const isEndless = name.startsWith('watch') || request.follow === true;
-    // The stream may be silent for hours, so first check that the agent is responding, using a call that has a timeout.
+    // The stream has no timeout because it can be idle for hours. Make an ordinary call first to check that the agent is responding.
     if (isEndless) await ask('version', {});
     const { client, metadata, errorFrom } = await connected();
     const options = isEndless ? {} : deadline();
@@ -166,7 +167,7 @@ export function openAdminClient(
   }
 
   const close = () => void connection?.then(({ client }) => client.close());
-  // The method names are not known yet, because gRPC and the definitions are loaded lazily on the first call.
+  // Use a proxy because the method names are not known yet: gRPC and the protobuf definitions are not loaded until the first call.
   return new Proxy({} as AdminClient, {
     get(_target, name) {
       if (name === 'close') return close;
@@ -194,7 +195,7 @@ async function connect(endpoint: string, user: string, onDelay: () => void) {
   });
   client.waitForReady(Number.POSITIVE_INFINITY, () => clearTimeout(notice));
   const metadata = new grpc.Metadata();
-  // Metadata may contain only printable ASCII characters.
+  // gRPC metadata can contain only printable ASCII characters.
   if (user !== '') metadata.set(userKey, user.replace(/[^ -~]/g, '?'));
   return { client, metadata, errorFrom: (error: ServiceError) => errorFrom(error, grpc.status[error.code]) };
 }

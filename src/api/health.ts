@@ -12,7 +12,7 @@ import { ageText, countText, spanText } from './text.ts';
 export interface Check {
   readonly name: string;
   readonly ok: boolean;
-  /** One word. `ok`, `running` and `starting` need no action; any other word names the problem. */
+  /** A one-word status. `ok`, `running` and `starting` need no action; any other word names the problem. */
   readonly state: string;
   readonly detail: string;
   /** What to do about the problem; empty if nothing is wrong, or if no action is necessary. */
@@ -65,8 +65,8 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 }
 
 /**
- * Describes the problem if a majority has not confirmed the leader; empty if there is no problem. If the leader itself reports this, it may
- * have lost its majority. On other nodes, the confirmation may just be late.
+ * Returns a problem description if this node is the leader but a majority has not confirmed its leadership, and an empty string otherwise.
+ * On other nodes, a missing confirmation is not treated as a problem because it might just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
@@ -123,7 +123,7 @@ function votersCheck({ voters, votersAnswering, quorum }: StatusReply__Output): 
   return check('voters', 'reduced', detail, 'Run "clusterctl voters", and start the missing voters.');
 }
 
-/** Two clusters can share a key if they started during a network partition, or if the old voters return after a recovery. */
+/** Two clusters can end up with the same key if they formed during a network partition, or if the old voters return after a recovery. */
 function conflictChecks({ otherClusters, clusterId }: StatusReply__Output): Check[] {
   if (otherClusters.length === 0 || clusterId === '') return [];
   const detail = `another cluster has the same key: ${someOf(otherClusters)}`;

@@ -15,14 +15,14 @@ export function operationText(operation: Operation__Output): string {
   return why === '' ? text : `${text}: ${why}`;
 }
 
-/** The running or failed step and its position, such as `start-slurmd 2/3`; only `3/3` if all steps are done. */
+/** Returns the running or failed step and its position, such as `start-slurmd 2/3`. If all steps are done, returns just `3/3`. */
 export function stepText({ steps }: Operation__Output): string {
   const at = steps.findIndex(({ state }) => state !== 'done');
   const step = steps[at];
   return step ? `${step.name} ${at + 1}/${steps.length}` : `${steps.length}/${steps.length}`;
 }
 
-/** The detail of the running or failed step, and the operation's reason code: `munged is not installed (munge-missing)`. */
+/** Combines the running or failed step's message with the reason code: `munged is not installed (munge-missing)`. */
 export function whyText(operation: Operation__Output): string {
   const detail = detailOf(operation);
   const { reason } = operation;
@@ -31,12 +31,10 @@ export function whyText(operation: Operation__Output): string {
 
 const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => state !== 'done')?.detail ?? '';
 
-/**
- * Failure reasons that need no attention, such as a role that has moved to another member or a recovery that was superseded.
- */
+/** Failure reasons that need no attention: for example, the role moved to another member, or the recovery was superseded. */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
-/** Returns the latest operation for each role and member, if it failed. */
+/** Returns the failed operations that still need attention. Only the latest operation for each role and member counts. */
 export function standingFailures<
   Operation extends Pick<Operation__Output, 'id' | 'service' | 'role' | 'outcome' | 'reason'>,
 >(operations: readonly Operation[], memberOf: (operation: Operation) => string): Operation[] {

@@ -9,7 +9,7 @@ import { operationText } from './operations.ts';
 
 export interface OverviewMember {
   readonly name: string;
-  /** The state of the member. A drained member that is up shows `draining` until its work has finished, then `drained`. */
+  /** The state of the member. During a drain, a reachable member shows `draining` until its work has finished, then `drained`. */
   readonly state: string;
   /** Whether the member is responding. */
   readonly isUp: boolean;
@@ -48,13 +48,13 @@ export interface Overview {
   readonly others: readonly string[];
   readonly members: readonly OverviewMember[];
   readonly jobs: readonly Job__Output[];
-  /** Number of jobs that are not waiting. Each task of an array counts as one job. */
+  /** Number of jobs in any state other than PENDING. Each task in a job array counts as one job. */
   readonly jobsRunning: number;
   readonly jobsWaiting: number;
   readonly operations: readonly { readonly id: number; readonly text: string; readonly outcome: string }[];
   /** Newest first. */
   readonly events: readonly Event__Output[];
-  /** Why some of the data is missing. */
+  /** Messages that explain why some data is missing, if any. */
   readonly problems: readonly string[];
 }
 
@@ -129,7 +129,7 @@ export function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' 
     };
   const [worst, ...others] = checks.filter(({ ok }) => !ok);
   if (!worst) return { summary: 'No problems found.', fix: '', others: [] };
-  // Member problems already begin with the member's name.
+  // The `members` check needs no prefix, because its message already begins with the member's name.
   const textOf = ({ name, detail }: Check) => (name === 'members' ? detail : `${name}: ${detail}`);
   return { summary: textOf(worst), fix: worst.fix, others: others.map(textOf) };
 }

@@ -7,5 +7,5 @@ import type { ProtoGrpcType as PeerTypes } from './gen/peer.ts';
 /** The version of `peer.proto` that this build uses. Peers exchange it in Hello, and `clusterctl version` shows it. */
 export const protocolVersion = 1;
 
-/** The package `clusteros.v1`: service constructors and definitions. */
+/** The service constructors and definitions in the `clusteros.v1` package. */
 export const { v1 } = (loadPackageDefinition(definition) as unknown as PeerTypes & AdminTypes).clusteros;

@@ -1,5 +1,5 @@
-// Finds a member that accepts clusterctl connections over the tailnet. Other addresses are rejected, because clusterctl relies on Tailscale
-// for encryption.
+// Finds a member that accepts clusterctl connections over the tailnet. Addresses outside the tailnet are rejected, because clusterctl
+// relies on Tailscale for encryption.
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';

@@ -34,7 +34,7 @@ function partsOf(ms: number): string[] {
   });
 }
 
-/** `1 member`, `2 members` */
+/** Formats a count with its noun: `1 member`, `2 members`. */
 export function countText(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
@@ -45,7 +45,7 @@ export function tallyText(words: readonly string[]): string {
   return groups.map(([word, all = []]) => `${word}: ${all.length}`).join(', ');
 }
 
-/** `atlas, borea, ceres and 2 more` */
+/** Formats a list of names, shortening it if necessary: `atlas, borea, ceres and 2 more`. */
 export function listed(names: readonly string[]): string {
   const rest = names.length - namesShownMax;
   const parts = rest > 0 ? [...names.slice(0, namesShownMax), `${rest} more`] : names;

@@ -19,7 +19,7 @@ export function yamlValue(text: string): unknown {
   return document.toJS();
 }
 
-/** Flattens the settings in node.yaml to dotted names: `{http: {bind: X}}` and `{"http.bind": X}` are the same. `tags` is not flattened. */
+/** Flattens the settings in node.yaml to dotted names: `{http: {bind: X}}` becomes `http.bind`. `tags` is not flattened. */
 export function dottedSettings(value: unknown, prefix = ''): [string, unknown][] {
   if (value === null || value === undefined) return [];
   if (typeof value !== 'object' || Array.isArray(value) || prefix === 'tags') return [[prefix, value]];

@@ -83,7 +83,7 @@ async function main(): Promise<number> {
   const selector = flags.list
     ? undefined
     : diskSelectorFrom(program.args[0], flags.disk, flags.auto === true);
-  // If this process is PID 1, it is already running in its own namespaces.
+  // PID 1 means that the program has already re-executed itself in its own namespaces.
   if (writes && process.getuid?.() === 0 && process.pid !== 1) return await runInNamespaces();
   const machine = await inspectMachine(host);
   const disks = await inspectDisks(host, machine);
@@ -128,7 +128,7 @@ async function runInNamespaces(): Promise<number> {
     '--kill-child=KILL',
     '--mount-proc',
   ];
-  // Each process dies with its parent. When the first process in the namespace exits, the kernel kills the rest.
+  // --pdeathsig and --kill-child kill each process when its parent dies. When PID 1 of the namespace exits, the kernel kills the rest.
   const self = existsSync(checkoutPath) ? checkoutPath : 'cluster-os-install';
   const argv = ['--pdeathsig=KILL', 'unshare', ...namespaces, self, ...process.argv.slice(2)];
   const child = spawn('setpriv', argv, { stdio: 'inherit' });
@@ -143,7 +143,7 @@ async function runInNamespaces(): Promise<number> {
 
 /** Locks the disk until the program ends. @throws BootError if another installation holds the lock */
 async function lockDisk({ path }: Device): Promise<void> {
-  // An abstract socket leaves no file behind.
+  // Use an abstract socket as the lock, because it leaves no stale file behind.
   const server = createServer().listen(`\0cluster-os-install ${path}`);
   await once(server, 'listening').catch(() => {
     throw BootError.refused(`another cluster-os-install is using ${path}`, 'wait for it to finish');

@@ -21,7 +21,7 @@ export interface EnvLine {
  * Parses settings. Ignores blank lines and lines that start with "#", and removes quotes around a value.
  * @param source file name to use in error messages
  * @param names all valid setting names, to list in the hint
- * @throws BootError with the line, the name and a hint
+ * @throws BootError with the line number, the setting name and a hint
  */
 export function envLinesFrom(
   text: string,

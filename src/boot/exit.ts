@@ -31,7 +31,7 @@ export class BootError extends Error {
     this.fix = fix;
   }
 
-  /** Creates an error for a failure that may be temporary, so a retry may succeed. */
+  /** Creates an error for a failure that may be temporary and is worth retrying. */
   static failed(message: string, fix: string): BootError {
     return new BootError(exitCode.failed, message, fix);
   }

@@ -6,7 +6,7 @@
 export const signInTimeoutMsDefault = 120_000;
 /** Default timeout for `wait-for-tailscale`. Long enough for a machine on a slow network. */
 export const waitTimeoutMsDefault = 120_000;
-/** Interval at which `tailscale-auth` polls tailscaled, and the initial interval for `wait-for-tailscale`. A longer interval would delay the boot. */
+/** Polling interval for `tailscale-auth`, and the initial one for `wait-for-tailscale`. A longer interval would delay the boot. */
 export const stagePollMs = 500;
 /** Maximum polling interval for `wait-for-tailscale`. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
 export const stagePollMsMax = 5000;
@@ -17,8 +17,8 @@ export const settingsBytesMax = 64 * 1024;
 /** Maximum number of retries when requesting an auth key from the Tailscale API. The delay starts at one second and doubles after each failure. */
 export const signInRetriesMax = 5;
 /**
- * Maximum number of auth keys that `tailscale-auth` creates per run. If a response from the control server is lost, the key has already
- * been consumed, so the next attempt needs a new one.
+ * Maximum number of auth keys that `tailscale-auth` creates per run. A sign-in attempt consumes its key even if the control server's
+ * response is lost, so the next attempt needs a new key.
  */
 export const mintedKeysMax = 3;
 /** Value of `tailscale up --timeout`, in seconds. tailscaled keeps trying after this timeout, and reports the result in its state. */
@@ -49,11 +49,11 @@ export const netplanTimeoutMs = 120_000;
 export const wifiTrialTimeoutMsDefault = 120_000;
 /** Interval at which `wifi-setup set` checks the tailnet. */
 export const wifiTrialPollMs = 1000;
-/** How long the tailnet must stay up before new WiFi settings are saved. The old connection may still deliver a few packets. */
+/** How long the tailnet must stay up before new WiFi settings are saved, because the old connection can briefly keep working. */
 export const wifiTrialSettleMs = 5000;
 /** How long systemd waits past the `wifi-setup set` timeout before restoring the old WiFi settings, in case the command was killed. */
 export const wifiDeadManGraceMs = 60_000;
-/** Timeout for systemctl and systemd-run during boot. */
+/** Timeout for systemctl and systemd-run. */
 export const systemctlTimeoutMs = 10_000;
 /** Maximum number of members that a reachability check tries to connect to. One successful connection is enough. */
 export const reachPeersMax = 16;
@@ -65,7 +65,7 @@ export const peerPortDefault = 7443;
 export const probeTimeoutMs = 30_000;
 /** Timeout for each GRUB command. Most take a few seconds, but many disks or a slow USB stick can increase this to two minutes. */
 export const grubTimeoutMs = 300_000;
-/** How long `first-boot` waits for network cards, in seconds. The host name is derived from a card's MAC address. */
+/** How long `first-boot` waits for network cards, in seconds. It needs a card's MAC address to derive the host name. */
 export const udevSettleS = 15;
 /** Timeout for each local command that `first-boot` runs. The commands do little work, but loading them from a slow SD card takes time. */
 export const firstBootCommandTimeoutMs = 10_000;

@@ -61,8 +61,8 @@ async function main(): Promise<number> {
 }
 
 /**
- * Returns "a container" or "a chroot" if this program is not running on the machine's root file system. A container has the file
- * /run/systemd/container (systemd.exec(5)), or denies access to PID 1's root folder. In a chroot, either this process and PID 1 have
+ * Returns "a container" or "a chroot" if this program is not running on the machine's root file system. In a container, either
+ * /run/systemd/container exists (systemd.exec(5)), or PID 1's root folder is inaccessible. In a chroot, either this process and PID 1 have
  * different root folders, or /sys is not mounted.
  */
 async function guestKind(): Promise<string | undefined> {

@@ -8,7 +8,7 @@ export class Secrets {
 
   /** Hides these secrets in all later output. */
   add(...secrets: readonly (string | undefined)[]): void {
-    // Ignore short strings, which may also occur in ordinary text.
+    // Do not redact short secrets, because they could also match ordinary text.
     for (const secret of secrets) if (secret !== undefined && secret.length >= 6) this.#known.add(secret);
   }
 

@@ -33,7 +33,7 @@ Exit codes:
   4    retrying will not help, for example because the key was rejected or this
        disk is a copy; the hint says what to do`,
 )
-  // Do not call this option --env-file: Node.js interprets an option with that name even after the script name, and would pass the secrets
+  // Do not call this option --env-file: Node.js handles that option itself, even after the script name, and would pass the secrets
   // to all child processes as environment variables.
   .option(
     '--settings <FILE>',
@@ -95,7 +95,7 @@ async function main(): Promise<number> {
   return exitCode.done;
 }
 
-/** @throws BootError if the API does not use TLS, because others on the network could read the OAuth client secret */
+/** @throws BootError if the API does not use TLS, which would expose the OAuth client secret to others on the network */
 function refusePlainHttp(url: string | undefined): void {
   if (!url) return;
   if (!URL.canParse(url))

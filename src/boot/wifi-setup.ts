@@ -133,7 +133,7 @@ interface SetFlags {
   readonly port: string;
 }
 
-/** Also reads the current settings, so that their secrets are never printed. */
+/** Also reads the current settings, so that their secrets can be redacted from the output. */
 async function machineFrom(flags: PlaceFlags): Promise<WifiMachine> {
   const text = await readPrivateFile(flags.settings, true);
   secrets.add(...secretsOf(wifiSettingsFrom(flags.settings, text)));

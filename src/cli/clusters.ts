@@ -1,5 +1,5 @@
 // Reads and writes ~/.config/clusterctl/clusters.json, which lists the clusters that this computer can administer over the tailnet. Cluster
-// machines normally do not have this file, so clusterctl uses the local agent's socket.
+// machines normally do not have this file. Without it, clusterctl uses the local agent's socket.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -26,7 +26,7 @@ export const exitCodeHelp = `Exit codes:
   7    timeout
   130  interrupted`;
 
-/** Ends clusterctl with an exit code, an error message and a hint. */
+/** An error that makes clusterctl print a message and a hint, then exit with the given code. */
 export class CliError extends Error {
   override readonly name = 'CliError';
   readonly code: number;
@@ -42,7 +42,7 @@ export class CliError extends Error {
 
 export const usageError = (message: string, hint = '') => new CliError(exitCode.usage, message, hint);
 
-/** Hints for "not found" errors, by error code. Empty if the error message already says what to do. */
+/** Hints for "not found" errors, keyed by error code. A hint is empty if the error message already says what to do. */
 const notFoundHints: Readonly<Record<string, string>> = {
   'no-role': '',
   'no-such-service': 'run "clusterctl members" to see the services',

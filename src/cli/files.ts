@@ -43,7 +43,7 @@ export async function writeNewFile(
   }
 }
 
-/** The reason in a Node.js error, such as "no such file or directory". */
+/** Extracts the reason from a Node.js error, such as "no such file or directory". */
 function reasonOf(error: unknown): string {
   const { message } = error as Error;
   return /^E[A-Z]+: ([^,]+)/.exec(message)?.[1] ?? message;

@@ -58,7 +58,7 @@ export async function readKubeconfig(
     return { path, content: kubeconfig.parse(parse(await readFile(path, 'utf8')) ?? {}) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { path, content: undefined };
-    // Do not print the parser's error because it may quote keys from the file.
+    // Do not print the parser's error because it could quote private keys from the file.
     throw new CliError(
       exitCode.failed,
       `${path} is unreadable or is not a kubeconfig`,

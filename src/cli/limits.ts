@@ -6,11 +6,11 @@ export const timeoutMsDefault = 10_000;
 export const waitTimeoutMsDefault = 5 * 60_000;
 /** Default timeout for commands that change several members. The slowest is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
 export const moveTimeoutMsDefault = 30_000;
-/** Default timeout for `home set`. Creating a GlusterFS volume takes a dozen commands. With three members on one host, they took 20 to 35 s in total. */
+/** Default timeout for `home set`. Creating a GlusterFS volume takes a dozen commands. In a test with three members on one host, these commands took 20 to 35 s in total. */
 export const homeTimeoutMsDefault = 180_000;
 /** Timeout for fetching member names for shell completion. Kept short because completion blocks the shell. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;
-/** A last-seen time more recent than this is displayed as "now". The value is slightly longer than one probe round. */
+/** If a member was last seen less than this long ago, its last-seen time is displayed as "now". The value is slightly longer than one probe round. */
 export const seenNowMs = 2000;
 /** Cluster key length in bytes. The agent requires 256 bits. */
 export const clusterKeyBytes = 32;

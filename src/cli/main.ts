@@ -9,7 +9,7 @@ let code: number = exitCode.failed;
 process.on('SIGINT', () => process.exit(exitCode.interrupted));
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // It is not an error if the reader closes the pipe, as `head` does.
+    // Readers such as `head` close the pipe early, which is not an error.
     if (error.code === 'EPIPE') process.exit(exitCode.done);
     throw error;
   });

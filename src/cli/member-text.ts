@@ -1,4 +1,4 @@
-// Formats member details: address, round-trip time, message loss, age and tags.
+// Formats member details: address, round-trip time, message loss, last-seen time and tags.
 
 import type { Member__Output } from '../api/gen/clusteros/v1/Member.ts';
 import { ageText } from '../api/text.ts';
@@ -13,17 +13,17 @@ export const addressColumn: Column<{ readonly address: string }> = {
   wideCell: ({ address }) => address,
 };
 
-/** `0.4ms`, or `-` if there is no measurement. */
+/** Formats a round-trip time, such as `0.4ms`. Returns `-` if there is no measurement. */
 export function rttText(rttMs: number): string {
   return rttMs > 0 ? `${rttMs.toFixed(1)}ms` : '-';
 }
 
-/** `12%`, or `-` if there is no measurement. @param loss a fraction from 0 to 1 */
+/** Formats a loss rate, such as `12%`. Returns `-` if there is no measurement. @param loss a fraction from 0 to 1 */
 export function lossText(rttMs: number, loss: number): string {
   return rttMs > 0 ? `${Math.round(loss * 100)}%` : '-';
 }
 
-/** `rack=r2,site=north`, or `-` if there are no tags. */
+/** Formats tags, such as `rack=r2,site=north`. Returns `-` if there are none. */
 export function tagsText(tags: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(tags).map(([key, value]) => (value === '' ? key : `${key}=${value}`));
   return pairs.sort().join(',') || '-';
@@ -32,7 +32,7 @@ export function tagsText(tags: Readonly<Record<string, string>>): string {
 /** Time since this agent last heard from the member, or `-` if it never has. */
 export function seenText({ state, seenMs }: Member__Output): string {
   if (seenMs === 0 && (state === 'dead' || state === 'left')) return '-';
-  // A degraded member still sends messages to this agent.
+  // A degraded member can also show "now", because some of its messages still arrive.
   const now = seenMs < seenNowMs && (state === 'alive' || state === 'degraded');
   return now ? 'now' : `${ageText(seenMs)} ago`;
 }

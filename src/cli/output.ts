@@ -1,5 +1,5 @@
-// Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so fields may be added but must never change
-// meaning. Table layouts may change.
+// Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so new fields can be added, but existing
+// fields must never change meaning. Table layouts are free to change.
 import { plain, type Shell } from './shell.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
@@ -27,9 +27,9 @@ export interface Column<Row> {
 /** Defines how one kind of object is printed. */
 export interface Noun<Row> {
   readonly columns: readonly Column<Row>[];
-  /** Default: all fields of the row. */
+  /** Returns the value to print with `-o json` or `-o yaml`. Defaults to the whole row. */
   readonly json?: (row: Row) => unknown;
-  /** Default: the first column. */
+  /** Returns the text to print with `-o name`. Defaults to the first column. */
   readonly name?: (row: Row) => string;
 }
 

@@ -90,7 +90,8 @@ export async function run(argv: readonly string[], shell: Shell): Promise<number
     await program.parseAsync(argv, { from: 'user' });
     return state.exitCode;
   } catch (error) {
-    // Commander throws this after it has printed the help or the version. The exit code is 0 if the user explicitly requested that output.
+    // Commander throws a CommanderError after printing the help or the version. The exit code is 0 if the user explicitly requested that
+    // output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.done : exitCode.usage;
     if (!(error instanceof CliError)) throw error;
     note(shell, `error: ${error.message}`);

@@ -23,14 +23,14 @@ export interface ChangeFlags {
   readonly yes: boolean;
   /** Apply the settings even if this ends running jobs. */
   readonly force?: boolean;
-  /** Whether the new settings replace all current ones. Disables retrying on conflict, which would overwrite a concurrent change. */
+  /** Whether the new settings replace all current ones. If so, a conflict is not retried, because that would overwrite the other change. */
   readonly replacesAll?: boolean;
 }
 
 /**
  * Applies `edit` to the settings of a service, and waits until all reachable members use the new settings.
  * @param what description of the change, shown in the confirmation prompt
- * @param expected the word that confirms the change
+ * @param expected the word that the user must type to confirm the change
  */
 export async function changeSettings<Settings>(
   session: Session,
@@ -85,7 +85,7 @@ function linesOf({ changes, harms }: SettingsReply__Output): string[] {
   return [...changes, ...harms.map(harm => `this terminates ${harm}`)];
 }
 
-/** Returns the exit code: 6 if the service is not using the settings yet. */
+/** If the service is not using the settings yet, prints a note and returns exit code 6. Otherwise, returns 0. */
 export function reportUse(
   shell: Shell,
   service: string,

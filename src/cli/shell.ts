@@ -1,4 +1,4 @@
-// A command's environment: output streams, clock and terminal. Replaced in tests.
+// A command's environment: output streams, clock and terminal. Tests replace it with a fake.
 import { CliError, exitCode, usageError } from './exit.ts';
 
 export interface Shell {

@@ -22,7 +22,7 @@ export interface Run {
   exitCode: number;
 }
 
-/** The common options as the user typed them, before or after the command. */
+/** The common options, as the user typed them. They can appear before or after the command name. */
 interface CommonFlags {
   readonly endpoint?: string;
   readonly cluster?: string;
@@ -60,7 +60,7 @@ export class Verb extends Command {
     for (let each: Command | null = this; each; each = each.parent) names.unshift(each.name());
     const [message = '', suggestion = ''] = text.replace(/^error: /, '').split('\n');
     const [, nearest] = /Did you mean (?:one of )?(.*)\?\)/.exec(suggestion) ?? [];
-    // Users often omit the parent command, as in "clusterctl drain" for "clusterctl member drain".
+    // Users often omit the parent command, for example by typing "clusterctl drain" instead of "clusterctl member drain".
     const [, unknown] = /^unknown command '(.*)'/.exec(message) ?? [];
     const nested = this.commands
       .filter(({ commands }) => commands.some(each => each.name() === unknown))
@@ -106,7 +106,7 @@ export class Verb extends Command {
     code: (session: Session, flags: Flags, ...args: Args) => Promise<number> | Promise<void>,
   ): this {
     return this.action(async (...given) => {
-      // Commander passes the arguments, the options and the command.
+      // Commander passes the positional arguments first, followed by the options and the command object.
       const args = given.slice(0, -2) as Args;
       const { shell } = this;
       const { timeout, output = 'table', headers: header = true } = this.#commonFlags();

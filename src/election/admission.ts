@@ -34,7 +34,8 @@ export function createTicket(
 }
 
 /**
- * A ticket works only for the first node that uses it. In case the reply is lost, that node may reuse the ticket until it expires.
+ * A ticket works only for the first node that uses it. That node can reuse the ticket until it expires, so that it can retry if the reply
+ * is lost.
  */
 export function useTicket(state: ClusterState, { ticket, node, atMs }: CommandOf<'use-ticket'>): Change {
   const { tickets, removed } = state;

@@ -112,7 +112,7 @@ function admitNode(
   if (Object.hasOwn(state.removed, id)) return 'removed';
   // Add the new node before removing the old one, because the last node of a cluster cannot be removed.
   const nodes = { ...state.nodes, [id]: { id, name: id, admittedAt: index } };
-  // `admit` carries no timestamp, so the replaced node's operations end at the most recent start time of any operation.
+  // `admit` carries no timestamp, so use the latest start time of any operation as the end time of the replaced node's operations.
   const lastMs = Math.max(0, ...state.operations.map(({ openedAtMs }) => openedAtMs));
   const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
   const change = typeof removal === 'string' ? {} : removal;

@@ -7,7 +7,7 @@ import type { MemberAdvice } from './messages.ts';
 import type { Raft } from './raft.ts';
 
 /**
- * `auto`: create a cluster unless another node does. `join`: never create one. `expect`: first wait until there are `nodes` new nodes,
+ * `auto`: create a cluster unless another node does. `join`: never create one. `expect`: like `auto`, but first wait for `nodes` new nodes,
  * including this one. `found`: an operator chose this node as the founder.
  */
 export type FoundingPolicy =
@@ -19,7 +19,7 @@ export type FoundingPolicy =
 /** What to do about the other clusters that this node sees. */
 type ClusterDecision =
   | { readonly kind: 'stay' }
-  /** `inFavourOf`: ID of the other cluster; empty if there is none. */
+  /** `inFavourOf`: ID of the cluster to join instead; empty if there is none. */
   | { readonly kind: 'leave'; readonly inFavourOf: string }
   | { readonly kind: 'conflict'; readonly other: string; readonly text: string };
 
@@ -31,7 +31,7 @@ export class Discovery {
   readonly #id: string;
   readonly #policy: FoundingPolicy;
   #members: readonly MemberAdvice[] = [];
-  /** Whether there may be a peer at an address that this node has not reached yet. */
+  /** Whether this node has yet to reach an address that might belong to a peer. */
   #awaitsStrangers = false;
   /** IDs of the members without a cluster, and when that set last changed. */
   #newMembers = '';
@@ -40,9 +40,9 @@ export class Discovery {
   #withoutClusterSinceMs: number;
   /** When this node became leaderless; infinity while it has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
-  /** When to check next whether another cluster has replaced this node's cluster. */
+  /** Time of the next check for whether another cluster has replaced this node's cluster. */
   #yieldAtMs: number;
-  /** Clusters that this node has left. It never rejoins them, because it no longer has a record of its votes. */
+  /** Clusters that this node has left. It never rejoins them, because it no longer knows how it voted in them. */
   readonly #abandoned = new Set<string>();
 
   constructor(id: string, policy: FoundingPolicy, nowMs: number) {
@@ -75,8 +75,8 @@ export class Discovery {
   }
 
   /**
-   * True if messages from `clusterId` do not indicate a conflict: either this node has left that cluster, or one of the two clusters was
-   * recovered from the other.
+   * True if this node has left cluster `clusterId`, or if that cluster and `own` are related by a recovery. Messages from such a cluster do
+   * not indicate a conflict.
    */
   isRelated(own: string, recoveries: readonly Recovery[], sender: string, clusterId: string): boolean {
     return (
@@ -87,7 +87,7 @@ export class Discovery {
   }
 
   advise(members: readonly MemberAdvice[], awaitsStrangers: boolean, nowMs: number): void {
-    // Once this node has left a cluster, the remaining members will leave too, so they count as nodes without a cluster.
+    // If this node has left a cluster, that cluster's other members will leave too, so treat them as nodes without a cluster.
     this.#members = members.map(member =>
       this.#abandoned.has(member.clusterId) ? { ...member, clusterId: '' } : member,
     );
@@ -150,13 +150,13 @@ export class Discovery {
     const others = this.#members.filter(
       ({ alive, clusterId }) => alive && clusterId !== '' && clusterId !== own,
     );
-    // An operator has recovered this cluster from one of its nodes, and the recovered cluster has a new ID. Trust only members here,
-    // because any machine with the cluster key could claim to have recovered the cluster.
+    // Check whether an operator has recovered this cluster under a new ID. Trust only admitted nodes, because any machine with the cluster
+    // key could falsely report a recovery.
     const successor = others.find(
       ({ id, formerClusters }) => Object.hasOwn(nodes, id) && formerClusters.includes(own),
     );
-    // Without voters, this cluster can never elect a leader again. The voters may have left while admitting this node. Even so, a node
-    // stays if the cluster has role assignments.
+    // If all voters have left (for example, while this node was being admitted), the cluster can never elect a leader again. This node then
+    // leaves too, unless the cluster has role assignments.
     const hasLeft = (voter: string) =>
       this.#members.some(({ id, alive, clusterId }) => id === voter && alive && clusterId !== own);
     if (successor || (assignments.length === 0 && voters.length > 0 && voters.every(hasLeft))) {
@@ -197,9 +197,10 @@ export class Discovery {
   }
 
   /**
-   * Compares two clusters. All nodes must prefer the same one; otherwise, each cluster could join the other. Prefers a cluster that runs
-   * services (its nodes never leave), then a large one, then the one with the lower ID. A cluster is large if it has several known members,
-   * or if a member reports a size above two. A reported size of two is not enough, because the second node may have switched clusters.
+   * True if cluster `one` is preferred over `two`. All nodes must reach the same result; otherwise, each cluster could join the other.
+   * Prefers a cluster that runs services (its nodes never leave), then a large one, then the one with the lower ID. A cluster is large if
+   * it has several known members, or if a member reports a size above two. A reported size of two is not enough, because one of those two
+   * nodes may already have switched clusters.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

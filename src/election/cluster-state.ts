@@ -71,7 +71,7 @@ export interface Recovery {
 
 export interface SavedRecord extends ServiceRecord {
   readonly service: string;
-  /** Wall-clock time of the report. For display only. */
+  /** Wall-clock time at which the record was saved. For display only. */
   readonly atMs: number;
 }
 
@@ -86,11 +86,15 @@ export interface Ticket {
 }
 
 /**
- * Describes the current cluster key, if an operator has replaced the original key. A node whose key has a different ID is using an old key.
+ * Describes the current cluster key, if an operator has replaced the original key. A node whose key does not match `id` is using an old
+ * key.
  */
 export interface ClusterKeyChange {
   readonly id: string;
-  /** The old keys, encrypted with the current key. Members that were offline during the replacement still use an old key. */
+  /**
+   * The old keys, encrypted with the current key. They are kept because members that were offline during the replacement still use an old
+   * key.
+   */
   readonly former: string;
 }
 
@@ -126,8 +130,8 @@ export interface ClusterState {
   };
   readonly assignments: readonly Assignment[];
   /**
-   * Exclusive assignments that ended without a new holder. The previous holder may not yet know that it has lost the role, so the next
-   * holder must wait.
+   * Exclusive assignments that ended without a new holder. They are kept because the next holder must wait for the previous one, which
+   * might not know yet that it has lost the role.
    */
   readonly vacant: readonly Assignment[];
   /** The drained nodes, keyed by node ID. */

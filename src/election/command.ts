@@ -17,7 +17,7 @@ const step = z.object({ name: text, state: z.enum(['pending', 'running', 'done',
 const serviceRecord = z.object({
   /** A later record with the same key replaces this one. */
   key: text,
-  /** The event that each member reports when the record is added, and the text of that event. */
+  /** Name and message of the event that each member reports when the record is added. */
   event: text,
   message: text,
   fields: z.record(text, z.union([text, count])),
@@ -82,7 +82,7 @@ const commands = {
   'replace-secret': z.object({ name: text, sealed: text }),
   /**
    * Replaces a service's settings, but only if they were last changed by log entry `from` (0 if there are no settings yet). This check
-   * prevents two operators from overwriting each other's changes. `summary` describes the change in the history.
+   * prevents two operators from overwriting each other's changes. `summary` describes the change for the cluster history.
    */
   configure: z.object({ service: text, from: count, settings, summary: text.optional() }),
   /**
@@ -97,11 +97,11 @@ const commands = {
     secrets: z.record(text, text),
     having: texts,
   }),
-  /** An operator creates a ticket; `ticket` is the ID of its secret. */
+  /** An operator creates a ticket; `ticket` is the ID of the ticket's secret. */
   'create-ticket': z.object({ ticket: text, sealed: text, atMs: count, untilMs: count }),
   /** A new node uses a ticket to join. */
   'use-ticket': z.object({ ticket: text, node: text, atMs: count }),
-  /** An operator decides whether new nodes need approval. */
+  /** An operator sets whether new nodes need approval. */
   'require-approval': z.object({ required: z.boolean() }),
   /** An operator approves a new node. */
   approve: z.object({ node: text }),

@@ -26,7 +26,7 @@ export interface ElectionOptions {
   readonly bootstrap: FoundingPolicy;
   /** Highest cluster version that this agent supports. Only the simulator sets this option. */
   readonly level?: number;
-  /** Contents of the log store; `nothingSaved` only if nothing was ever written. */
+  /** Contents of the log store; pass `nothingSaved` only if the store has never been written to. */
   readonly saved: Saved;
   readonly random: () => number;
   readonly nowMs: number;
@@ -85,8 +85,8 @@ export class Election {
   }
 
   /**
-   * Handles one input and returns its effects. The caller must perform them in order, and must not continue after a `save` until it is
-   * durable.
+   * Handles one input and returns its effects. The caller must perform them in order, and must wait for each `save` to become durable
+   * before continuing.
    */
   step(input: ElectionInput, nowMs: number): ElectionEffect[] {
     this.#handle(input, nowMs);
@@ -178,8 +178,8 @@ export class Election {
     }
     // The log entry that admitted the sender may not have reached this node yet, so ask known members for newer entries.
     if ('commitIndex' in message) this.#observers.catchUp(raft, state);
-    // A malicious member may have inflated some voters' terms. Catch up in steps, because voters whose terms are too far apart reject each
-    // other's messages.
+    // A malicious member may have inflated some voters' terms. Voters whose terms are too far apart reject each other's messages, so raise
+    // this node's term in steps until it catches up.
     if (isTermTooFarAhead(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);
     // Do not report rejected messages of these kinds, because legitimate new nodes send them too.
     if (['commit-notice', 'fetch-request', 'snapshot-request'].includes(message.kind)) return;
@@ -219,7 +219,7 @@ export class Election {
   }
 
   #install(clusterId: string, snapshot: Snapshot | undefined): void {
-    // A leader has all committed entries.
+    // A leader ignores snapshots, because it already has all committed entries.
     if (!snapshot || this.raft.leading) return;
     let content: SnapshotContent;
     try {

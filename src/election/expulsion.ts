@@ -1,4 +1,4 @@
-// Decides when a node may no longer take part in its cluster.
+// Decides when a node must stop taking part in its cluster.
 import type { ClusterState } from './cluster-state.ts';
 import type { ElectionEffect } from './messages.ts';
 import { isQuorum } from './quorum.ts';
@@ -11,7 +11,8 @@ const again =
  * Returns the reason this node must stop, or undefined if it may continue.
  * @param name this node's name
  * @param level highest cluster version that this agent supports
- * @param refusedBy peers that report this node as removed. They must form a quorum, because a single node may be faulty or malicious
+ * @param refusedBy peers that report this node as removed. The reports count only if these peers form a quorum, because a single node may
+ * be faulty or malicious
  */
 export function expulsionOf(
   name: string,

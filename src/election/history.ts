@@ -5,7 +5,10 @@ import type { Command, CommandOf } from './command.ts';
 import { historyMax } from './limits.ts';
 import type { Session } from './sessions.ts';
 
-/** Adds an operator's command to the history. `state` precedes the command, so it still contains a removed node's name. */
+/**
+ * Adds an operator's command to the history. Takes the state from before the command, so that the name of a removed node is still
+ * available.
+ */
 export function withAction(
   state: ClusterState,
   command: Command,

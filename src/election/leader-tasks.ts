@@ -63,7 +63,7 @@ export class LeaderTasks {
    * actions must have been committed.
    */
   next(raft: Raft, state: ClusterState, nowMs: number): LeaderAction | undefined {
-    // Index the members by name, because a hostile node can invent hundreds of newcomers.
+    // Index the members by name to keep the loop fast even if a malicious node announces hundreds of fake newcomers.
     const admitted = this.#members.filter(({ id }) => Object.hasOwn(state.nodes, id));
     const byName = Map.groupBy(admitted, ({ name }) => name);
     for (const newcomer of this.#newcomers(raft, state)) {
@@ -71,8 +71,8 @@ export class LeaderTasks {
       if (level < state.level || !isApproved(state, node)) continue;
       const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
-        // Wait until the previous identity is dead and can be replaced. If that identity stays alive, the newcomer is a different machine
-        // with a cloned disk or without a unique serial number.
+        // The newcomer looks like a reinstalled member, so wait until that member is declared dead and can be replaced. If the member stays
+        // alive, the newcomer is a different machine that has a cloned disk or lacks a unique serial number.
         const hereForMs = nowMs - (this.#conditions.get(node)?.sinceMs ?? nowMs);
         if (!former.alive || hereForMs < formerSelfWaitMs) continue;
       }
@@ -86,12 +86,13 @@ export class LeaderTasks {
     const candidates = this.#candidates(raft, state, nowMs);
     const choice = decideConfiguration(raft.configuration, candidates, state.voting.wanted, this.#own);
     if (!choice) return undefined;
-    // A sole voter has no peer to transfer leadership to. It remains leader until the new voter has the whole log, then steps down.
+    // A sole voter has no peer to transfer leadership to. Instead, it remains leader until its replacement has the whole log, and then
+    // steps down.
     const mayLead = choice.voters.includes(this.#own) || raft.configuration.voters.length === 1;
     return mayLead ? { kind: 'reconfigure', ...choice } : { kind: 'step-aside' };
   }
 
-  /** Returns true if the admission limits allow the leader to admit this node now. If so, the node counts towards the limits. */
+  /** Returns true if the admission limits allow the leader to admit this node now. If so, also counts the admission towards the limits. */
   #mayAdmit(id: string, nowMs: number): boolean {
     const connectedForMs = nowMs - (this.#connectedAtMs.get(id) ?? nowMs);
     if (connectedForMs >= admissionProofMs && nowMs - this.#provenAtMs >= provenAdmissionMs) {
@@ -159,8 +160,8 @@ export class LeaderTasks {
 }
 
 /**
- * True if two identities with the same name probably belong to the same machine. This happens when a machine is reinstalled or loses its
- * data folder. Compares the hardware, or the address if the hardware is unknown.
+ * True if two identities with the same name probably belong to the same machine. A machine gets a second identity when it is reinstalled or
+ * loses its data folder. Compares the hardware, or the address if the hardware is unknown.
  */
 function isSameMachine(a: MemberAdvice, b: MemberAdvice): boolean {
   return a.machine !== '' && b.machine !== '' ? a.machine === b.machine : a.address === b.address;

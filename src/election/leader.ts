@@ -48,7 +48,7 @@ export class Leader {
     this.#advanceCommit(nowMs);
   }
 
-  /** True once an entry of this term is committed. Before that, the leader may not know every committed entry. */
+  /** True once an entry of this term is committed. Until then, the leader's commit index might be out of date. */
   get ready(): boolean {
     return this.#replica.commitIndex >= this.#termStartIndex;
   }
@@ -58,7 +58,7 @@ export class Leader {
     return this.ready && !reconfiguring && !isVoter(configuration, id);
   }
 
-  /** True during a leadership transfer. This node then refuses all proposals. */
+  /** True during a leadership transfer. The leader refuses all proposals until the transfer ends. */
   get isTransferring(): boolean {
     return this.#transfer !== undefined;
   }
@@ -75,8 +75,8 @@ export class Leader {
   }
 
   /**
-   * Sends heartbeats and cancels a leadership transfer that has timed out. Returns false if this node must step down, because no quorum has
-   * replied within `silentMs` (check-quorum).
+   * Sends heartbeats and cancels a leadership transfer that has timed out. Returns false if this node must step down because a quorum has
+   * not replied within `silentMs` (check-quorum).
    */
   tick(silentMs: number, nowMs: number): boolean {
     if (this.#transfer && this.#transfer.untilMs <= nowMs) {
@@ -93,8 +93,8 @@ export class Leader {
   }
 
   /**
-   * Appends a payload to the log. The response is sent once the entry is committed. Request 0 gets no response. Returns false if the
-   * request was refused.
+   * Appends a payload to the log. The response is sent once the entry is committed, unless `request` is 0. Returns false if the request was
+   * refused.
    */
   propose(request: number, payload: Payload, nowMs: number): boolean {
     const isTooLarge = bytesOf(payload) > payloadBytesMax;
@@ -126,7 +126,7 @@ export class Leader {
       this.#outbox.refuse(request, 'busy');
       return;
     }
-    // A new leader may not know every committed entry until the first entry of its term is committed.
+    // A new leader's commit index might be out of date until the first entry of its term is committed.
     const index = Math.max(this.#replica.commitIndex, this.#termStartIndex);
     this.#reads = [...this.#reads, { request, index, round: this.#round + 1 }];
     this.#heartbeat(nowMs);
@@ -134,7 +134,7 @@ export class Leader {
 
   /**
    * Transfers leadership to another voter. The leader stops accepting proposals, sends the target any missing entries, and tells it to
-   * start an election. The response is sent when this node steps down; request 0 gets no response. If the transfer takes longer than
+   * start an election. The response is sent when this node steps down, unless `request` is 0. If the transfer takes longer than
    * `transferTimeoutMs`, the leader cancels it and remains leader.
    * @param target a voter; empty for the most up-to-date one
    */
@@ -150,7 +150,7 @@ export class Leader {
     }
   }
 
-  /** Handles a follower's reply to an append from this leader's term. */
+  /** Handles a follower's reply to an append request sent in the current term. */
   onAppendReply(from: string, message: MessageOf<'append-reply'>, nowMs: number): void {
     const progress = this.#progress.get(from);
     if (!progress) return;
@@ -187,7 +187,7 @@ export class Leader {
     this.#round += 1;
     this.#begun = [...this.#begun, { round: this.#round, atMs: nowMs }].slice(-leaseRoundsMax);
     this.#replicate(nowMs);
-    // If this leader is the only voter, there are no replies to wait for.
+    // If this leader is the only voter, no replies are needed, so the round is confirmed immediately.
     this.#confirmedRound();
     this.#answerReads();
   }
@@ -259,8 +259,8 @@ export class Leader {
   }
 
   /**
-   * Returns the last round that proves leadership, and extends this node's lease. Returns 0 while the leader may not know every committed
-   * entry.
+   * Returns the last round acknowledged by a quorum, and extends this node's lease to the start of that round. Returns 0 until the leader
+   * is `ready`.
    */
   #confirmedRound(): number {
     const answered = this.ready ? this.#answeredRound() : 0;
@@ -277,7 +277,7 @@ export class Leader {
     this.#reads = this.#reads.filter(({ round }) => round > answered);
   }
 
-  /** Tells the target of a leadership transfer to start an election once it has the whole log. */
+  /** Tells the target of a leadership transfer to start an election if it has the whole log. Otherwise, sends it the missing entries. */
   #continueTransfer(target: string, nowMs: number): void {
     const { clusterId, term, log } = this.#replica;
     if (this.#matchOf(target) === log.lastIndex())

@@ -1,14 +1,14 @@
-// Tracks the time up to which a node has received every committed entry. The holder of an exclusive role needs this time, because a missing
-// entry may have moved the role to another node. The clocks of different nodes are never compared.
+// Tracks the last time at which this node's log was known to be up to date. The holder of an exclusive role needs this time, because an
+// entry that it has not yet received could have moved the role to another node. The clocks of different nodes are never compared.
 import { leaseRoundsMax } from './limits.ts';
 
 /**
- * If a quorum acknowledges a heartbeat round, the sender was still the leader at the start of that round. Followers do not know that start
- * time. However, each heartbeat carries `echo`, the last round for which the leader has received the follower's reply. The follower sent
- * that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound.
+ * If a quorum acknowledges a heartbeat round, the sender was still the leader at the start of that round. Followers do not know when a
+ * round started, but each heartbeat carries `echo`, the last round for which the leader has received the follower's reply. The follower
+ * sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound for when the heartbeat was sent.
  */
 export class Lease {
-  /** This node has applied every entry that was committed by this time (on its own clock). Never decreases. */
+  /** This node has applied every entry that was committed up to this time (on its own clock). Never decreases. */
   baseMs = Number.NEGATIVE_INFINITY;
   #term = 0;
   /** The current leader's latest heartbeat rounds, and when this node first acknowledged each one. */
@@ -22,7 +22,9 @@ export class Lease {
     this.#rounds = [...this.#rounds, { round, echo, atMs: nowMs }].slice(-leaseRoundsMax);
   }
 
-  /** Extends the lease after a quorum has acknowledged round `confirmed`. This node must have reached the leader's commit index. */
+  /**
+   * Extends the lease after a quorum has acknowledged round `confirmed`. Call this only if this node has reached the leader's commit index.
+   */
   confirmed(confirmed: number): void {
     const echoes = this.#rounds.filter(({ round }) => round <= confirmed).map(({ echo }) => echo);
     for (const { round, atMs } of this.#rounds) if (echoes.includes(round)) this.extendTo(atMs);

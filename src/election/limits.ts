@@ -4,11 +4,11 @@
 export const heartbeatMs = 300;
 /** Minimum election timeout, equal to about ten round trips over a relayed tailnet path. */
 export const electionTimeoutMinMs = 1000;
-/** Maximum election timeout. Timeouts are randomised over a range of about ten pre-vote rounds, so two followers rarely campaign at the same time (Raft, section 5.2). */
+/** Maximum election timeout. The range between the minimum and the maximum spans about ten pre-vote rounds, so two followers rarely campaign at the same time (Raft, section 5.2). */
 export const electionTimeoutMaxMs = 1700;
 /** Maximum time between two leader losses for them to count as consecutive. Consecutive losses suggest that the machines are overloaded, so they increase the election backoff (see `backoffStepsMax`). */
 export const silentInARowMs = 60_000;
-/** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts. They can grow to four times their normal value. The cap ensures that a failed leader is still replaced within seconds. */
+/** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts. The timeouts are capped at four times their normal value, so that a failed leader is still replaced within seconds. */
 export const backoffStepsMax = 3;
 /** Time without a leader loss after which the election backoff decreases by one step. */
 export const backoffResetMs = 300_000;
@@ -16,7 +16,7 @@ export const backoffResetMs = 300_000;
 export const campaignTimeoutMs = 700;
 /** How long a voter waits before requesting pre-votes after its stream to the leader is reset. This gives the other voters time to notice the failure. */
 export const lostLeaderMs = 50;
-/** Additional time a voter waits for each voter with a lower ID. This staggers campaigns after the leader is lost and allows for several round trips, even through a relay. */
+/** Additional time a voter waits for each voter with a lower ID. This staggers campaigns after the leader is lost. The delay is long enough for several round trips, even through a relay. */
 export const lostLeaderTurnMs = 100;
 /** Leadership transfer timeout. When it expires, the leader cancels the transfer and remains leader (Raft dissertation, section 3.10). */
 export const transferTimeoutMs = 1000;
@@ -58,7 +58,7 @@ export const aloneMaxMs = 10_000;
 export const votersWanted = 3;
 /** How long a voter must be unresponsive or degraded before a standby replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
 export const replaceVoterAfterMs = 60_000;
-/** How long a voter and a more suitable node, such as one at another site, must both be healthy before that node replaces the voter. */
+/** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must be healthy throughout. */
 export const spreadVotersAfterMs = 300_000;
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */
 export const steadyAfterMs = 30_000;
@@ -72,13 +72,13 @@ export const noticeRepeatMs = 5000;
 export const fetchTimeoutMs = 1000;
 /** How long a node must be without a leader before it joins a recovered cluster (one that an operator rebuilt from another node's log). This is enough time for several elections. */
 export const leaderlessBeforeYieldMs = 10_000;
-/** Maximum number of conflicts a node tracks to suppress duplicate reports. This allows for one conflict per member in the largest supported cluster. */
+/** Maximum number of conflicts that a node remembers so that it does not report them twice. This allows for one conflict per member in the largest supported cluster. */
 export const conflictsRememberedMax = 5000;
 /** Maximum number of entries by which a learner can lag behind the leader and still be considered up to date. */
 export const caughtUpLagMax = 16;
 /** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so older requests are not needed. */
 export const sessionsMax = 256;
-/** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments. The gap ensures that new assignments still get higher fencing tokens. */
+/** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments, so the gap ensures that new assignments get higher fencing tokens than the missing ones. */
 export const recoveryIndexGap = 1_000_000;
 /** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
 export const endedOperationsMax = 200;
@@ -88,15 +88,15 @@ export const serviceRecordsMax = 500;
 export const drainReasonLengthMax = 120;
 /** Maximum length of a node name, in characters. SLURM and Kubernetes use the name as a host name, so it must be a DNS label (RFC 1035, section 2.3.4). */
 export const nodeNameLengthMax = 63;
-/** How long the leader delays admitting a new node whose name and hardware match those of a live member. If the machine was reinstalled, the old member is declared dead within this time. Otherwise, the new node is admitted under a different name. */
+/** How long the leader delays admitting a new node whose name and hardware match those of a live member. If the machine was reinstalled, the old member is declared dead within this time. If the old member stays alive, the new node is admitted under a different name. */
 export const formerSelfWaitMs = 15_000;
-/** Maximum amount by which a message's term may exceed this node's term. Each election raises the term by only one, so a legitimate node is never further ahead. */
+/** Maximum amount by which a message's term may exceed this node's term. Each election raises the term by only one, so a legitimate node never gets this far ahead. */
 export const termJumpMax = 2 ** 20;
 /** Maximum number of new nodes the leader admits in a burst. This allows a whole rack of machines to join at once. */
 export const admissionBurst = 100;
 /** Refill interval for the admission rate limit. Each interval allows one more node to be admitted, up to `admissionBurst`. */
 export const admissionRefillMs = 60_000;
-/** How long a new node must stay connected to the leader to be admitted once the burst allowance (`admissionBurst`) is used up. This prevents a machine with the cluster key from flooding the log with fake nodes. */
+/** Once the burst allowance (`admissionBurst`) is used up, a new node must stay connected to the leader for this long to be admitted. This prevents a machine with the cluster key from flooding the log with fake nodes. */
 export const admissionProofMs = 10_000;
 /** Minimum interval between admissions of nodes that have stayed connected for `admissionProofMs`. */
 export const provenAdmissionMs = 500;
@@ -110,5 +110,5 @@ export const approvalsMax = 256;
 export const ticketLifeMaxMs = 7 * 24 * 3600_000;
 /** Maximum number of events in the cluster history. Every cluster state snapshot contains the full history. */
 export const historyMax = 1000;
-/** Maximum number of events in one command. The leader sends one command per second and drops the oldest events if this limit is exceeded. */
+/** Maximum number of events in one `record-events` command. The leader proposes one such command per second, and drops the oldest events if there are too many. */
 export const recordedEventsMax = 200;

@@ -59,8 +59,8 @@ export async function openLogStore(folder: string): Promise<LogStore> {
   const marker = `${folder}.begun`;
   let begun = existsSync(marker);
   const db = await openLevel(folder, begun).catch(async error => {
-    // Without the marker, this node has not voted or acknowledged anything yet. The power must have failed while LevelDB was creating its
-    // first files, which it does not sync.
+    // If there is no marker, this node has not voted or acknowledged anything yet, so a corrupt database can safely be recreated. Such
+    // corruption is caused by a power cut while LevelDB is creating its first files, which it does not sync.
     if (begun || codeOf(error) !== 'LEVEL_CORRUPTION')
       throw new LogStoreError(`cannot open the log in ${folder} (${causeOf(error)}): ${fix}`);
     await rm(folder, { recursive: true });
@@ -152,7 +152,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   for await (const [key, value] of db.iterator({ gte: 'entry/', lt: 'entry0' })) {
     const raw = unsealed(value) as Entry;
     const payload = payloadFrom(raw.payload);
-    // The checksum is correct, so the entry is not damaged.
+    // The checksum is correct, so an unreadable entry is not damaged: it must come from a newer version.
     if ('refused' in payload) throw new NewerFormat(`${key}: ${payload.refused}`);
     const due = base.index + entries.length + 1;
     if (raw.index !== due || key !== entryKey(raw.index)) throw new Error(`entry ${due} is missing`);

@@ -28,8 +28,8 @@ export function rejectionReason(
   leaderlessForMs: number,
 ): string {
   const isStranger = !isKnown(from, raft, state);
-  // New nodes send these messages in order to join. They cannot change a term or a vote. However, if approval is required, only members may
-  // read the log, because it contains encrypted secrets.
+  // New nodes send these messages in order to join. The messages are safe to accept from any node, because they cannot change a term or a
+  // vote. However, if approval is required, only members are allowed to read the log, because it contains encrypted secrets.
   if (message.kind === 'fetch-request' || message.kind === 'snapshot-request')
     return isStranger && state.approval.required ? 'the sender is not a member' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';

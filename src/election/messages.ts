@@ -32,7 +32,7 @@ export type ElectionMessage =
   | (Envelope & { readonly kind: 'vote-reply'; readonly preVote: boolean; readonly granted: boolean })
   /** Leadership transfer: the leader tells the receiver to start an election immediately (Raft dissertation, section 3.10). */
   | (Envelope & { readonly kind: 'timeout-now' })
-  /** Tells a follower that it has lost log entries. The follower had already acknowledged all entries up to `matchIndex`. */
+  /** Tells a follower that it has lost log entries: it acknowledged entries up to `matchIndex`, but no longer has all of them. */
   | (Envelope & { readonly kind: 'log-lost'; readonly matchIndex: number })
   | (Envelope & {
       readonly kind: 'append-request';
@@ -40,11 +40,11 @@ export type ElectionMessage =
       readonly prevLogTerm: number;
       readonly entries: readonly Entry[];
       readonly commitIndex: number;
-      /** Number of the leader's heartbeat round. The reply echoes it for check-quorum and read index. */
+      /** Number of the leader's heartbeat round. The reply includes this number, which the leader needs for check-quorum and read index. */
       readonly round: number;
       /** The last round for which the leader has received this follower's reply. */
       readonly echo: number;
-      /** The last round acknowledged by a quorum; 0 while the leader may not know every committed entry. */
+      /** The last round acknowledged by a quorum; 0 until the leader has committed an entry in its own term. */
       readonly confirmed: number;
     })
   | (Envelope & {
@@ -133,11 +133,11 @@ export type ElectionInput =
   | { readonly kind: 'tick' }
   | { readonly kind: 'message'; readonly from: string; readonly message: ElectionMessage }
   /**
-   * The latest membership report, which replaces the previous one. `awaitsStrangers`: true if there may be a peer at an address that this
-   * node has not reached yet.
+   * The latest membership report, which replaces the previous one. `awaitsStrangers`: true if this node has yet to reach an address that
+   * might belong to a peer.
    */
   | { readonly kind: 'advice'; readonly members: readonly MemberAdvice[]; readonly awaitsStrangers: boolean }
-  /** Members with an open stream. Replaces the previous list. */
+  /** The members to which this node has an open stream. Replaces the previous list. */
   | { readonly kind: 'neighbours'; readonly ids: ReadonlySet<string> }
   /** The peer `by` reports that an operator has removed this node, and refuses its connections. */
   | { readonly kind: 'refused-as-removed'; readonly by: string }
@@ -173,10 +173,10 @@ export interface Save {
   readonly term: number;
   readonly votedFor: string;
   readonly commitIndex: number;
-  /** Index of the first entry to delete before `entries` are added. All later entries are deleted too. 0 if none are deleted. */
+  /** Entries from this index onwards are deleted before `entries` are added; 0 if there is nothing to delete. */
   readonly truncateFrom: number;
   readonly entries: readonly Entry[];
-  /** A new snapshot, and the new base of the log. Delete the entries up to the base. */
+  /** A new snapshot, and the new base of the log. The store deletes the entries up to that base. */
   readonly compaction?: { readonly snapshot: Snapshot; readonly base: LogBase } | undefined;
 }
 
@@ -184,11 +184,11 @@ export type ElectionEffect =
   | { readonly kind: 'save'; readonly save: Save }
   /**
    * This node is leaving a cluster that has been superseded or whose voters have all left. The agent copies the log to a file, then clears
-   * it. `inFavourOf`: ID of the other cluster; empty if there is none.
+   * the log. `inFavourOf`: ID of the cluster to join instead; empty if there is none.
    */
   | { readonly kind: 'abandon'; readonly clusterId: string; readonly inFavourOf: string }
   | (Send & { readonly kind: 'send' })
-  /** This node may no longer take part in its cluster: an operator removed it, its agent is too old, or its disk lost log entries. */
+  /** This node must stop taking part in its cluster: an operator removed it, its agent is too old, or its disk lost log entries. */
   | { readonly kind: 'expelled'; readonly reason: 'removed' | 'outgrown' | 'log-lost'; readonly text: string }
   | { readonly kind: 'role'; readonly role: Role; readonly term: number; readonly leader: string }
   | {
@@ -201,8 +201,8 @@ export type ElectionEffect =
       readonly configuration: Configuration;
     }
   /**
-   * This node has applied every entry that was committed by `baseMs`. The holder of an exclusive role uses `baseMs` to confirm that it
-   * still holds the role.
+   * This node has applied every entry that was committed up to the time `baseMs`. The holder of an exclusive role uses `baseMs` to confirm
+   * that it still holds the role.
    */
   | { readonly kind: 'lease'; readonly baseMs: number }
   | (Answer & { readonly kind: 'answer' })

@@ -26,7 +26,7 @@ export class ObserverSync {
   #neighbours: ReadonlySet<string> = new Set();
   /** Maps each neighbour to its commit index. */
   readonly #ahead = new Map<string, number>();
-  /** The state announced in the last notice to all neighbours. */
+  /** Summary of the state last announced to neighbours. A change triggers a new notice. */
   #reported = '';
   #noticeAtMs = Number.POSITIVE_INFINITY;
   #repeatAtMs = 0;
@@ -69,7 +69,7 @@ export class ObserverSync {
     this.#fetch(message.clusterId, raft, nowMs);
   }
 
-  /** Called when an unknown node claims to have newer entries. Asks known members for these entries instead. */
+  /** Called when an unknown node claims to have newer entries. Requests the entries from known members rather than from that node. */
   catchUp(raft: Raft, state: ClusterState): void {
     const next = raft.commitIndex + 1;
     for (const id of this.#neighbours)
@@ -107,7 +107,7 @@ export class ObserverSync {
     if (!this.#sources.has(from) || prevLogIndex + entries.length > commitIndex) return;
     if (this.#asked?.id === from) this.#asked = undefined;
     this.#ahead.set(from, commitIndex);
-    // A leader has all committed entries.
+    // A leader ignores the reply, because it already has all committed entries.
     if (!raft.leading) raft.replica.adopt(message);
     this.#fetch(clusterId, raft, nowMs);
   }
@@ -126,14 +126,14 @@ export class ObserverSync {
       this.#noticeAtMs = Math.min(this.#noticeAtMs, nowMs + noticeWindowMs);
     }
     if (Math.min(this.#noticeAtMs, this.#repeatAtMs) > nowMs) return;
-    // Voters and learners get the commit index from the leader.
+    // Notify only observers, because voters and learners get the commit index from the leader.
     const observers = [...this.#neighbours].filter(id => !isMember(raft.configuration, id));
     if (this.#noticeAtMs <= nowMs) {
       this.#noticeAtMs = Number.POSITIVE_INFINITY;
       this.#notify(observers, raft);
     }
     if (this.#repeatAtMs > nowMs) return;
-    // An earlier notice may have been lost and the next change may be hours away, so resend the notice, to one observer at a time.
+    // An earlier notice may have been lost and the next change may be hours away, so resend the notice to each observer in turn.
     this.#repeatAtMs = nowMs + noticeRepeatMs;
     this.#repeatCount += 1;
     this.#notify(observers.slice(this.#repeatCount % observers.length).slice(0, 1), raft);

@@ -1,4 +1,4 @@
-// Collects messages and responses, and returns them together with the state that must be saved first.
+// Collects outgoing messages and responses, and returns them together with the state that must be saved before they are sent.
 import type { Entry } from './command.ts';
 import type { Answer, ElectionMessage, Save, Send } from './messages.ts';
 import type { Replica } from './replica.ts';
@@ -23,7 +23,7 @@ export class Outbox {
     this.#sends.push({ to, message });
   }
 
-  /** Responds to a request. Request 0 gets no response. */
+  /** Responds to a request, unless `request` is 0, which means that no response is expected. */
   answer(request: number, index: number, refused?: string): void {
     if (request !== 0) this.#answers.push({ request, index, refused });
   }

@@ -47,7 +47,10 @@ export class Progress {
     this.#inFlight.push({ last: this.nextIndex - 1, bytes });
   }
 
-  /** Records that the follower's log matches up to `index`, as of heartbeat round `round`. Returns true if this advances `matchIndex`. */
+  /**
+   * Records that the follower's log matches the leader's up to `index`, as of heartbeat round `round`. Returns true if this advances
+   * `matchIndex`.
+   */
   matched(index: number, round: number): boolean {
     this.#inFlight = this.#inFlight.filter(({ last }) => last > index);
     this.nextIndex = Math.max(this.nextIndex, index + 1);
@@ -60,16 +63,16 @@ export class Progress {
 
   /**
    * True if the follower has lost entries that it had acknowledged, because its disk lost data or was restored to an older state. Replies
-   * to heartbeat rounds before the acknowledgement do not count, because they may just be late.
+   * from heartbeat rounds that predate the acknowledgement are ignored, because they might simply have been delayed.
    */
   hasLostEntries(conflictIndex: number, round: number): boolean {
     return conflictIndex <= this.matchIndex && round > this.#matchedRound;
   }
 
   /**
-   * Handles a conflict: the follower lacks the entry that precedes an append from `round`. The next append starts earlier, at
-   * `conflictIndex` if possible. Returns true if the leader should send that append now, or false if an earlier reply has already reported
-   * this conflict.
+   * Handles a conflict: the follower rejected an append sent in `round` because it lacks the preceding entry. The next append starts
+   * further back in the log, at `conflictIndex` if possible. Returns true if the leader should send that append now, or false if an earlier
+   * reply has already reported this conflict.
    */
   conflicted(conflictIndex: number, round: number): boolean {
     const nextIndex = Math.max(this.matchIndex + 1, Math.min(conflictIndex, this.nextIndex - 1));

@@ -59,7 +59,7 @@ export class RaftLog {
     return this.#entries.slice(start, start + countMax);
   }
 
-  /** Like `slice`, but returns only as many entries as fit into one message, and at least one if there are any. */
+  /** Like `slice`, but returns only as many entries as fit into one message. The first entry is included even if it is too large. */
   batch(from: number): Entry[] {
     const entries = this.slice(from, entriesPerAppendMax);
     let bytes = 0;
@@ -90,7 +90,7 @@ export class RaftLog {
     }
   }
 
-  /** Removes the entries up to `index`. A snapshot must cover them. */
+  /** Removes the entries up to `index`. The removed entries must already be covered by a snapshot. */
   compact(index: number): void {
     const term = this.termAt(index);
     if (term === undefined) return;
@@ -100,7 +100,7 @@ export class RaftLog {
     this.#base = base;
   }
 
-  /** Replaces the whole log with another node's snapshot, which ends at `base`. */
+  /** Discards the whole log and restarts it at `base`, the end of a snapshot received from another node. */
   restart(base: LogBase): void {
     this.#truncatedFrom = this.#base.index + 1;
     this.#base = base;

@@ -34,7 +34,7 @@ export class Raft {
   readonly id: string;
   /** This node's persistent state: its term, its vote and its log. */
   readonly replica: Replica;
-  /** This node has applied every entry that was committed by `lease.baseMs`. */
+  /** This node has applied every entry that was committed up to the time `lease.baseMs`. */
   readonly lease = new Lease();
   role: Role = 'follower';
   /** ID of the current leader; empty if unknown. */
@@ -178,17 +178,17 @@ export class Raft {
     this.#electionAtMs = Math.min(this.#electionAtMs, nowMs + delayMs);
   }
 
-  /** Raises the term by the largest step that other nodes accept. */
+  /** Raises this node's term by `termJumpMax`, the largest increase that other nodes accept. */
   approachTerm(nowMs: number): void {
     this.#stepDown(this.term + termJumpMax, nowMs);
   }
 
-  /** Called after every input, because any input may commit a configuration without this node. */
+  /** Called after every input, because any input can commit a configuration without this node. */
   stepDownIfRemoved(nowMs: number): void {
     if (this.leading?.isRemoved) this.#stepDown(this.term, nowMs);
   }
 
-  /** Chooses a new random election timeout. A heartbeat only restarts the current timeout. */
+  /** Chooses a new random election timeout. A heartbeat restarts the timer but keeps the same timeout. */
   #drawElectionTimeoutMs(): number {
     const drawnMs = electionTimeoutMinMs + this.#random() * (electionTimeoutMaxMs - electionTimeoutMinMs);
     this.#electionTimeoutMs = drawnMs + (this.#fit ? 0 : unfitElectionTimeouts * electionTimeoutMaxMs);
@@ -196,8 +196,8 @@ export class Raft {
   }
 
   /**
-   * Forgets the leader. If the stream to the leader was reset, the leader has probably stopped rather than become overloaded, so the loss
-   * does not count towards the backoff.
+   * Clears the current leader and counts the loss towards the election backoff. If the stream to the leader was reset, the leader has
+   * probably stopped rather than become overloaded, so the loss is not counted.
    */
   #loseLeader(nowMs: number): void {
     if (this.leader !== '' && Number.isFinite(this.#heardLeaderAtMs)) this.#backoff.lost(nowMs);
@@ -266,7 +266,8 @@ export class Raft {
       return;
     }
     if (message.term > this.term) {
-      // Granting a vote means that this node has lost the leader too. Count the loss so that backoff grows at the same rate on all nodes.
+      // By joining this election, this node gives up on its leader too. Count the loss so that the backoff grows at the same rate on all
+      // nodes.
       if (!message.transfer) this.#loseLeader(nowMs);
       this.#stepDown(message.term, nowMs);
     }

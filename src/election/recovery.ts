@@ -10,7 +10,8 @@ import { snapshotContent, snapshotText } from './snapshot.ts';
 export interface RecoveryPlan {
   readonly state: ClusterState;
   /**
-   * Number of entries in this node's log that are not known to be committed. The recovery keeps them, because they may have been committed.
+   * Number of entries in this node's log that are not known to be committed. The recovery keeps them, in case the old leader did commit
+   * them.
    */
   readonly undecided: number;
   readonly lastIndex: number;

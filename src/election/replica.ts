@@ -57,7 +57,7 @@ export class Replica {
   /** Index of the first entry that this node acknowledged and then lost; undefined if it has lost none. */
   lostFrom: number | undefined;
   #votedFor: string;
-  /** The cluster ID, term and vote on disk. */
+  /** The cluster ID, term and vote as last saved to disk. */
   #savedVote: string;
   #savedSnapshot: Snapshot | undefined;
   /** False until this node has created a cluster or acknowledged an entry. */
@@ -157,7 +157,10 @@ export class Replica {
     this.#hasAcknowledged = true;
   }
 
-  /** Called when the leader reports that this node acknowledged the entries up to `index`. Checks that the log still contains them. */
+  /**
+   * Called when the leader reports that this node previously acknowledged the entries up to `index`. Sets `lostFrom` if any are now
+   * missing.
+   */
   hadAcknowledged(index: number): void {
     if (index > this.log.lastIndex()) this.lostFrom = this.log.lastIndex() + 1;
   }
@@ -173,8 +176,8 @@ export class Replica {
   }
 
   /**
-   * Installs another node's snapshot in place of entries that this node lacks. Keeps later entries if the log contains the snapshot's last
-   * entry. Returns false if the snapshot contains nothing new.
+   * Installs a snapshot received from another node. Keeps later entries if the log contains the snapshot's last entry. Returns false if the
+   * snapshot contains nothing new.
    */
   install(clusterId: string, snapshot: Snapshot, configuration: Configuration): boolean {
     if (snapshot.index <= this.commitIndex) return false;
@@ -218,14 +221,14 @@ export class Replica {
   }
 
   /**
-   * A node becomes a voter only after it has acknowledged an entry. A voter with an empty log must therefore have lost its log, along with
-   * the record of its votes.
+   * A node becomes a voter only after it has acknowledged an entry. If a voter has no record of doing so, it must have lost its log, along
+   * with the record of its votes.
    */
   #detectLostLog(): void {
     if (!this.#hasAcknowledged && isVoter(this.configuration, this.id)) this.lostFrom = 1;
   }
 
-  /** Appends entries and removes any that conflict with them. The log must already contain the preceding entry. */
+  /** Appends entries, overwriting any existing entries that conflict with them. The log must already contain the preceding entry. */
   #take(entries: readonly Entry[]): void {
     for (const entry of entries) {
       const term = this.log.termAt(entry.index);

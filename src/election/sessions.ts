@@ -21,7 +21,7 @@ export interface LastRequest extends Session {
   readonly refused: string;
 }
 
-/** Each client's last request, oldest first. This is a list because an object with so many random keys would be slow to copy. */
+/** Each client's last request, oldest first. Stored as a list, because an object with many random keys would be slow to copy. */
 export type Sessions = readonly LastRequest[];
 
 /**

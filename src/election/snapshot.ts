@@ -1,5 +1,5 @@
-// A snapshot contains the cluster state after a given log entry, so that the node can delete old entries. The same entries produce the same
-// snapshot on every node.
+// A snapshot contains the cluster state as of a given log entry, which allows the node to delete older entries. The same entries produce
+// the same snapshot on every node.
 import { type ClusterState, emptyState, isClusterState } from './cluster-state.ts';
 import { configurationFrom } from './command.ts';
 import type { Configuration } from './quorum.ts';
@@ -13,8 +13,8 @@ export interface Snapshot {
 }
 
 /**
- * Increase this number if a field is added, or if older versions of ClusterOS would misread a new snapshot. In older snapshots, missing
- * fields get default values.
+ * Increase this number if a field is added, or if older versions of ClusterOS would misread a new snapshot. When an older snapshot is read,
+ * missing fields get default values.
  */
 const snapshotVersion = 7;
 
@@ -27,7 +27,7 @@ export function snapshotText({ configuration, state }: SnapshotContent): string 
   return JSON.stringify({ version: snapshotVersion, configuration, state });
 }
 
-/** The data is intact, but was written by a newer version of ClusterOS. */
+/** Thrown if data is intact, but was written by a newer version of ClusterOS. */
 export class NewerFormat extends Error {
   override readonly name = 'NewerFormat';
 }

@@ -3,7 +3,7 @@
 import { replaceVoterAfterMs, spreadVotersAfterMs, standbysMax, steadyAfterMs } from './limits.ts';
 import { type Configuration, sameMembers } from './quorum.ts';
 
-/** An operator's override: the node is always or never a voter. */
+/** An operator's override, which forces a node to be a voter or a non-voter. */
 export type VoterOverride = 'always' | 'never';
 
 /** This node's view of an admitted node. */
@@ -33,7 +33,7 @@ export interface VoterChoice {
  * three in a single joint configuration change, so it never has exactly two voters. The number of voters decreases only if an operator
  * lowers the target or removes nodes.
  * @param wanted target number of voters: 1, 3 or 5
- * @param self the leader, which is replaced last
+ * @param self ID of the leader, which is the last voter to be replaced
  */
 export function decideConfiguration(
   present: Configuration,
@@ -62,12 +62,12 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   if (voters.length > wanted) return fewer(wanted);
   const removed = voters.filter(id => !known.has(id)).length;
   const replaceable = Math.min(removed, readyStandbys(present, voters, known).length);
-  // There are not enough standbys to replace all the removed voters. Continue with fewer voters, but keep their number odd.
+  // If there are not enough standbys to replace all the removed voters, continue with fewer voters, but keep their number odd.
   const left = voters.length - removed + replaceable;
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
   const ready = readyStandbys(present, voters, known);
   const lacking = wanted - voters.length;
-  // Add two voters at a time. Going from one to five in a single step would need more standbys than there are.
+  // Add two voters at a time, because there are not enough standbys to go from one to five in a single step.
   if (lacking > 0 && ready.length >= 2) return [...voters, ...ready.slice(0, 2)];
   if (lacking > 0 && voters.length === 1) {
     // In a two-node cluster, an operator can still replace the only voter by setting its override to `never`.

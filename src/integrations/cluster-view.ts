@@ -11,16 +11,16 @@ export interface ServiceReport {
   /** Fencing token (log index) of the role assignment being reported on. */
   readonly token: number;
   /**
-   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: assignment
-   * `token` moved the role to another node, and this node no longer runs anything for it. `absent`: the software for the role is not
-   * installed, which is not an error. An absent role has no assignment, so its `token` is 0.
+   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: the assignment
+   * with this `token` moved the role to another node, and this node no longer runs anything for it. `absent`: the software for the role is
+   * not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
   readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
   /** The current or failed step; empty when ready. */
   readonly step: string;
   /**
-   * Reason code, such as `slurmctld-missing`; empty if there is no problem. A ready role can also have a reason code, for a problem that
-   * does not stop the role.
+   * Reason code, such as `slurmctld-missing`; empty if there is no problem. Even a ready role can have a reason code if the problem is not
+   * fatal.
    */
   readonly reason: string;
   /** One-line description of the problem and how to fix it; may be empty. */
@@ -70,11 +70,11 @@ export interface Assignment {
 }
 
 /**
- * The role lease limits how long this node may act in its exclusive roles. The methods return current values even if the view is outdated.
- * Integrations check the lease immediately before and after each action.
+ * The role lease limits how long this node is allowed to run its exclusive roles. The methods return current values even if the view is
+ * outdated. Integrations check the lease immediately before and after each action.
  */
 export interface RoleLeaseView {
-  /** Milliseconds until the lease expires; 0 if the node must not act in an exclusive role. */
+  /** Milliseconds until the lease expires; 0 if the node must not run an exclusive role. */
   leftMs(): number;
   /** Whether the assignment with this token is still valid in the latest cluster state that this node has received. */
   stands(token: number): boolean;
@@ -115,7 +115,7 @@ export interface ClusterView {
   /** For each service, the log index at which an operator last discarded its data. */
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
-  /** The cluster version, which every member's agent supports (see `levelOf` in the election module). */
+  /** The cluster version, which every member's agent supports. */
   readonly level: number;
   readonly self: { readonly id: string; readonly name: string; readonly ip: string };
   /** Admitted nodes, sorted by ID. */
@@ -133,22 +133,26 @@ export interface ClusterView {
    */
   readonly isCurrent: boolean;
   readonly operations: readonly OperationView[];
-  /** Names of the sealed secrets in the log. */
+  /** Names of the encrypted secrets in the log. */
   readonly secretNames: readonly string[];
   readonly roleLease: RoleLeaseView;
-  /** Decrypts a sealed secret from the log; undefined if there is no secret with that name. */
+  /** Decrypts a secret from the log; undefined if there is no secret with that name. */
   readonly secret: (name: string) => Uint8Array | undefined;
   /** Public ID of the secret with that name, which changes when the secret is replaced; empty if there is no such secret. */
   readonly secretId: (name: string) => string;
 }
 
-/** A decision requested by the integration on the leader. The agent writes each decision as one log entry. */
+/**
+ * A change to the cluster state that an integration requests while running on the leader. The agent writes each decision as one log entry.
+ */
 export type Decision =
-  /** Generates `bytes` random bytes, seals them and stores them in the log as `name`. Has no effect if a secret with this name exists. */
+  /**
+   * Generates `bytes` random bytes, encrypts them and stores them in the log as `name`. Has no effect if a secret with this name exists.
+   */
   | { readonly kind: 'secret'; readonly name: string; readonly bytes: number }
-  /** Seals and stores the given string, such as a certificate hash. */
+  /** Encrypts and stores the given string, such as a certificate hash. */
   | { readonly kind: 'keep'; readonly name: string; readonly text: string }
-  /** Changes a service's settings, but only if it is still using the defaults. */
+  /** Changes a service's settings, but only if the service is still using the defaults. */
   | {
       readonly kind: 'configure';
       readonly service: string;

@@ -8,7 +8,8 @@ export interface Copies {
   /** Completes or undoes a `materialise` that was interrupted by a crash. Call this before anything uses or creates `folder`. */
   recover(folder: string): Promise<void>;
   /**
-   * Lets other nodes copy `folder`. Call this while the node holds the role under assignment `token`. Repeated calls have no effect.
+   * Lets other nodes copy `folder`. Call this while the node holds the role; `token` is the assignment's fencing token. Repeated calls have
+   * no effect.
    */
   hold(token: number, folder: string): Promise<void>;
   /**
@@ -16,9 +17,9 @@ export interface Copies {
    * to the folder.
    */
   release(): Promise<unknown>;
-  /** Starts copying each new state from `holder`; pass undefined to stop copying. */
+  /** Starts copying each new version of the folder from `holder`; pass undefined to stop copying. */
   follow(holder: Counterpart | undefined): void;
-  /** The newest state that this node holds or has copied; undefined if there is none. */
+  /** Identifies this node's newest copy, whether saved locally or fetched from another node; undefined if there is none. */
   newest(): CopyName | undefined;
   /** Fetches the newest copy from `peers` and updates the local copy. Gives up after the timeout. */
   newestFrom(

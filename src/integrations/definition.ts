@@ -11,28 +11,28 @@ export interface Definition {
   readonly name: string;
   /** Absent if the integration always runs. */
   readonly software?: Software;
-  /** Descriptions of the settings `integrations.NAME.FLAG` in node.yaml, by flag. Each flag is false by default. */
+  /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** An exclusive role's state folder, which the standby nodes copy. `title` names the state in the log. */
+  /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for it in log messages. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
   /** Imports the integration's code lazily, because every `node-agent` command loads the definitions. */
   create(context: Context): Promise<Integration>;
 }
 
 /**
- * The software that an optional integration needs. Each optional integration gets the setting `integrations.NAME.enabled` and a doctor
- * check.
+ * The software that an optional integration needs. Each optional integration gets the setting `integrations.NAME.enabled` and a check in
+ * `clusterctl doctor`.
  */
 export interface Software {
   /** Description of the `enabled` setting. */
   readonly aboutEnabled: string;
-  /** The problem and the fix if the integration is required but reports no capability that starts with `NAME-`. */
+  /** Error text, including the fix, shown if `enabled` is true but the software is missing (no capability starts with `NAME-`). */
   readonly notInstalled: string;
-  /** Join steps that the doctor checks first and shows separately, because the service depends on them. */
+  /** Join steps that the service depends on, such as `munge`. `clusterctl doctor` checks them first and shows them separately. */
   readonly prerequisites?: readonly string[];
   /** Returns the installed version; undefined if it is unknown. */
   version(host: Host): Promise<string | undefined>;
-  /** Returns problems on this machine that do not stop the service. The doctor shows them as a note. */
+  /** Returns problems on this machine that do not stop the service. `clusterctl doctor` reports them in a note. */
   warnings?(host: Host, timeoutMs: number): Promise<readonly Warning[]>;
 }
 

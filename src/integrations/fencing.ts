@@ -10,7 +10,7 @@ import { ServiceError } from './service-error.ts';
 
 export interface Fence {
   /**
-   * Saves the token of `assignment` to disk, if it is the newest token for the role.
+   * Saves the token of `assignment` to disk if it is the highest seen so far for the role.
    * @throws ServiceError `stale-token` for an older token
    */
   admit(host: Host, assignment: Assignment): Promise<void>;

@@ -13,8 +13,8 @@ export async function textOrEmpty(host: Host, path: string): Promise<string> {
 }
 
 /**
- * The first line of every generated file. If a file does not begin with this line, ClusterOS does not change it, and does not stop the
- * daemon that reads it. Never change this text: agents use it to recognise files written by older versions.
+ * The first line of every generated file. If a file does not begin with this line, ClusterOS neither changes the file nor stops the daemon
+ * that reads it. Never change this text: agents use it to recognise files written by older versions.
  */
 export const confMark = '# Written by ClusterOS. Changes will be lost.';
 

@@ -36,7 +36,7 @@ export interface Host {
   readFile(path: string): Promise<Uint8Array | undefined>;
   /** Names of a folder's entries, sorted; empty if the folder does not exist. */
   listFolder(path: string): Promise<readonly string[]>;
-  /** Creates or replaces a file atomically, with its final permissions. The folder must exist. */
+  /** Creates or replaces a file atomically. The permissions are set before the file appears. The folder must exist. */
   writeFile(path: string, content: string | Uint8Array, ownership: Ownership): Promise<void>;
   /** Renames a file or folder within a file system, atomically. Does nothing if `from` does not exist. */
   rename(from: string, to: string): Promise<void>;
@@ -112,7 +112,7 @@ export function realHost(): Host {
     async roomIn(folder) {
       const size = await statfs(folder).catch(() => undefined);
       if (size === undefined) return undefined;
-      // Some file systems report 0 inodes in total.
+      // Some file systems always report 0 inodes, both free and total, which does not mean that they are full.
       return size.ffree === 0 && size.files > 0 ? 0 : size.bavail * size.bsize;
     },
     async runningPid(pidFile, program) {
@@ -148,7 +148,7 @@ function interfaceWith(ip: string): string | undefined {
   const found = Object.entries(networkInterfaces()).find(([, addresses]) =>
     addresses?.some(({ address }) => address === ip),
   );
-  // An address can be listed under a label such as "eth0:1", which begins with the interface name (ip-address(8)).
+  // An address can be listed under a label such as "eth0:1". The interface name is the part before the colon (ip-address(8)).
   return found?.[0].split(':')[0];
 }
 

@@ -33,11 +33,11 @@ export const newerSettings =
 
 /** Checks an operator's settings for a service. */
 export interface SettingsChecker {
-  /** Set if every member applies the settings itself. Otherwise, only the node with the exclusive role does. */
+  /** Set if every member applies the settings. Otherwise, only the holder of the exclusive role applies them. */
   readonly onEveryMember?: true;
   /**
-   * Returns the settings from the log, with defaults filled in; undefined if this version of ClusterOS cannot read them. In that case,
-   * changing a single setting would reset all the others.
+   * Returns the settings from the log, with defaults filled in; undefined if this version of ClusterOS cannot read them. Unreadable
+   * settings must not be edited, because changing one would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
   /** Validates the requested settings as far as possible on this machine. Returns their effect or the reason for rejecting them. */
@@ -49,7 +49,7 @@ export interface Judgement {
   readonly settings: Readonly<Record<string, unknown>>;
   /** Human-readable list of changes. */
   readonly changes: readonly string[];
-  /** Human-readable list of what would be lost, such as running jobs. */
+  /** Human-readable list of what the changes would destroy, such as running jobs. */
   readonly harms: readonly string[];
 }
 
@@ -61,16 +61,16 @@ export interface Integration {
   /** The service's secrets in the log that can be replaced while the service runs. */
   readonly keys: readonly SecretKey[];
   readonly settings: SettingsChecker;
-  /** Names of the service's secrets that must match data on the machines, and are therefore never restored from a backup. */
+  /** Names of secrets that are never restored from a backup, because they must match data stored on the machines. */
   readonly boundSecrets?: readonly string[];
-  /** Returns the pending decisions; empty if there are none. Runs only on the leader. Pure. */
+  /** Returns the pending decisions; empty if there are none. Runs only on the leader. Has no side effects. */
   decide(view: ClusterView): Decision[];
   /**
-   * Stops the service's exclusive role on this node immediately, without waiting for a running pass. Called when the node may no longer act
-   * in the role. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
+   * Stops the service's exclusive role on this node immediately, without waiting for a running pass. Called when the node is no longer
+   * allowed to run the role. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
    */
   lapse?(host: Host): Promise<boolean>;
-  /** Lets this node act in its exclusive role for `leftMs()` from now. Called repeatedly while the role lease is valid. */
+  /** Allows this node to run its exclusive role for another `leftMs()` milliseconds. Called repeatedly while the role lease is valid. */
   renew?(host: Host, leftMs: () => number): Promise<void>;
   /**
    * Stops the exclusive role on this node, and lets the standby nodes copy its final state. Called before the agent stops, when no pass is
@@ -89,8 +89,8 @@ export interface Integration {
   answer?(host: Host, question: string, asker: string): Promise<string>;
   /** Absent if the service has no operator commands. */
   readonly commands?: ServiceCommands;
-  /** Explains why a member should not be removed now and what to do about it; empty if removal is safe. Pure. */
+  /** Explains why a member should not be removed now and what to do about it; empty if removal is safe. Has no side effects. */
   removalHarm?(view: ClusterView, node: string): string;
-  /** Groups that are reconciled in parallel, so a waiting role does not delay the other groups. */
+  /** The groups are reconciled in parallel, so a role that is waiting delays only its own group. */
   readonly roleGroups: readonly RoleGroup[];
 }

@@ -21,7 +21,7 @@ export function joinsOf(view: ClusterView, service: string, terms: JoinTerms): D
   ];
 }
 
-/** Marks joins as failed if their role moved to another node before they were done. */
+/** Marks a join as failed if its role moved to another node before the join finished. */
 function superseded({ assignments, operations }: ClusterView, service: string): Decision[] {
   return operations
     .filter(each => each.kind === 'join' && each.service === service && each.outcome === 'running')
@@ -52,7 +52,7 @@ function joinOf(
     return report && report.state !== 'starting' && history >= joinHistoryMin ? [] : [open];
   }
   if (!report) return [];
-  // The node retries a failed join automatically. Record only a success, because repeated failures would fill the log.
+  // The node retries a failed join automatically. Record a retry only if it succeeds, because repeated failures would fill the log.
   if (latest.outcome === 'failed') return hasJoined(report) ? [open] : [];
   if (latest.outcome === 'done') return [];
   const advanced = advancedBy(latest, report, isPermanent);
@@ -79,7 +79,10 @@ export function hasJoined(report: ServiceReport | undefined): boolean {
 
 type Progress = Pick<OperationView, 'steps' | 'outcome'>;
 
-/** The index of the last step that has started. Only progress is recorded: a daemon that keeps crashing would otherwise fill the log. */
+/**
+ * The index of the last step that has started. A return to an earlier step is not recorded, because a daemon that keeps crashing would fill
+ * the log.
+ */
 function progressOf({ steps }: Progress): number {
   return steps.findLastIndex(({ state }) => state !== 'pending');
 }

@@ -2,7 +2,7 @@
 
 /** How long a node may keep an exclusive role after its log was last confirmed to be up to date. Long enough to survive a few lost heartbeats, and short enough that users hardly notice when the role moves. */
 export const roleLeaseMs = 2500;
-/** Role lease duration in a single-member cluster. No other node can take the role, so the lease can be long enough to outlast an agent stall caused by a heavy job. */
+/** Role lease duration in a single-member cluster. No other node can take the role, so the lease is long enough not to expire when a heavy job stalls the agent. */
 export const roleLeaseAloneMs = 60_000;
 /** Minimum interval between role lease renewals. This is much shorter than the lease, so that a late renewal on a busy machine does not let the lease expire. */
 export const roleLeaseRenewMs = 700;
@@ -16,7 +16,7 @@ export const commandTimeoutMs = 10_000;
 export const daemonAppearTimeoutMs = 3000;
 /** How long to keep reading a program's output after it exits. A daemon started by the program may keep the pipe open indefinitely. */
 export const outputDrainMs = 100;
-/** Minimum number of finished operations retained in the log after pruning. If the log contains fewer than this, no join has been pruned. */
+/** Minimum number of finished operations retained in the log after pruning. If the log contains fewer, no join operation can have been pruned yet. */
 export const joinHistoryMin = 100;
 /** Maximum size of a command's output, in bytes. Further output is discarded, so that a program cannot exhaust the agent's memory. */
 export const outputBytesMax = 1024 * 1024;
@@ -32,29 +32,29 @@ export const detailLengthMax = 300;
 export const gpuQueryTimeoutMs = 5000;
 /** Timeout for `slurmd -V`, `k3s --version` and `uname`. These commands run in parallel with nvidia-smi, so they do not delay agent startup. */
 export const versionQueryTimeoutMs = 2000;
-/** Maximum number of capabilities that a machine reports: half of what a member record can hold (membership, capabilitiesMax). */
+/** Maximum number of capabilities that a machine reports: half of what a member record can hold (see `capabilitiesMax` in the membership module). */
 export const machineCapabilitiesMax = 32;
 /** Maximum length of one capability, in characters. This keeps all capabilities together within a quarter of a member record. */
 export const machineCapabilityLengthMax = 128;
-/** Interval between checks for changes in a state folder. If the machine fails, changes that no other machine has copied are lost. */
+/** Interval between checks for changes in a state folder. The interval is short because changes that have not yet been copied are lost if the machine fails. */
 export const statePollMs = 100;
 /** Minimum pause after scanning a state folder, as a multiple of the scan time. With 10 000 jobs, a scan takes 0.1 s. */
 export const stateRestShare = 5;
-/** Maximum interval between full scans of a state folder. The more frequent change checks do not detect appends to files in nested subfolders. */
+/** Maximum interval between full scans of a state folder. Full scans are needed because the more frequent checks (`statePollMs`) do not detect appends to files in nested subfolders. */
 export const stateScanMs = 5000;
 /** Maximum number of times to recheck a file that is missing from a state folder. SLURM briefly removes a file before it renames the new version into place. */
 export const missingChecksMax = 8;
-/** Delay between checks for a missing file. In total, the checks take far longer than SLURM needs to replace a file, but are far shorter than the interval between saves. */
+/** Delay between checks for a missing file. Together, the checks last far longer than SLURM needs to replace a file, but end well before its next save. */
 export const missingCheckMs = 4;
 /** Resolution of file timestamps: one 10 ms timer tick plus a margin. A file read within this time of being modified is reread on the next scan, because a second write in the same tick would not update its timestamp. */
 export const changeTimeGrainMs = 12;
-/** Number of files to read or write in parallel in a state folder. Node.js has only four I/O threads, which are shared with the election log. */
+/** Number of files to read or write in parallel in a state folder. Node.js has only four I/O threads, so this leaves one free for the Raft log. */
 export const stateFilesAtOnce = 3;
 /** Maximum size of a state folder's file list, in bytes. This is ample for 200 000 files. */
 export const fileListBytesMax = 64 * 1024 * 1024;
 /** Maximum number of files in one state copy. This is ample for 50 000 jobs with two files each. It also keeps the manifest below 50 MB. */
 export const copyFilesMax = 200_000;
-/** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. A queue with 100 000 jobs takes up less than half of this limit. */
+/** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. The state file for 100 000 queued jobs is less than half this size. */
 export const copyFileBytesMax = 256 * 1024 * 1024;
 /** Maximum total size of the files in a state copy, in bytes. A standby node may need up to three times this much disk space. */
 export const copyBytesMax = 1024 * 1024 * 1024;

@@ -53,7 +53,7 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
   return [...new Set(texts)].slice(0, machineCapabilitiesMax).sort();
 }
 
-/** Whether the default route is wired or wireless; undefined if unknown. */
+/** Whether the default route uses a wired or a wireless interface; undefined if unknown. */
 async function linkKind(host: Host): Promise<'wired' | 'wireless' | undefined> {
   const routes = (await fileText(host, '/proc/net/route')).split('\n').map(line => line.split(/\s+/));
   // Columns: interface, destination, gateway, flags, reference count, use, metric.
@@ -97,7 +97,10 @@ async function gpusOnPci(host: Host): Promise<Gpu[]> {
   return found;
 }
 
-/** Devices from other vendors are only display adapters, for remote consoles (1A03, 102B) or virtual machines (1234, 1AF4, 15AD). */
+/**
+ * GPU vendors by PCI ID. Other vendors' devices are plain display adapters for remote consoles (1A03, 102B) or virtual machines (1234,
+ * 1AF4, 15AD).
+ */
 const gpuVendors: ReadonlyMap<string, string> = new Map([
   ['10DE', 'nvidia'],
   ['1002', 'amd'],
@@ -121,7 +124,7 @@ async function outputOf(
   return exitCode === 0 ? stdout : '';
 }
 
-/** Keeps only printable ASCII, because other machines print the text on their terminals. */
+/** Keeps only printable ASCII, because the text is displayed in terminals on other machines. */
 function printable(text: string): string {
   return text.replace(/[^ -~]/g, '').trim();
 }

@@ -10,12 +10,12 @@ import type { MaintenanceStep, Step } from './step.ts';
 export interface Reconciler<Desired, Observed> {
   readonly service: string;
   readonly role: string;
-  /** Parts of a join, in order. */
+  /** The stages of joining in this role, in order. Each step belongs to one of them (`Step.part`). */
   readonly parts: readonly string[];
-  /** Returns the desired state. Returns Waiting if the desired state is not known yet. */
+  /** Returns the desired state, or `Waiting` if it is not known yet. */
   desired(view: ClusterView, assignment: Assignment): Desired | Waiting;
   observe(host: Host, desired: Desired): Promise<Observed>;
-  /** Returns the steps from the observed state to the desired state; empty if none are needed. Pure. */
+  /** Returns the steps from the observed state to the desired state; empty if none are needed. Has no side effects. */
   plan(desired: Desired, observed: Observed): readonly Step[];
 }
 
@@ -107,7 +107,7 @@ export async function reconcile<Desired, Observed>(
   }
 }
 
-/** Finishes a ready role's pass by running all maintenance steps in order, even after a failure. Resolves with the updated report. */
+/** Runs all maintenance steps for a ready role in order, continuing even if one fails. Resolves with the updated report. */
 export async function maintain(
   steps: readonly MaintenanceStep[],
   host: Host,

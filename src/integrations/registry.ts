@@ -1,4 +1,4 @@
-// Lists all integrations. The agent's settings, the doctor and the member record are derived from this list.
+// Lists all integrations. The agent's settings, the `clusterctl doctor` checks and the member record are derived from this list.
 import type { Definition } from './definition.ts';
 import { k3s } from './k3s/definition.ts';
 import { slurm } from './slurm/definition.ts';

@@ -1,4 +1,4 @@
-// A queue that runs tasks one at a time, in order. Several roles use it to share files and daemons.
+// A queue that runs tasks one at a time, in order. It serialises access to shared resources, such as files and daemons.
 
 export class SerialQueue {
   #last: Promise<void> = Promise.resolve();

@@ -1,4 +1,5 @@
-// Commands for a service that keeps its own datastore, such as `clusterctl k3s snapshot`, `recover` and `forget`. All methods are pure.
+// Operator commands, such as `clusterctl k3s snapshot`, `recover` and `forget`, for a service that keeps its own datastore. All methods are
+// pure.
 import type { Assignment, ClusterView } from './cluster-view.ts';
 
 export interface ServiceCommands {

@@ -7,7 +7,8 @@ export class ServiceError extends Error {
   readonly reason: string;
   readonly permanent: boolean;
   /**
-   * True if another attempt in this pass would only delay other roles, for example because the program has already retried.
+   * True if the step should not be retried in this pass, for example because the failed program has already retried on its own. Another
+   * attempt would only delay other roles.
    */
   readonly hasWaited: boolean;
 

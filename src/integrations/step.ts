@@ -4,11 +4,11 @@ import type { Host } from './host.ts';
 import type { ServiceError } from './service-error.ts';
 
 export interface Step {
-  /** The part of the join that the step belongs to, as shown by `clusterctl operations`. */
+  /** The stage of the join operation that this step belongs to, as shown by `clusterctl operations`. */
   readonly part: string;
   /** One-line summary shown to the operator. */
   readonly summary: string;
-  /** Set if the step only waits for other nodes. Waiting is not an error. The pass ends at this step. */
+  /** Set if the step only waits for other nodes. The pass ends at this step, without an error. */
   readonly waits?: true;
   /** Rejects with a ServiceError or Waiting; any other error is treated as temporary. */
   readonly run: (host: Host) => Promise<unknown>;
@@ -16,11 +16,11 @@ export interface Step {
 
 /** A step that runs in every pass once a role is ready. If it fails, the role stays ready, and the next pass tries again. */
 export interface MaintenanceStep {
-  /** Precedes the error message in the report if the step fails. */
+  /** Prefix for the error message in the report if the step fails. */
   readonly problem: string;
   /** If set, a failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
   readonly warns?: true;
-  /** May resolve with changes to the report. */
+  /** Optionally resolves with changes to the report. */
   readonly run:
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>>)
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<void>);

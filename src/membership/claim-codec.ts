@@ -1,4 +1,4 @@
-// Encodes the claim that a member signs, and validates claims received from peers or read from disk.
+// Encodes claims (a member's signed description of itself), and validates claims received from peers or read from disk.
 import {
   absurdCount,
   capabilitiesMax,
@@ -60,7 +60,7 @@ function isReport(value: unknown): boolean {
   );
 }
 
-/** Validators for each claim field, in signing order. */
+/** A validator for each claim field. The order here determines the order of the fields in the signed text. */
 const checks: { readonly [Field in keyof Claim]: (value: unknown) => boolean } = {
   id: isId,
   epoch: isCount,

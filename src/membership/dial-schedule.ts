@@ -1,4 +1,4 @@
-// Schedules dials, with per-address backoff and jitter. Dialling becomes less frequent but never stops.
+// Schedules dials (connection attempts), with per-address backoff and jitter. Retries become less frequent but never stop.
 import { dialGiveUpMs, dialRetryMaxMs, dialRetryMinMs, dialsInFlightMax } from './limits.ts';
 
 interface Attempt {
@@ -15,7 +15,10 @@ export class DialSchedule {
     this.#random = random;
   }
 
-  /** Replaces the set of addresses to dial, each with the earliest time for its first dial. Known addresses keep their backoff. */
+  /**
+   * Replaces the set of addresses to dial, each with the earliest time for its first dial. Addresses that are already scheduled keep their
+   * backoff.
+   */
   want(addresses: ReadonlyMap<string, number>): void {
     for (const address of this.#attempts.keys()) if (!addresses.has(address)) this.#attempts.delete(address);
     for (const [address, nextAtMs] of addresses) {
@@ -24,7 +27,7 @@ export class DialSchedule {
     }
   }
 
-  /** Dials an address immediately and resets its backoff. Called when the machine may be back online. */
+  /** Schedules an immediate dial to an address and resets its backoff. Called when the machine might be back online. */
   hurry(address: string, nowMs: number): void {
     const attempt = this.#attempts.get(address);
     if (attempt && !attempt.inFlight) {

@@ -17,7 +17,7 @@ export function heard(node: LocalNode, from: string, nowMs: number): void {
   node.heardAtMs.set(from, nowMs);
   node.heardAnyoneAtMs = nowMs;
   node.streams.used(from, nowMs);
-  // Vouch for a suspect that is still sending messages. It may have failed to refute the accusations only because they never arrived.
+  // Vouch for a suspect that is still sending messages. It might never have received the accusations, so it could not refute them.
   if ((node.table.suspectedForMs(from, nowMs) ?? 0) > vouchAfterMs) accuse(node, from, 'heard', nowMs);
   for (const action of node.prober.heard(from, nowMs)) perform(node, action, nowMs);
 }
@@ -69,8 +69,8 @@ export function perform(node: LocalNode, action: ProbeAction, nowMs: number): vo
 }
 
 /**
- * Handles the result of a TCP probe. If a stream stays silent while the machine keeps accepting connections, the stream is dead, so this
- * node closes it and dials again.
+ * Handles the result of a TCP probe. If a stream stays silent even though the peer's machine keeps accepting connections, this node assumes
+ * that the stream is broken, closes it and dials again.
  */
 export function tcpProbed(node: LocalNode, id: string, outcome: TcpProbeOutcome, nowMs: number): void {
   const stalls = node.prober.tcpProbed(id, outcome, nowMs);
@@ -92,12 +92,12 @@ export function evaluateLink(node: LocalNode, id: string, nowMs: number): void {
 }
 
 /**
- * True if this node is probably at fault: it is receiving messages from fewer than half of its neighbours, or its local health is poor.
- * Always false for an isolated node.
+ * True if this node is probably deaf (unable to receive traffic reliably): it is hearing from fewer than half of its neighbours, its local
+ * health is poor, or most of its links are lossy. Always false for an isolated node (see `isolatedAfterMs`).
  */
 export function isDeaf(node: LocalNode, nowMs: number): boolean {
   const { heardAtMs, heardAnyoneAtMs, health } = node;
-  // Ignore neighbours that have never sent a message, because they may not exist.
+  // Ignore neighbours that have never sent a message, because they might no longer exist.
   const known = [...node.streams.edges()].flatMap(id => heardAtMs.get(id) ?? []);
   const heard = known.filter(atMs => nowMs - atMs < deafAfterMs);
   const ill = health.score >= awarenessMax / 2 || isLossyItself(node);

@@ -1,5 +1,5 @@
-// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because they contain
-// only the IDs of changed members.
+// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because each holds
+// at most one entry per member.
 
 import { bucketOf } from './digest.ts';
 import {
@@ -21,7 +21,7 @@ interface Neighbour {
   misses: number;
   /** Earliest time at which the neighbour can request another table comparison. */
   comparableAtMs: number;
-  /** Buckets that this node has requested but not received yet. */
+  /** Digest buckets whose records this node has requested but not received yet. */
   asked: Set<number>;
 }
 
@@ -48,7 +48,7 @@ export class Gossip {
     this.#neighbours.delete(id);
   }
 
-  /** Queues a changed record for all neighbours except `from`, which sent the record. */
+  /** Queues a changed record for all neighbours except `from`, the neighbour that sent it. */
   news(id: string, from: string | undefined, nowMs: number): void {
     let isQueued = false;
     for (const [neighbour, { unreported }] of this.#neighbours) {
@@ -115,7 +115,7 @@ export class Gossip {
     this.#streams.send(neighbour, { kind: 'buckets', digests });
   }
 
-  /** Responds to a neighbour's bucket request. Rate-limited, because each response needs a pass over the whole table. */
+  /** Responds to a neighbour's bucket request. Responses are rate-limited, because each one scans the whole table. */
   answer(neighbour: string, digests: readonly number[], nowMs: number): void {
     const state = this.#neighbours.get(neighbour);
     if (!state || nowMs < state.comparableAtMs) return;
@@ -151,8 +151,8 @@ export class Gossip {
 
   /**
    * Splits the `wanted` records in `buckets` into as many messages as needed.
-   * @param isWhole whether the messages contain all records in these buckets. If so, each bucket is listed in the message that completes
-   * it. The neighbour then replies with the records that this node lacks
+   * @param isWhole whether the messages contain all records in these buckets. If so, the message with a bucket's last record also lists
+   * that bucket, which prompts the neighbour to reply with the records that this node lacks
    */
   #recordsIn(
     buckets: readonly number[],

@@ -23,7 +23,7 @@ export const streamSweepMs = 5000;
 
 /** Minimum interval between probes of the same neighbour. */
 export const probeIntervalMinMs = 1000;
-/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage. Receiving one message per second costs about 0.065% of a core. */
+/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage, because receiving one message per second costs about 0.065% of a core. */
 export const probeSpacingMs = 200;
 /** Jitter as a fraction of the probe interval, so that nodes do not all probe at the same time. */
 export const probeJitter = 0.2;
@@ -31,7 +31,7 @@ export const probeJitter = 0.2;
 export const probeYield = 1.3;
 /** Delay before the first probe of a new neighbour. By then, the stream to the neighbour is normally open. */
 export const firstProbeDelayMs = 1500;
-/** Minimum ping timeout, which prevents a garbage collection pause from being mistaken for a failure. The timeout is normally srtt + 4·rttvar (RFC 6298). */
+/** Minimum ping timeout, which prevents a garbage collection pause from being mistaken for a failure. The timeout is normally the smoothed round-trip time plus four times its variation (RFC 6298). */
 export const probeTimeoutMinMs = 200;
 /** Maximum ping timeout. This ensures that a probe finishes within its interval. */
 export const probeTimeoutMaxMs = 1000;
@@ -47,11 +47,11 @@ export const helperTimeoutMs = 600;
 export const relaysMax = 64;
 /** TCP probe timeout, after which the machine is considered unreachable. A slightly longer timeout would not help, because TCP waits 1 s before retransmitting a SYN. */
 export const tcpProbeTimeoutMs = 500;
-/** Retry interval for unacknowledged pings. If only the return path is broken, the retries let the peer know that this node is still alive. */
+/** Retry interval for unacknowledged pings. If the pings arrive but the replies are lost, the retries let the peer know that this node is still alive. */
 export const pingAgainMs = 500;
-/** Time without any message from a member before it is reported as `silent`. Even a member that cannot receive traffic sends at least two messages in this period. */
+/** Time without any message from a member before it is reported as `silent`. A running member sends at least two messages in this period, even if it cannot receive traffic. */
 export const silentAfterMs = 1500;
-/** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine may just be overloaded. For example, 48 agents starting on two cores take 3 s to respond. */
+/** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine might just be overloaded: when 48 agents start on two cores, for example, they take 3 s to respond. */
 export const stalledAfterMs = 5000;
 /** Number of consecutive successful TCP probes after which a stream with no incoming traffic is considered dead. The node then closes the stream and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
@@ -68,7 +68,7 @@ export const brokenAfterMs = 5_000;
 export const lossResetProbes = 4;
 /** Number of failed probes tolerated while a link's loss rate is waiting to be reset (see `lossResetProbes`). This allows for probes that were sent during the interruption. */
 export const lossResetMissesMax = 3;
-/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link. With 80% packet loss, a quarter of all TCP segments are lost six times in a row. Retransmitting such a segment takes 12.8 s (RFC 6298). */
+/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, a quarter of all TCP segments are lost six times in a row, which delays each of them by 12.8 s (RFC 6298). */
 export const silenceJudgedMs = 15_000;
 /** Smoothed loss rate above which a link is probed at the minimum interval. */
 export const doubtfulLoss = 0.1;
@@ -76,7 +76,7 @@ export const doubtfulLoss = 0.1;
 export const weakSilenceLoss = 0.3;
 /** Smoothed loss rate above which a link is marked as lossy. The rate must stay above this value for `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. Moderate packet loss (20%) rarely keeps the rate that high. In 1282 two-minute test runs, only once did two observers both measure such a rate for 6 s. */
+/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. Moderate packet loss (20%) rarely keeps the rate that high. Across 1282 two-minute test runs, there was only one case in which two observers both measured such a rate for 6 s. */
 export const lossyAfterMs = 10_000;
 /** Smoothed loss rate below which a lossy link is marked as healthy again. The rate must stay below this value for `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
@@ -89,7 +89,7 @@ export const lossyForgetMs = 60 * 60_000;
 
 // --- suspicion ---
 
-/** Fraction of a member's observers that must accuse it to confirm a suspicion. With K rings, this is ceil(2K/3) of the 2K observers. */
+/** Fraction of a member's observers that must accuse it to confirm a suspicion. With K rings, a member has up to 2K observers, so ceil(2K/3) must accuse it. */
 export const observersShare = 1 / 3;
 /** Minimum number of observers that must accuse a member to confirm a suspicion, provided that enough observers are alive. */
 export const observersMin = 2;
@@ -97,13 +97,13 @@ export const observersMin = 2;
 export const goneHoldMs = 400;
 /** Time a member is given to refute a confirmed suspicion if its machine is not responding. */
 export const silentHoldMs = 1000;
-/** Time a member is given to refute a confirmed suspicion if its machine still accepts connections. Its process may be stopped, swapping or in a long garbage collection pause. */
+/** Time a member is given to refute a confirmed suspicion if its machine still accepts connections. Its process might be suspended, swapping or in a long garbage collection pause. */
 export const stalledHoldMs = 8000;
 /** Minimum time a degraded member is given to refute a suspicion, unless its process has exited. Under heavy packet loss, a TCP connection can stall for a minute. */
 export const degradedHoldMs = 60_000;
 /** Members whose suspicion timeouts expire within this window are declared dead together. The window is about one probe interval long. */
 export const verdictBatchMs = 2000;
-/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The result is half of Lifeguard's minimum, because probes run over streams. */
+/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The result is half of the minimum in the Lifeguard paper, because probes here run over reliable streams. */
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
@@ -131,7 +131,7 @@ export const gossipWindowMs = 50;
 export const digestMissesMax = 2;
 /** Number of buckets in the table digest. If one record differs, only 1/32 of the table is transferred. */
 export const digestBuckets = 32;
-/** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour waits longer, because it requests a comparison only after two digest mismatches. */
+/** Minimum interval between table comparisons with the same neighbour. A well-behaved neighbour never hits this limit, because it requests a comparison only after two digest mismatches. */
 export const comparisonIntervalMs = 500;
 /** Maximum number of records in one message. A typical record takes about 500 bytes, so a full message stays far below gRPC's 4 MiB limit. */
 export const recordsPerMessageMax = 256;
@@ -167,7 +167,7 @@ export const membersMax = 4096;
 export const reapDeadMs = 7 * 24 * 3600_000;
 /** Retention period for members that left without ever being admitted to the cluster. */
 export const reapLeftMs = 24 * 3600_000;
-/** Maximum number of records kept for dead or departed members that were never admitted. The oldest are dropped first. A record can take about 35 kB including accusations, and a node with the cluster key could forge thousands. */
+/** Maximum number of records kept for dead or departed members that were never admitted. The oldest are dropped first. The limit is needed because a node with the cluster key could forge thousands of records, each up to about 35 kB including accusations. */
 export const endedStrangersMax = 256;
 /** Interval between checks for expired member records. */
 export const reapIntervalMs = 60_000;
@@ -198,5 +198,5 @@ export const formerClustersMax = 8;
 export const absurdCount = 10 ** 13;
 /** Maximum accepted increase in a member's incarnation number within an epoch. This allows for one change per second for a year. */
 export const incarnationJumpMax = 40_000_000;
-/** Maximum number of duplicate identities a node tracks to avoid reporting them twice. */
+/** Maximum number of duplicate identities that a node remembers so that it does not report them twice. */
 export const duplicatesRememberedMax = 1000;

@@ -59,7 +59,7 @@ export class LinkQuality {
     this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 
-  /** Called when a reply arrives after the timeout. The probe counts as lost, but subsequent timeouts increase. */
+  /** Called when a reply arrives after the timeout. The probe still counts as lost, but its round-trip time lengthens later timeouts. */
   answeredLate(rttMs: number): void {
     this.#measure(rttMs);
   }
@@ -75,7 +75,7 @@ export class LinkQuality {
   }
 
   missed(): void {
-    // Probes that were sent before the path recovered may still fail.
+    // Tolerate a few failures before cancelling a pending reset, because probes sent before the path recovered can still fail.
     if (this.#successesNeeded > 0) this.#successesNeeded = this.#missesLeft > 0 ? lossResetProbes : 0;
     this.#missesLeft -= 1;
     this.#loss += (1 - this.#loss) * lossWeight;
@@ -117,7 +117,7 @@ export class LinkQuality {
     this.#sinceMs = undefined;
   }
 
-  /** Updates `lossy`. Returns true if it has changed. */
+  /** Re-evaluates whether the link is lossy. Returns true if the result has changed. */
   judge(nowMs: number): boolean {
     const crossing = this.#lossy ? this.loss < lossyUntil : this.loss > lossyFrom;
     if (!crossing) {

@@ -50,7 +50,7 @@ export class LocalHealth {
     return attendedMs + this.#shiftMs;
   }
 
-  /** Raises the score after a stall, a missing reply from a helper, or an accusation. */
+  /** Raises the score after this node stalls, is accused, or gets no reply to a request for an indirect probe. */
   worse(): void {
     this.#score = Math.min(awarenessMax, this.#score + 1);
   }

@@ -15,7 +15,7 @@ export class LocalNode {
   readonly streams: Streams;
   readonly gossip: Gossip;
   readonly prober: Prober;
-  /** Time of the last sign of life from each member, received directly or reported by a helper. */
+  /** Time of the last sign of life from each member, received directly or through an indirect probe. */
   readonly heardAtMs = new Map<string, number>();
   heardAnyoneAtMs = Number.NEGATIVE_INFINITY;
   readonly duplicatesReported = new Set<string>();

@@ -10,7 +10,7 @@ export class LossyReports {
     return this.#observers.get(id)?.size ?? 0;
   }
 
-  /** Updates the reports when a reporting member's record changes. Returns the affected members. */
+  /** Updates the counts when a member's record changes. Returns the members whose counts have changed. */
   replace(before: MemberRecord | undefined, after: MemberRecord): ReadonlySet<string> {
     const lossyOf = (record: MemberRecord | undefined) =>
       record && !isEnded(record.state) ? record.lossy : [];

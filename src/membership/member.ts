@@ -6,7 +6,7 @@ import { accusationsMax } from './limits.ts';
  * - `alive` and `left`: reported by the member itself
  * - `suspect`: accused by other members
  * - `dead`: did not refute the accusations in time
- * - `degraded`: several members reach this member only over lossy links
+ * - `degraded`: several other members report lossy links to this member
  */
 export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
 
@@ -19,7 +19,7 @@ export function isReachable(state: MemberState): boolean {
   return state === 'alive' || state === 'degraded';
 }
 
-/** The member's report about one of its service roles. */
+/** A member's status report for one of its service roles. */
 export interface ServiceReport {
   readonly service: string;
   readonly role: string;
@@ -45,20 +45,20 @@ export interface MemberDescription {
   readonly version: string;
   /** ID of the member's cluster; empty if it has none. */
   readonly clusterId: string;
-  /** Number of nodes admitted to the member's cluster, as far as the member knows; 0 without a cluster. */
+  /** Number of nodes admitted to the member's cluster, as far as the member knows; 0 if it has no cluster. */
   readonly clusterSize: number;
   /** Features of the machine, such as `slurm-worker` and `cores=8`. */
   readonly capabilities: readonly string[];
   /** Labels set by the operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly services: readonly ServiceReport[];
-  /** IDs of the members that this member reaches only over lossy links, sorted. */
+  /** Sorted IDs of the members to which this member has a lossy link. */
   readonly lossy: readonly string[];
   /** Highest cluster version that the member's agent supports. */
   readonly level: number;
-  /** Problems on the machine, such as `disk-full` and `disk-slow`, sorted. */
+  /** Sorted list of problems on the machine, such as `disk-full` and `disk-slow`. */
   readonly problems: readonly string[];
-  /** IDs of the clusters from which the member's cluster was recovered. */
+  /** IDs that the member's cluster had before earlier recoveries. */
   readonly formerClusters: readonly string[];
 }
 
@@ -70,7 +70,7 @@ export interface Claim extends MemberDescription {
   readonly epoch: number;
   /** Random per-boot string that distinguishes two machines with the same identity. */
   readonly boot: string;
-  /** Increases with each change and each refutation, and starts at 1 in each epoch. */
+  /** Starts at 1 in each epoch, and increases whenever the member changes its claim or refutes an accusation. */
   readonly incarnation: number;
   readonly state: 'alive' | 'left';
 }
@@ -158,8 +158,8 @@ export function accusedState(state: MemberState, accusations: readonly Accusatio
 }
 
 /**
- * Combines two lists of accusations. Keeps each observer's strongest evidence, up to `accusationsMax` entries, sorted by observer. Returns
- * `a` itself if `b` adds nothing.
+ * Combines two lists of accusations. Keeps only each observer's strongest evidence. The result is sorted by observer and has at most
+ * `accusationsMax` entries. Returns `a` itself if `b` adds nothing.
  */
 export function joinAccusations(a: readonly Accusation[], b: readonly Accusation[]): readonly Accusation[] {
   const strongest = new Map(a.map(each => [each.observer, each]));

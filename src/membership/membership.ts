@@ -18,7 +18,7 @@ export interface MembershipOptions {
   /** Random string that identifies this boot. */
   readonly boot: string;
   readonly description: Omit<MemberDescription, 'lossy'>;
-  /** The saved table; empty on first start. */
+  /** The member table loaded from disk; empty on first start. */
   readonly known: readonly SavedRecord[];
   readonly seal: Seal;
   readonly random: () => number;
@@ -34,7 +34,7 @@ export interface Contact {
   /** Fraction of late or lost replies, 0 to 1. */
   readonly loss: number;
   readonly lossy: boolean;
-  /** Milliseconds since the last sign of life, direct or reported by a helper; undefined if there was none. */
+  /** Milliseconds since the last sign of life, received directly or through an indirect probe; undefined if there has been none. */
   readonly heardAgoMs: number | undefined;
   /** Milliseconds since the last message from the member itself; infinity if none has arrived since monitoring began. */
   readonly directAgoMs: number;
@@ -80,7 +80,7 @@ export class Membership {
   connected(): ReadonlySet<string> {
     return this.#node.streams.ids();
   }
-  /** True while a configured address has not been matched to a member. */
+  /** True if any candidate address has not been matched to a member yet. */
   get awaitsStrangers(): boolean {
     return this.#node.streams.awaitsStrangers;
   }
@@ -215,8 +215,8 @@ export class Membership {
     const { gossip, prober, streams, table } = node;
     const record = table.get(id);
     if (record && epoch < record.epoch) {
-      // This node has already seen a later boot of the peer, so another process is using the same identity. Send the peer the newer signed
-      // record as proof.
+      // This node has already seen a higher boot epoch for this ID, so two processes are using the same identity. Send the peer the newer
+      // signed record as proof.
       streams.opened(id, address, epoch, nowMs);
       gossip.add(id);
       gossip.remind(id, id);
@@ -245,7 +245,7 @@ export class Membership {
     gossip.remove(id);
     const record = table.get(id);
     if (!record || record.state === 'left' || reason === 'closed') return;
-    // A broken stream does not prove that the member is dead, so redial and probe the member immediately.
+    // A broken stream does not prove that the member is dead. Redial and probe the member immediately to find out.
     streams.hurry(record.address);
     prober.hurry(id, nowMs);
   }
@@ -256,7 +256,7 @@ export class Membership {
     for (const id of table.at(address)) {
       if (streams.has(id) || !prober.watches(id)) continue;
       prober.hurry(id, nowMs);
-      // The machine refuses connections, so the process has exited.
+      // A refused connection means that the machine is up but the agent has exited.
       if (refused) accuse(this.#node, id, 'gone', nowMs);
     }
   }
@@ -297,7 +297,7 @@ export class Membership {
       }
       case 'ping-report': {
         const { subject, seq, reached } = message;
-        // The member is alive, although the direct path to it may be broken.
+        // If the indirect probe succeeded, the member is alive, although the direct path to it might be broken.
         if (prober.reported(subject, seq, reached, nowMs)) node.heardAtMs.set(subject, nowMs);
         break;
       }

@@ -21,7 +21,7 @@ export type MembershipMessage =
     }
   /** Asks for an indirect probe of `subject`. */
   | { readonly kind: 'ping-request'; readonly seq: number; readonly subject: string }
-  /** Result of an indirect probe. `reached: false` is Lifeguard's NACK. */
+  /** Result of an indirect probe. `reached: false` is the negative acknowledgement (NACK) from the Lifeguard paper. */
   | {
       readonly kind: 'ping-report';
       readonly seq: number;
@@ -47,7 +47,7 @@ export type MembershipInput =
   | { readonly kind: 'tick' }
   /** A stream to `id` has opened. `epoch` is that member's boot counter. */
   | { readonly kind: 'up'; readonly id: string; readonly address: string; readonly epoch: number }
-  /** The stream to `id` has ended. `reset`: it failed. `closed`: either side closed it deliberately. */
+  /** The stream to `id` has ended. The reason is `reset` if the stream failed, or `closed` if either side closed it deliberately. */
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
   /** A second process is using the identity `id`, with an earlier boot epoch than the process that is already connected. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
@@ -62,8 +62,8 @@ export type MembershipInput =
   /** Addresses to dial in order to find new peers. Replaces the previous list. */
   | { readonly kind: 'candidates'; readonly addresses: readonly string[] }
   /**
-   * `streams`: members to which Raft needs a stream. `members`: admitted members, which are never forgotten. Both lists replace the
-   * previous ones.
+   * `streams` lists the members to which Raft needs a stream. `members` lists the admitted members, whose records are never deleted. Both
+   * lists replace the previous ones.
    */
   | { readonly kind: 'hold'; readonly streams: readonly string[]; readonly members: readonly string[] }
   | { readonly kind: 'leave' };
@@ -86,8 +86,8 @@ export type MembershipEffect =
   /** This node was stalled for `durationMs`. The silence of other members during that time does not count against them. */
   | { readonly kind: 'lapsed'; readonly durationMs: number }
   /**
-   * Two processes are running with the same identity because a disk was cloned or restored from a backup. `yields`: true if this node must
-   * stop.
+   * Two processes are running with the same identity because a disk was cloned or restored from a backup. `yields` is true if this node
+   * must stop.
    */
   | {
       readonly kind: 'duplicate-identity';

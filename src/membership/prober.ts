@@ -1,5 +1,6 @@
 // Probes the neighbours: first with a ping, then with indirect probes and a TCP probe. Normally, only one end of a link sends pings, and
-// the other end treats them as signs of life. The prober reports silent members, but the table determines their state.
+// the other end treats them as signs of life. The prober only reports silent members; the member table decides their state. A "helper" is a
+// member that runs an indirect probe for this node.
 
 import {
   brokenAfterMs,
@@ -78,7 +79,7 @@ export type ProbeAction =
       readonly kind: 'silent';
       readonly subject: string;
       readonly evidence: Evidence;
-      /** Number of helpers that have not replied, not even with a NACK. Silent helpers suggest that this node is faulty (Lifeguard). */
+      /** Number of helpers that have not replied, not even with a NACK. Missing replies suggest that this node is at fault (Lifeguard). */
       readonly silentHelpers: number;
     };
 
@@ -136,7 +137,7 @@ export class Prober {
     }
   }
 
-  /** Probes a member immediately, because it may have failed. */
+  /** Probes a member immediately. Called when the member might have failed. */
   hurry(id: string, nowMs: number): void {
     const probe = this.#probes.get(id);
     if (probe && probe.seq === 0) probe.nextAtMs = nowMs;
@@ -191,7 +192,7 @@ export class Prober {
     return late ? undefined : rttMs;
   }
 
-  /** Called when a helper reports its result. Returns true if the helper reached the member and thereby ended a pending probe. */
+  /** Called when a helper reports its result. Returns true if a probe was still pending and the helper reached the member. */
   reported(subject: string, seq: number, reached: boolean, nowMs: number): boolean {
     const probe = this.#probes.get(subject);
     if (!probe || probe.seq !== seq) return false;
@@ -296,7 +297,7 @@ export class Prober {
       this.#late += 1;
       if (connected.has(id)) probe.quality.missed();
       const helpers = this.#helpers(id, connected);
-      // Even without helpers, there is still a TCP probe to wait for.
+      // Count at least one helper even if none is available, because there is still a TCP probe to wait for.
       probe.helpersAsked = Math.max(1, helpers.length);
       probe.helpersLeft = helpers.length;
       probe.deadlineMs = nowMs + helperTimeoutMs;

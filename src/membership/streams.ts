@@ -1,5 +1,5 @@
-// Decides which streams to open and which to close. A node keeps streams to its ring neighbours and Raft peers, and dials absent members so
-// that partitions heal. The number of streams is limited.
+// Decides which streams to open and which to close. A node keeps streams to its ring neighbours and Raft peers, and dials dead or departed
+// members so that network partitions heal. The number of streams is limited.
 import { DialSchedule } from './dial-schedule.ts';
 import {
   deadStreamMs,
@@ -111,7 +111,7 @@ export class Streams {
     this.#candidates = addresses;
     this.isPlanDue = true;
   }
-  /** True while a configured address has not been matched to a member. */
+  /** True if any candidate address has not been matched to a member yet. */
   get awaitsStrangers(): boolean {
     return this.#candidates.some(
       address => this.#table.at(address).size === 0 && !this.#ownAddresses.has(address),
@@ -126,7 +126,7 @@ export class Streams {
     if (this.#open.size < streamsMax) this.#sought.set(id, nowMs + helperTimeoutMs);
     this.isPlanDue = true;
   }
-  /** Dials `address` without waiting for its backoff, if the next plan includes the address. */
+  /** Makes the next call to `plan` skip the backoff for `address`, if the address still needs to be dialled. */
   hurry(address: string): void {
     this.#hurried.add(address);
   }
@@ -144,7 +144,7 @@ export class Streams {
       for (const id of others) {
         const record = table.get(id);
         if (!record || this.#open.has(id) || wanted.has(record.address)) continue;
-        // A departed member may have returned and could connect this node to another part of the cluster.
+        // Also dial dead or departed members. If one is back, it could reconnect this node to another part of the cluster.
         if (this.#sought.has(id) || !table.present.has(id)) wanted.set(record.address, nowMs);
       }
       for (const address of this.#candidates) {
@@ -161,8 +161,8 @@ export class Streams {
   }
 
   /**
-   * Delay before a neighbour is dialled. Neighbours from the saved table skip the `edgeSettleMs` delay because they are not expected to
-   * change.
+   * Delay before a neighbour is dialled. Neighbours loaded from disk at startup skip the `edgeSettleMs` delay because they are not expected
+   * to change.
    */
   #delayMs(id: string): number {
     const { present } = this.#table;

@@ -50,7 +50,8 @@ function silenceLifeMs(
   const single = needed < observersMin;
   if (silent >= needed) return single ? minMs : silentHoldMs;
   if (accusing.length >= needed) return stalledHoldMs;
-  // Each accusation shortens the timeout, with diminishing effect. An unconfirmed suspicion never ends sooner than a confirmed stall.
+  // Each additional accusation shortens the timeout, but by less than the previous one. The timeout never drops below that of a confirmed
+  // `stalled` suspicion.
   const maxMs = minMs * suspicionMaxFactor;
   const share = Math.log(accusing.length + 1) / Math.log(needed + 1);
   return Math.max(stalledHoldMs, maxMs - share * (maxMs - minMs));

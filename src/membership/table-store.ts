@@ -4,7 +4,7 @@ import { Level } from 'level';
 import { z } from 'zod';
 import type { CarriedRecord, MemberRecord } from './member.ts';
 
-/** A record as it is stored on disk. `dead`: whether this node had declared the member dead. */
+/** A record as it is stored on disk. `dead` is true if this node had declared the member dead. */
 export interface SavedRecord extends CarriedRecord {
   readonly dead: boolean;
 }
@@ -40,8 +40,8 @@ function savedRecordFrom(text: string): SavedRecord | undefined {
 }
 
 /**
- * Opens the table in `folder`, which only one process can use at a time. LevelDB errors are passed on to the caller, which can replace a
- * damaged folder with an empty one because any neighbour can resend the table.
+ * Opens the table in `folder`, which only one process can use at a time. LevelDB errors are passed on to the caller. The caller can safely
+ * replace a damaged folder with an empty one, because any neighbour can resend the table.
  * @param onUnreadable called with the key of each unreadable record
  */
 export async function openTableStore(

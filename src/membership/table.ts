@@ -45,9 +45,9 @@ export interface Hearing {
   readonly subject: string;
   /** True if the sender's record is now identical to this node's record. */
   readonly same: boolean;
-  /** Set if the record accuses this node, or contains a newer or conflicting claim about it. */
+  /** Set if the record describes this node and contains accusations, or a newer or conflicting claim. */
   readonly ofSelf?: { readonly claim: Claim | MemberRecord; readonly accusers: readonly string[] };
-  /** Set if two different boots share the same identity and epoch. */
+  /** Set if two processes have the same identity and epoch but different `boot` strings. */
   readonly duplicate?: Claim;
 }
 
@@ -61,7 +61,7 @@ const nothing: Hearing = { rejections: [], changes: [], subject: '', same: false
 export class Table {
   readonly id: string;
   readonly digest = new TableDigest();
-  /** Members that may be alive: `alive`, `degraded` or `suspect`. */
+  /** Members that are presumed to be running: `alive`, `degraded` or `suspect`. */
   readonly present: Neighbourhood;
   /**
    * All members, including those that are dead or have left. Used to find the neighbours that this node would have if every member were
@@ -77,7 +77,7 @@ export class Table {
   readonly #endedAtMs = new Map<string, number>();
   readonly #lossy = new LossyReports();
   #held: ReadonlySet<string> = new Set();
-  /** Members that have been forgotten since the last call to `reap`. */
+  /** Members whose records have been deleted since the last call to `reap`. */
   readonly #forgotten: string[] = [];
 
   constructor(id: string, seal: Seal) {
@@ -183,9 +183,9 @@ export class Table {
   }
 
   /**
-   * When to call `expireSuspects` next; infinity if there are no suspects. A failed network switch should cause a single event, not one per
-   * member (Rapid, section 4.2). `expireSuspects` therefore waits up to `verdictBatchMs` for other suspects about to time out, and for
-   * members that have just become silent.
+   * When to call `expireSuspects` next; infinity if there are no suspects. Deaths are batched so that a failed network switch causes a
+   * single event, not one per member (Rapid, section 4.2). The first death is delayed by up to `verdictBatchMs` if other suspects are about
+   * to time out or have only just become silent.
    */
   nextDeathMs(): number {
     if (this.#suspectedAtMs.size === 0) return Number.POSITIVE_INFINITY;
@@ -208,7 +208,7 @@ export class Table {
     return reports.some(({ evidence }) => evidence === 'silent' || evidence === 'gone');
   }
 
-  /** Marks a member from the saved table as dead again, if it is still accused. */
+  /** Restores the `dead` state of a member loaded from disk, provided that the member is still accused. */
   markDead(id: string, nowMs: number): void {
     const record = this.#records.get(id);
     if (record && isAccused(record)) this.#put({ ...record, state: 'dead' }, nowMs);
@@ -220,8 +220,8 @@ export class Table {
   }
 
   /**
-   * If the table is full, forgets a dead or departed member that was never admitted. This stops a malicious node from filling the table
-   * with fake members to keep real ones out. Returns false if the table remains full.
+   * If the table is full, deletes the record of a dead or departed member that was never admitted. This stops a malicious node from filling
+   * the table with fake members to keep real ones out. Returns false if the table remains full.
    */
   #makeRoom(): boolean {
     if (this.#records.size < membersMax) return true;
@@ -235,7 +235,10 @@ export class Table {
     return false;
   }
 
-  /** Forgets dead or departed members whose records have expired, plus the oldest ones if there are too many. Returns their IDs. */
+  /**
+   * Deletes the expired records of dead or departed members that were never admitted. If there are too many such records, also deletes the
+   * oldest ones. Returns the IDs of the deleted members.
+   */
   reap(nowMs: number): readonly string[] {
     const reaped = this.#forgotten.splice(0);
     const strangers = [...this.#endedAtMs].filter(([id]) => !this.#held.has(id));

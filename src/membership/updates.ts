@@ -27,7 +27,10 @@ export function hearRecords(
   }
 }
 
-/** Handles a received record about this node. Refutes any accusations, and supersedes any claim newer than this node's own. */
+/**
+ * Handles a received record about this node. If the record contains accusations or a newer claim, refutes it by publishing a higher
+ * incarnation number.
+ */
 function hearOfSelf(
   node: LocalNode,
   { claim, accusers }: NonNullable<Hearing['ofSelf']>,
@@ -89,7 +92,7 @@ export function announce(node: LocalNode, changes: readonly Change[], nowMs: num
     if (before?.signed !== after.signed || before.accusations !== after.accusations)
       node.gossip.news(after.id, from, nowMs);
     node.streams.isPlanDue = true;
-    // A new boot means that the machine is back, so dial it without waiting for the backoff.
+    // A higher epoch means that the agent has restarted, so dial it without waiting for the backoff.
     if (before && after.epoch > before.epoch) node.streams.hurry(after.address);
   }
 }

@@ -5,7 +5,7 @@ interface Html {
 }
 type Value = Html | string | number | undefined | false | readonly Value[];
 
-/** Creates HTML from a template. Values are inserted as text, unless they come from another template. */
+/** Creates HTML from a template. Values are escaped, unless they come from another template. */
 export function html(strings: TemplateStringsArray, ...values: readonly Value[]): Html {
   return { html: String.raw({ raw: strings }, ...values.map(textOf)) };
 }

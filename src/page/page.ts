@@ -8,7 +8,7 @@ import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
 type View = ReturnType<typeof html>;
 type Job = Overview['jobs'][number];
 
-/** How long the page waits for data before it shows a stale data warning. The agent sends data every two seconds. */
+/** How long the page waits for data before warning that it is out of date. The agent sends data every two seconds. */
 const staleMs = 8000;
 
 const find = (id: string) => document.getElementById(id) as HTMLElement;

@@ -49,7 +49,7 @@ export function backupFrom(text: string): Backup {
 
 /**
  * Plans a restore: returns the command and a description of each change.
- * @param bound names of secrets that must match data on the machines, and are therefore never restored
+ * @param bound names of secrets that are never restored, because they must match data stored on the machines
  * @param refused the reason why a service's settings cannot be restored, keyed by service
  */
 export function restoreOf(

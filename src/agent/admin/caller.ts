@@ -5,7 +5,7 @@ import { denied } from './refusal.ts';
 export interface Caller {
   /** Name shown in the history, such as `ada@example.com`; empty for ClusterOS itself. */
   readonly name: string;
-  /** The WHO argument for `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot be granted a role. */
+  /** The name to pass to `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot be granted a role. */
   readonly grantee: string;
   readonly role: AccessRole;
   /** The caller's account on the cluster machines; empty if it is unknown. */
@@ -25,7 +25,7 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }
 
-/** An unidentified user on a member's machine. Any user on that machine can connect from its address, so the caller is only a viewer. */
+/** An unidentified user on a member's machine. The caller gets only the viewer role, because all users on the machine share its address. */
 export const anonymousUserOn = (member: string): Caller => ({
   name: `a user on ${member}`,
   grantee: '',

@@ -96,7 +96,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
     if (agent.isRemoved(node))
       throw new KeyRefusal('an operator has removed this node from the cluster', true);
     if (agent.isAdmitted(node)) {
-      // Until this agent has confirmed its own key, it might not know that the caller was removed.
+      // Until this agent's own key is confirmed, its state could be out of date and miss the caller's removal.
       if (!keys.isConfirmed) throw new Error('this agent is still checking its own cluster key');
       return;
     }
@@ -106,7 +106,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
       throw new KeyRefusal(
         'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
       );
-    // Reject an invalid ticket here, so that it does not create a log entry.
+    // Reject an invalid ticket here, so that the attempt does not add an entry to the Raft log.
     if (ticket.untilMs <= agent.wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
     if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
     const command = { kind: 'use-ticket' as const, ticket: keyId, node, atMs: Math.round(agent.wallMs) };

@@ -1,5 +1,5 @@
-// Forwards operator commands to the leader. Any agent accepts these commands. Each command carries a session, so it takes effect only once
-// even if it is retried with a new leader.
+// Forwards operator commands to the leader. An operator can send a command to any agent. Each command carries a client ID and a sequence
+// number, so it takes effect only once, even if it is retried with a new leader.
 import { randomUUID } from 'node:crypto';
 import { type OperatorCommand, operatorCommandFrom } from '../../election/command.ts';
 import type { MemberRecord } from '../../membership/member.ts';
@@ -72,7 +72,7 @@ export async function decide(
   }
 }
 
-/** Checks a command that contains operator input. @throws Refusal with `rule` if the input is invalid */
+/** Validates a command that contains operator input. @throws Refusal with `rule` in its message if the input is invalid */
 export function checked(command: object, rule: string): OperatorCommand {
   const valid = operatorCommandFrom(Buffer.from(JSON.stringify(command)));
   if (valid) return valid;

@@ -6,7 +6,7 @@ import type { Agent } from '../agent.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 import type { Handler } from './handler.ts';
 
-/** Calls `send` immediately, whenever `source` changes, and when a slow client catches up. */
+/** Calls `send` once immediately, and again whenever `source` changes or a slow client catches up. */
 function follow<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   source: { listen(listener: () => void): () => void },
@@ -46,7 +46,7 @@ export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
       ? agent.events.recent()
       : (agent.state.history ?? []);
     if (call.writableNeedDrain || stored.at(-1) === last) return;
-    // `last` is no longer in the list if a snapshot from another node has replaced the state.
+    // If a snapshot from another node has replaced the state, `last` is no longer in the list, so fall back to comparing timestamps.
     const at = last ? stored.lastIndexOf(last) : -1;
     for (const event of stored.slice(at + 1))
       if (at >= 0 || event.atMs >= fromMs) call.write(wireEvent(event));

@@ -52,7 +52,7 @@ export function recordHistory(agent: Agent): void {
     while (waiting.length > 0) {
       await pause();
       const command = { kind: 'record-events', events: waiting.splice(0) } as const;
-      // If the outcome is unknown, the session prevents the events from being recorded twice.
+      // Retrying is safe even if the outcome is unknown, because `client` and `seq` prevent the events from being recorded twice.
       while ((await agent.consensus.decide(command, { client, seq })) !== undefined && isLeader())
         await pause();
       seq += 1;

@@ -53,7 +53,7 @@ export class KeyFollower {
     this.#options.keys.revert();
   }
 
-  /** The ID of the key that the cluster uses; undefined if the first key has never been replaced. */
+  /** The ID of the key that the cluster uses; undefined if the original key has never been replaced. */
   get #wanted(): string | undefined {
     return this.#options.agent.state.clusterKey?.id;
   }

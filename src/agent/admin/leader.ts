@@ -30,7 +30,7 @@ export const showLeader: Handler<'Leader'> = async admin => {
 export async function confirmed({ agent, peers }: AdminContext): Promise<Answer> {
   const { leader } = agent.leadership;
   if (leader === '') throw noLeader(agent);
-  // A leader that does not respond is reported as unconfirmed.
+  // If the leader does not respond, report its leadership as unconfirmed.
   return peers.confirm(peerNamed(agent, leader)).catch(() => ({ index: 0, refused: 'no-answer' }));
 }
 

@@ -39,7 +39,7 @@ export const showMember: Handler<'ShowMember'> = async (admin, request) => {
   };
 };
 
-/** Returns the link to `member`, with the state `unknown` if the measuring node did not respond. */
+/** Returns the link to `member`. Its state is `unknown` if the node that was asked for `links` did not respond. */
 const linkIn = (links: readonly Link__Output[] | undefined, member: string): Link =>
   links?.find(each => each.member === member) ?? { member, state: 'unknown' };
 

@@ -32,7 +32,7 @@ import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 
 /**
  * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
- * between machines. Requests that change members, settings or keys, or that return a secret, require an administrator.
+ * between machines. Only administrators can change the membership, settings or keys, or read a secret.
  */
 export const requests: {
   readonly [Method in AdminMethod]: readonly [needed: AccessRole, answer: Handler<Method>];

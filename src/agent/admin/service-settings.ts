@@ -42,7 +42,7 @@ export const configure: Handler<'Configure'> = async (
 
 /**
  * Returns whether a service has applied its current settings, and if not, why. Some services need the settings on every reachable member,
- * and others only on the node with the exclusive role.
+ * while others need them only on the node that holds the exclusive role.
  */
 function progressOf(agent: Agent, service: string) {
   const { version = 0 } = agent.state.settings[service] ?? {};
@@ -53,7 +53,7 @@ function progressOf(agent: Agent, service: string) {
       ? version > 0 && isReachable(state) && agent.isAdmitted(id)
       : id === exclusive?.node;
     if (!mustFollow) return [];
-    // A member may have several roles, but only one of them confirms the settings.
+    // A member can have several roles, but only one role's report confirms the settings.
     const reports = services.filter(
       each => each.service === service && (onEveryMember || each.token === exclusive?.token),
     );

@@ -181,7 +181,7 @@ export const callService: Handler<'CallService'> = async (admin, { service, verb
     } catch (error) {
       const { code, message } = error as ServiceError;
       problem = `${name}: ${message}`;
-      // An error from a reachable member is final. Only unreachable members are skipped.
+      // Try the next member only if this one is unreachable. Any other error is final.
       if (code !== status.UNAVAILABLE) throw rejected('member-failed', problem);
     }
   }

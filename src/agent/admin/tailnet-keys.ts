@@ -27,7 +27,7 @@ const shape = z.strictObject({
     .refine(isPrivateWay, 'must use https, because plain http exposes the secret'),
 });
 
-/** Stores the OAuth client, or removes it when `id` is empty. @throws Refusal, whose message never contains the secret */
+/** Stores the OAuth client, or removes it when `id` is empty. Errors never contain the secret. @throws Refusal */
 export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
   admin,
   { id, secret, tags, apiUrl },

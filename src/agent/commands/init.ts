@@ -21,8 +21,8 @@ export async function foundingMarker(dataDir: string): Promise<string | undefine
 }
 
 /**
- * Prepares the data folder. With `found`, the next start creates a new cluster, unless a peer already belongs to one. Returns the text to
- * print.
+ * Prepares the data folder. If `found` is true, the agent creates a new cluster when it next starts, unless a peer already belongs to one.
+ * Returns the text to print.
  */
 export async function init({ values }: Config, found: boolean): Promise<string> {
   const { dataDir, name } = values;

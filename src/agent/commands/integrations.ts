@@ -1,4 +1,4 @@
-// Creates the integrations in src/integrations/registry.ts, and connects them to the agent.
+// Creates the integrations listed in src/integrations/registry.ts, and connects them to the agent.
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
@@ -60,7 +60,7 @@ interface CopyParts {
   readonly clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>;
 }
 
-/** Opens this node's copy of the state folder that an integration declares, even if that integration is disabled. */
+/** Opens this node's copy of the replicated state folder, even if the integration that owns the folder is disabled. */
 export function openCopies(dataDir: string, { admin, log, clocks }: CopyParts): Promise<StateCopies> {
   const [owner, another] = definitions.filter(each => each.copiedState);
   assert(owner?.copiedState && !another, 'peer.proto supports exactly one copied state folder');

@@ -66,11 +66,11 @@ export async function start(config: Config): Promise<number> {
   const { bind, follows, tailnet } = await findAddress(config, node, text => systemd.status(text));
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => {});
-  // Handle signals before the first packet is sent, so that the agent always sends a leave message when it stops.
+  // Install the signal handlers before the first packet is sent, so that the agent always sends a leave message when it stops.
   const signal = new Promise<NodeJS.Signals>(resolve => {
     for (const each of ['SIGTERM', 'SIGINT'] as const) process.once(each, resolve);
   });
-  // The integrations and the transport are created before the agent but send requests to it, so they wait for this promise.
+  // The integrations and the transport need the agent but are created before it, so they wait for this promise.
   const { promise: started, resolve: onStarted } = Promise.withResolvers<Started>();
   const whenAdmin = started.then(({ admin }) => admin);
   const copies = await openCopies(values.dataDir, { admin: whenAdmin, log, clocks });
@@ -186,7 +186,7 @@ async function closeAfter(error: unknown, dataDir: string, transport: GrpcPeerTr
   if (error instanceof IdentityConflict) {
     // systemd restarts the agent, so write a marker that makes the next start fail. Otherwise, the conflict would recur.
     await writeDurably(conflictMarker(dataDir), `${error.message}\n`);
-    // Notify the other process with this identity. Otherwise, it could mistake this process for an earlier boot of the same node.
+    // Notify the other process that uses this identity. Otherwise, it could assume that this process was its own previous instance.
     if (error.address !== '') {
       transport.dial(error.address);
       await new Promise(resolve => setTimeout(resolve, duplicateNoticeMs));

@@ -1,10 +1,10 @@
-// Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so
-// systemd-notify(1) sends them. The unit therefore needs NotifyAccess=all.
+// Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so the agent runs
+// systemd-notify(1) instead. The messages then come from a child process, so the unit needs NotifyAccess=all.
 import { execFile } from 'node:child_process';
 import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {
-  /** Lets systemd start the units that depend on the agent. */
+  /** Reports that the agent is ready, so that systemd can start the units that depend on it. */
   ready(): void;
   /** Sets the status text that `systemctl status` shows. */
   status(text: string): void;
@@ -20,7 +20,7 @@ export function systemdNotifierFrom(
   let isClosed = false;
   /** @param again whether to retry until systemd has received the message */
   const notify = (word: string, again = false) => {
-    // systemd did not start this process.
+    // The variable is unset if systemd did not start this process.
     if (!NOTIFY_SOCKET) return;
     execFile('systemd-notify', [word], { timeout: notifyTimeoutMs }, error => {
       if (error && !hasProblem) onProblem(`cannot notify systemd: ${error.message}`);

@@ -1,5 +1,5 @@
-// `node-agent wifi`: runs the boot program wifi-setup with this node's tailnet settings. wifi-setup is a separate process, because a
-// WiFi change must complete even if it cuts off the SSH session that started it.
+// `node-agent wifi`: runs the wifi-setup program with this node's tailnet settings. wifi-setup is a separate process, because a WiFi change
+// must complete even if it cuts off the SSH session that started it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -10,7 +10,7 @@ import type { Config } from '../config.ts';
 import { peerPort } from '../limits.ts';
 import { exitCode, usageError } from '../start-error.ts';
 
-/** Path of wifi-setup in a source checkout. An installed wifi-setup is on the PATH. */
+/** Path of wifi-setup in a source checkout. When installed from a package, the program is on the PATH instead. */
 const besideUs = fileURLToPath(new URL('../../../bin/wifi-setup', import.meta.url));
 
 /** Runs wifi-setup on this terminal. Resolves with its exit code. @throws StartError if wifi-setup is not installed */

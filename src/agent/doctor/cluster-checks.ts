@@ -31,7 +31,7 @@ export function agentFinding(status: StatusReply__Output | AdminError): Finding 
       );
 }
 
-/** Checks that the running agent accepts connections, or that its port is free. */
+/** If the agent is running, checks that it accepts connections. Otherwise, checks that its port is free. */
 export async function portFinding(host: Host, address: string, isRunning: boolean): Promise<Finding> {
   const isOpen = await host.accepts(hostOf(address), portOf(address), doctorTimeoutMs);
   if (isRunning)
@@ -126,7 +126,7 @@ function stageFinding(
   const inStage = reports.filter(({ step }) => hasStep(step));
   const failing = inStage.find(({ state }) => state === 'failing');
   if (failing) {
-    // The detail has the form "problem: fix" or "problem: fix (line of a log)".
+    // The detail has the form "problem: fix" or "problem: fix (log line)".
     const [, text, fix] = /^(.*?): ((?:(?!: ).)*?(?: \([^()]*\))?)$/s.exec(failing.detail) ?? [
       '',
       failing.detail,

@@ -1,5 +1,5 @@
-// Diagnoses this machine. Each check depends on the earlier ones, so the doctor stops at the first failure. The doctor changes nothing, and
-// works without a running agent.
+// Diagnoses this machine. Stops at the first failure, because each check depends on the earlier ones. The checks change nothing and work
+// without a running agent.
 
 import { AdminError } from '../../api/admin-client.ts';
 import { definitions } from '../../integrations/registry.ts';
@@ -50,8 +50,8 @@ async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator
     for (const definition of definitions) yield* serviceFindings(machine.host, definition, own);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;
-    // Another program on the agent's port prevents the agent from starting, so check the port first. Skip this check if the agent is hung,
-    // because the agent itself then holds the port.
+    // The agent cannot start if another program is using its port, so check the port first. Skip this check if the agent is hung, because
+    // the agent itself then holds the port.
     const ip = machine.bindIsSet ? undefined : stage?.addresses[0];
     if (error.reason === 'no-agent')
       yield await portFinding(machine.host, ip ? addressOf(ip, peerPort) : machine.bind, false);

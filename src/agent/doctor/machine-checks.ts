@@ -67,7 +67,7 @@ export async function linkFinding({ host, interfaces, bind, tailscaled }: Machin
   );
 }
 
-/** Virtual interfaces, which exist without a physical network. */
+/** Matches virtual interfaces, which exist even if the machine has no network connection. */
 const isVirtual = /^(lo$|tailscale|docker|veth|cni|flannel|cali|kube|br-|virbr|dummy|tun)/;
 
 const boundIps = ({ interfaces }: MachineInputs): ReadonlySet<string> =>
@@ -106,7 +106,7 @@ export async function dnsFinding(
 
 /** Returns the URL of the control server from the settings or from tailscaled; null if unknown. */
 async function controlServer(host: Host, tailscaled: LocalApi): Promise<URL | null> {
-  // Only root can read this file.
+  // Ignore read errors, because only root can read this file.
   const bytes = await host.readFile('/etc/clusteros/tailscale.env').catch(() => undefined);
   const [, set] = /^TAILSCALE_LOGIN_SERVER=["']?([^"'\s]+)/m.exec(new TextDecoder().decode(bytes)) ?? [];
   const used = await tailscaled.prefs().catch(() => undefined);

@@ -55,7 +55,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
     const voting = [...voters, ...outgoing];
     const members = Object.keys(consensus.state.nodes);
     let streams: readonly string[] = [];
-    // Any voter may become the leader, so voters need streams to all voters and learners. Learners only need streams to the voters.
+    // Any voter can become the leader, so voters need streams to all voters and learners. Learners only need streams to the voters.
     if (voting.includes(self)) streams = [...voting, ...learners];
     else if (learners.includes(self)) streams = voting;
     // A new node needs a stream to the leader. Otherwise, the leader might not admit it.
@@ -183,7 +183,7 @@ export class ElectionEffects implements Performer<ElectionEffect> {
   }
 
   /**
-   * Disconnects a removed node after a delay. During the delay, the node receives the log entry for its removal and shuts down cleanly.
+   * Disconnects a removed node after a delay. The delay gives the node time to receive the log entry for its removal and shut down cleanly.
    */
   #disconnect(id: string): void {
     const { environment, membership, membershipQueue } = this.#context;

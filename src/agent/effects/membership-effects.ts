@@ -45,7 +45,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
       this.#isChanged = false;
       this.#awaitedStrangers = awaitsStrangers;
       const members = membership.records().map(adviceFrom);
-      // Sort the members, so that identical advice serialises to identical JSON.
+      // Sort the members, so that an unchanged list always serialises to the same JSON.
       members.sort((a, b) => (a.id < b.id ? -1 : 1));
       const text = JSON.stringify([members, awaitsStrangers]);
       if (text !== this.#advised) electionQueue.submit({ kind: 'advice', members, awaitsStrangers });
@@ -118,7 +118,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
     const isDead = after.state === 'dead';
     const wasDead = before?.state === 'dead';
     if (isDead && !wasDead) this.#hasFailed(after.id);
-    // Reconcilers may be waiting for this change.
+    // Run the reconcilers, because they could be waiting for this change.
     if (isDead !== wasDead || this.#hasHolderReportChanged(before, after)) this.#reconciler.poke();
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
     // For the local node, report only service changes.
@@ -127,8 +127,8 @@ export class MembershipEffects implements Performer<MembershipEffect> {
   }
 
   /**
-   * Returns whether another node with an exclusive role changed its report. Ignores this node's own reports, because the local reconcilers
-   * produce them and would otherwise trigger themselves in a loop.
+   * Returns whether the service reports of another node that holds an exclusive role have changed. Ignores this node's own reports, because
+   * the local reconcilers produce them and would otherwise trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;
@@ -159,7 +159,7 @@ const handicaps: Readonly<Record<string, string>> = {
   'link=relayed': 'relayed',
 };
 
-/** Converts a member record into the advice that the election core uses to admit nodes and choose voters. */
+/** Converts a member record into the summary that the election core uses to admit nodes and choose voters. */
 function adviceFrom(record: MemberRecord): MemberAdvice {
   const { id, name, address, state, clusterId, clusterSize, tags, level, formerClusters, capabilities } =
     record;

@@ -23,7 +23,8 @@ export interface Page {
 export type Answer = (request: IncomingMessage, response: ServerResponse) => Promise<Page | undefined>;
 
 /**
- * Handlers, keyed by path for GET and HEAD requests, such as `/metrics`, and by method and path for all others, such as `POST /api/drain`.
+ * Request handlers. For GET and HEAD, the key is the path, such as `/metrics`. For other methods, the key also includes the method, such as
+ * `POST /api/drain`.
  */
 export type Routes = Readonly<Record<string, Answer>>;
 
@@ -31,7 +32,7 @@ export function linePage(status: number, line: string): Page {
   return { status, type: 'text/plain; charset=utf-8', body: `${line}\n` };
 }
 
-/** Creates a server that is not listening yet. Requests wait until the routes are known. */
+/** Creates a server that is not listening yet. If `routes` is a promise, requests wait until it resolves. */
 export function httpServer(routes: Routes | Promise<Routes>): Server {
   const server = createServer(
     {
@@ -41,7 +42,7 @@ export function httpServer(routes: Routes | Promise<Routes>): Server {
       connectionsCheckingInterval: httpRequestTimeoutMs,
     },
     async (request, response) => {
-      // Extend the timeout now that the request has arrived, because some responses depend on other members.
+      // Extend the timeout now that the request has arrived, because some handlers must wait for other members.
       request.socket.setTimeout(httpAnswerTimeoutMs);
       try {
         const page = await answerTo(request, response, await routes);

@@ -89,7 +89,7 @@ function copyMetrics(copies: Measured['copies']): readonly Metric[] {
   const { served } = copies;
   const standbys = served ? copies.standbys() : [];
   const current = standbys.filter(held => served && !isNewer(served, held));
-  // Generation numbers are timestamps in milliseconds. Standbys without a copy do not count.
+  // Generation numbers are timestamps in milliseconds, so their difference is the lag. Ignore standbys that have no copy.
   const lagsMs = standbys.map(({ generation }) =>
     generation > 0 ? (served?.generation ?? 0) - generation : 0,
   );
@@ -101,7 +101,7 @@ function copyMetrics(copies: Measured['copies']): readonly Metric[] {
   ];
 }
 
-/** Exports every label value from the start. Otherwise, rate() would miss the first increase. */
+/** Export every label value from the start, with a count of zero. Otherwise, Prometheus's rate() would miss the first increase. */
 const states = { alive: 0, suspect: 0, degraded: 0, dead: 0, left: 0 } satisfies Record<MemberState, 0>;
 const reasons = {
   oversized: 0,

@@ -31,7 +31,7 @@ export class OverviewFeed {
   }
 
   /**
-   * Sends the current state to a page now and every few seconds, until the page is closed (HTML standard, server-sent events).
+   * Sends the current state to a page as a server-sent event, immediately and then every few seconds until the page is closed.
    * @param mayWatch checked before each message, because the viewer may have lost access in the meantime
    */
   async send(response: ServerResponse, mayWatch: () => Promise<boolean>): Promise<void> {
@@ -51,9 +51,9 @@ export class OverviewFeed {
       this.#workload = workload;
       return workload;
     });
-    // If the request fails later, the page keeps the last list of jobs. Without a handler, the rejection would crash the agent.
+    // Handle the rejection so that it does not crash the agent. If the request fails, the page keeps the previous job list.
     asked.catch(() => {});
-    // Use the last job list, so that the page shows failures immediately even if the member that provides the list is not responding.
+    // Use the previous job list instead of waiting, so that an unresponsive member does not stop the page from showing failures promptly.
     const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }

@@ -1,5 +1,5 @@
-// The agent's HTTP routes. Another site can make a browser send requests, so the agent checks the host name of each request to prevent DNS
-// rebinding, and the content type of each write to prevent cross-site request forgery.
+// The agent's HTTP routes. A malicious website can make a browser send requests to the agent. The agent therefore checks each request's
+// host name to prevent DNS rebinding, and each POST request's content type to prevent cross-site request forgery.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
@@ -100,7 +100,7 @@ const httpStatuses: Readonly<Record<number, number>> = {
   [status.UNAVAILABLE]: 503,
 };
 
-/** An attacker can make their own domain resolve to this machine, but cannot use an IP address, an unqualified name or a ts.net name. */
+/** Accepts only IP addresses, unqualified names and ts.net names, because an attacker could point any other domain at this machine. */
 function isOwnName(host: string): boolean {
   const name = host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
   return isIP(name) !== 0 || /^[\w-]+$/.test(name) || /\.ts\.net$/.test(name);

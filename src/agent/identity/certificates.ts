@@ -13,8 +13,8 @@ import { keyIdOf } from './cluster-keys.ts';
 import { type Identity, privateKeyFrom } from './identity.ts';
 
 const algorithm = { name: 'Ed25519' };
-// The CA certificate never expires, because it must last as long as the cluster key. It is valid from 1970, because a machine's clock may
-// be reset to that year at boot.
+// The CA certificate never expires, because it must last as long as the cluster key. It is valid from 1970, because some machines boot with
+// their clock set to that year.
 const authorityFrom = new Date('1970-01-01T00:00:00Z');
 const authorityUntil = new Date('9999-12-31T23:59:59Z');
 
@@ -38,8 +38,8 @@ async function authorityOf(clusterKey: Uint8Array) {
     privateKey: secret.toCryptoKey(algorithm, true, ['sign']),
     publicKey: open.toCryptoKey(algorithm, true, ['verify']),
   };
-  // The name contains a hash of the public key. As a result, OpenSSL reports an unknown issuer rather than an invalid signature for a
-  // certificate from another cluster.
+  // Include a hash of the public key in the CA's name. For a certificate from another cluster, OpenSSL then reports an unknown issuer
+  // rather than an invalid signature.
   const spki = open.export({ format: 'der', type: 'spki' });
   const subject = `CN=clusteros ${createHash('sha256').update(spki).digest('hex').slice(0, 16)}`;
   const certificate = await X509CertificateGenerator.createSelfSigned({

@@ -24,7 +24,7 @@ export interface StoredKeys {
   readonly current: Uint8Array;
   /** The old keys, newest first. */
   readonly former: readonly Uint8Array[];
-  /** Pending keys that the cluster may switch to. */
+  /** Pending keys, which are stored in advance of a key rotation. */
   readonly next: readonly Uint8Array[];
 }
 
@@ -115,7 +115,7 @@ export class ClusterKeys implements Sealer {
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;
-    // While the new key is provisional, also accept the stored key, because members that missed the rotation still use it.
+    // During a trial of a new key, also accept the stored key, because members that missed the rotation still use it.
     const { current, next } = this.#stored;
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);
@@ -138,7 +138,7 @@ export class ClusterKeys implements Sealer {
     });
   }
 
-  /** Returns the key `id` if it is the current key or a pending key; otherwise undefined. */
+  /** Returns the key with this `id` if it is the current key or a pending key; otherwise undefined. */
   expected(id: string): Uint8Array | undefined {
     return [this.current, ...this.#stored.next].find(each => keyIdOf(each) === id);
   }

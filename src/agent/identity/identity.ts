@@ -40,8 +40,8 @@ function idOf(raw: Uint8Array): string {
 }
 
 /**
- * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because an attacker could choose the
- * last bytes of such a key.
+ * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because the id depends only on the
+ * last 32 bytes of the key, and an attacker could choose those bytes for other key types.
  */
 export function idIn({ publicKey }: X509Certificate): string {
   return publicKey.asymmetricKeyType === 'ed25519' ? idOf(rawPublicKey(publicKey)) : '';

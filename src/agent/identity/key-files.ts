@@ -1,5 +1,5 @@
-// Reads and writes the cluster key files. The operator's file contains one key, and other tools may read or change that file. The data
-// folder contains all of this node's keys, so that the node can rejoin its cluster after the key has been replaced.
+// Reads and writes the cluster key files. The file that the operator provides contains one key, and other tools can read or change it. A
+// second file in the data folder contains all of this node's keys, so that the node can rejoin its cluster after a key rotation.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -19,7 +19,8 @@ export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataD
 
 /**
  * Loads this node's keys. If `path` contains a key or ticket that this node has never used, an operator must have put it there, so it takes
- * precedence. If `path` contains an old key, for example from a configuration tool, the file is overwritten with the current key.
+ * precedence. If `path` contains an old key, for example because a configuration tool restored it, overwrites the file with the current
+ * key.
  * @param onCopy called after an attempt to replace `path`, or when the file is invalid
  * @throws StartError if there is no valid key
  */
@@ -36,7 +37,7 @@ export async function openKeyFiles(
   const save = async ({ current, former, next }: StoredKeys) => {
     const texts = { current: textOf(current), former: former.map(textOf), next: next.map(textOf) };
     await writeDurably(own, JSON.stringify(texts));
-    // Skip the copy while keys are pending, because the current key has not changed yet.
+    // Do not update the operator's file while keys are pending, because the current key has not changed yet.
     if (next.length === 0) await copy(current);
   };
   const stored = await readJson(own, storedShape, 'start the agent again');

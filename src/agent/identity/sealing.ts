@@ -12,7 +12,7 @@ export interface Sealer {
   renew(sealed: string): string;
 }
 
-/** Creates a sealer for a cluster key (32 bytes). `secretBytes` supplies the nonces; 24 random bytes never repeat in practice. */
+/** Creates a sealer for a cluster key (32 bytes). `secretBytes` supplies random 24-byte nonces, which never repeat in practice. */
 export function sealerFrom(
   clusterKey: Uint8Array,
   secretBytes: (count: number) => Uint8Array = nacl.randomBytes,

@@ -64,7 +64,7 @@ export class PeerCalls {
     return (await this.#ask(peer, service.Tag, change)).tags;
   }
 
-  /** Asks whether a majority confirms `peer` as the leader, and returns the read index. */
+  /** Asks `peer` to confirm its leadership with a majority of the voters, and returns the read index. */
   async confirm(peer: PeerAddress): Promise<Answer> {
     const { refused, index } = await this.#ask(peer, service.Confirm, {});
     return refused === '' ? { index } : { index: 0, refused };
@@ -128,7 +128,7 @@ export class PeerCalls {
           resolve(reply);
           return;
         }
-        // The connection may be broken, so discard it if it is still the current one. The next request reconnects.
+        // The connection may be broken, so discard it unless it has already been replaced. The next request reconnects.
         if (this.#connections.get(key)?.client === client) this.#end(key);
         // Use `details`, because gRPC prefixes `message` with the status code.
         reject(error && Object.assign(error, { message: error.details }));

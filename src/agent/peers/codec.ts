@@ -53,7 +53,7 @@ const addressIn = (value: string) =>
 const list = <Item>(values: readonly Item[], name: string) =>
   checked(values, values.length <= listLengthMax, `${name} has more than ${listLengthMax} entries`);
 
-/** Validating decoders for fields that are not IDs, integers or booleans. A field has the same meaning in all messages. */
+/** Validating decoders for fields that are not IDs, integers or booleans. A field name means the same thing in every message. */
 const fieldDecoders: Readonly<Record<string, (value: never, name: string) => unknown>> = {
   address: addressIn,
   buckets: list,

@@ -1,5 +1,5 @@
 // Rate-limits handshakes. When all peers reconnect at once, for example after a switch has rebooted, their handshakes must not stall
-// existing streams. Each address may use only part of the limit, so that one machine cannot lock out other machines.
+// existing streams. Each address is allowed to use only part of the limit, so that one machine cannot lock out other machines.
 import { TokenBucket } from '../../membership/token-bucket.ts';
 import { handshakeBurst, handshakeShare, handshakeSourcesMax, handshakesPerSecond } from '../limits.ts';
 
@@ -18,7 +18,7 @@ export class HandshakeLimit {
     this.#tokens = tokensFor(1, nowMs());
   }
 
-  /** Returns whether a handshake with `source` (an IP address) may begin now. */
+  /** Returns whether a handshake with `source` (an IP address) is allowed to begin now. */
   admits(source: string): boolean {
     const nowMs = this.#nowMs();
     if (this.#tokensOf.size >= handshakeSourcesMax) this.#tokensOf.clear();

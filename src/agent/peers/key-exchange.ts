@@ -23,7 +23,7 @@ export class KeyRefusal extends Error {
   }
 }
 
-/** Checks whether the node `id` may receive the cluster key in exchange for the key or ticket `keyId`. Rejects with a KeyRefusal if not. */
+/** Checks that the node `id` is allowed to exchange the old key or ticket `keyId` for the cluster key. Rejects with a KeyRefusal if not. */
 export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
 export interface KeyHandlers {

@@ -1,6 +1,6 @@
-// Checks that a peer uses its own tailnet device, and that only members send requests. A TLS handshake only proves that a peer has the
-// cluster key. A member publishes its device as a capability in its signed record. For votes and log entries, see
-// src/election/message-checks.ts.
+// Checks that a peer connects from its own tailnet device, and that requests come only from members. The TLS handshake is not enough,
+// because any node with the cluster key can complete it. Each member publishes its device as a capability in its signed record. For the
+// checks on votes and log entries, see src/election/message-checks.ts.
 import { isIP } from 'node:net';
 import { claimFrom } from '../../membership/claim-codec.ts';
 import { type Claim, compareClaims, type MemberRecord, type SignedClaim } from '../../membership/member.ts';
@@ -33,7 +33,7 @@ const openGate: PeerGate = {
 
 const prefix = 'tailnet=';
 
-/** Returns `capabilities` with `device` (a stable id) as the node's device. If `device` is empty, the result has no device. */
+/** Returns `capabilities` with the device entry set to `device` (a Tailscale stable id). Removes the entry if `device` is empty. */
 export function withDevice(capabilities: readonly string[], device: string): string[] {
   const others = capabilities.filter(each => !each.startsWith(prefix));
   return [...others, ...(device === '' ? [] : [`${prefix}${device}`])].sort();
@@ -48,7 +48,7 @@ export interface MemberDirectory {
   isRemoved(id: string): boolean;
 }
 
-/** The tailnet does not allow a peer at this address. */
+/** Thrown when the tailnet device at an address is not allowed to be a peer. */
 export class ForeignDevice extends Error {
   override readonly name = 'ForeignDevice';
 }
@@ -83,15 +83,15 @@ export class KnownMembers {
     return this.#directory.record(id)?.signed;
   }
 
-  /** Returns the boot epoch in the record `signed`; 0 if the node `id` has not signed it. */
+  /** Returns the boot epoch from a signed record, or 0 if the record was not signed by the node `id`. */
   provenEpoch(id: string, signed: SignedClaim): number {
     return this.#believed(id, signed)?.epoch ?? 0;
   }
 
   /**
-   * Returns the device (stable id) of the member `id`; empty if unknown. The newest record wins, because a member gets a new device id when
-   * it logs in to the tailnet again. Shortly after booting, a member may send a record without a device. Such a record does not clear the
-   * known device.
+   * Returns the stable id of a member's tailnet device; empty if unknown. The newest record wins, because a member gets a new device id
+   * when it logs in to the tailnet again. Shortly after booting, a member can send a record without a device, but such a record does not
+   * clear the known device.
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
@@ -107,7 +107,7 @@ export class KnownMembers {
    */
   async beforeDial(address: string, id = ''): Promise<void> {
     const host = hostOf(address);
-    // Skip the device check for a host name, because its IP address is only known after dialling. The handshake always checks the key.
+    // Skip the device check for a host name, because its IP address is only known after dialling. The handshake still checks the key.
     const refusal = (await this.gate.refusalOf(host)) || (isIP(host) ? this.mismatchOf(address, id) : '');
     if (refusal !== '') throw new ForeignDevice(refusal);
   }
@@ -127,7 +127,7 @@ export class KnownMembers {
 
   /**
    * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or an empty string.
-   * @param address the IP address that responded, with its port, even if a host name was dialled
+   * @param address the IP address and port that responded, not the host name that was dialled
    * @param hello what the node sent in its Hello
    */
   mismatchOf(address: string, id: string, hello?: { device?: string; record?: SignedClaim }): string {

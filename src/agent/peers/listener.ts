@@ -1,5 +1,5 @@
-// Listens for peers. Accepts TCP connections only from allowed addresses, and passes them to gRPC after the TLS handshake. Runs the
-// handshake itself, so that it can report the reason for each rejection.
+// Listens for peers. Accepts TCP connections only from allowed addresses, and passes them to gRPC after the TLS handshake. The listener
+// runs the handshake instead of gRPC, so that it can report the reason for each rejection.
 import { once } from 'node:events';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { createSecureContext, createServer as createTlsServer, type TLSSocket } from 'node:tls';
@@ -25,8 +25,8 @@ interface ListenOptions {
   /** Returns why the device at an IP address is not allowed to connect; empty if it is allowed. */
   readonly refusalOf: (ip: string) => Promise<string>;
   /**
-   * `limitedTo`: ID of the old cluster key or ticket that the peer used; empty if the peer has the current key. An old key or a ticket only
-   * allows fetching the current key.
+   * Called after a successful handshake. `limitedTo` is empty if the peer has the current key. Otherwise, it is the ID of the peer's old
+   * key or ticket, and the peer is only allowed to fetch the current key.
    */
   readonly onConnection: (socket: TLSSocket, limitedTo: string) => void;
   readonly onTurnedAway: (address: string, reason: UnreachableReason, detail: string) => void;
@@ -39,7 +39,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
   const sockets = new Set<Socket>();
   /** The IP addresses of the connections that have not completed a handshake. */
   const strangers = new Map<Socket, string>();
-  // `host` may be a name, but `mayConnect` needs its IP address.
+  // `host` can be a host name, but `mayConnect` needs its IP address.
   let boundIp = host;
   const accept = async (socket: Socket) => {
     const source = socket.remoteAddress ?? 'unknown';
@@ -66,7 +66,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
       return;
     }
     const refusal = await options.refusalOf(source);
-    // A handshake on a closed connection would time out and be reported as a failure.
+    // Skip the handshake if the connection has closed, because it would time out and be reported as a failure.
     if (socket.destroyed) return;
     if (refusal !== '') refuse('device', refusal);
     else if (!limit.admits(source)) socket.destroy();
@@ -98,8 +98,8 @@ export async function listen(address: string, options: ListenOptions): Promise<L
 }
 
 /**
- * Runs the handshake on one connection. Each connection has its own TLS server, which costs about a millisecond but shows which connection
- * failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
+ * Runs the handshake on one connection. Creating a TLS server per connection costs about a millisecond, but lets the agent tell which
+ * connection failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
  */
 async function shakeHands(
   socket: Socket,
@@ -132,7 +132,7 @@ async function shakeHands(
       onConnection(secure, access.isFull ? '' : keyId);
       return;
     }
-    // The Node.js typings declare an Error, but the value is a code.
+    // The Node.js typings declare an Error, but `authorizationError` is actually a string code.
     const problem = certificateProblem(String(secure.authorizationError));
     if (secure.authorized)
       refuse('key-refused', 'this node has replaced its cluster key, or does not have one yet');

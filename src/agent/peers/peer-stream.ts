@@ -26,7 +26,7 @@ export interface StreamSide {
   end(): void;
 }
 
-/** Opens a stream to a peer, and closes the client together with the stream. */
+/** Opens a stream to a peer. Closing the stream also closes `client`. */
 export function openStream(client: PeerClient): Pick<StreamSide, 'cut' | 'end'> & { readonly call: Call } {
   const call = client.exchange();
   const cut = () => {
@@ -62,9 +62,9 @@ export class PeerStream {
   }
 
   /**
-   * Returns whether this stream replaces `former`, the open stream between the same two nodes. The stream from the peer's later boot wins.
-   * If the boot epochs are equal and the same node dialled both streams, the newer stream wins. Otherwise, the stream dialled by the node
-   * with the lower id wins. Both nodes therefore keep the same stream.
+   * Returns whether this stream replaces `former`, the existing stream between the same two nodes. The stream with the higher boot epoch
+   * wins. If the boot epochs are equal and the same node dialled both streams, the newer stream wins. Otherwise, the stream dialled by the
+   * node with the lower id wins. Both nodes therefore keep the same stream.
    * @param own id of this node
    */
   replaces(former: PeerStream, own: string): boolean {
@@ -113,7 +113,7 @@ export class PeerStream {
         message = decodeFrame(frame);
       } catch (error) {
         listener.rejected((error as Error).message);
-        // A newer agent may send messages that this agent does not recognise, so keep the stream open.
+        // Keep the stream open if the message type is unknown, because the peer probably runs a newer version.
         if (!(error instanceof FrameError && error.isNewer)) gone('closed');
         return;
       }
@@ -126,7 +126,7 @@ export class PeerStream {
 
   /** Stops all events. The caller must end the connection. */
   close(): void {
-    // gRPC does not report the frames that it drops when a stream ends.
+    // Subtract the unsent bytes now, because gRPC does not report the frames that it drops when a stream ends.
     this.#count(-this.#unsentBytes);
     this.#isOpen = false;
   }

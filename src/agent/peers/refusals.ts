@@ -12,7 +12,7 @@ const codes: Partial<Record<UnreachableReason, status>> = {
   'old-key': status.UNAUTHENTICATED,
 };
 
-/** Metadata key for the proof in a refusal: the fields of a signed record, one per line. */
+/** Metadata key for the signed record that proves a refusal. The value contains the record's fields, one per line. */
 const proofKey = 'record-bin';
 
 /** Rejects a stream that the peer has opened. @param proof signed record that proves the reason */
@@ -51,8 +51,8 @@ export function refusalFrom(error: Partial<ServiceError> & Error, hasTicket: boo
 }
 
 /**
- * Any node with the cluster key could claim that a later boot of this node is running. A signed record of that boot proves the claim,
- * because only this node's key can sign it. Returns a protocol error if the claim has no such proof.
+ * Any node with the cluster key could falsely claim that a newer instance of this node is running. The claim must therefore include that
+ * instance's record, which only this node's key can sign. Returns a protocol error if this proof is missing or invalid.
  */
 export function checkedRefusal(refusal: Refusal, isLaterBoot: (proof: SignedClaim) => boolean): Refusal {
   const { reason, detail, proof } = refusal;

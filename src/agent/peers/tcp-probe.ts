@@ -14,12 +14,12 @@ export function probeTcp(address: string): Promise<TcpProbeOutcome> {
       socket.destroy();
       resolve(outcome);
     };
-    // If this process was stalled, the response may be waiting unread. Let the event loop read it before the probe fails.
+    // If this process was stalled, a response could already be waiting, so let the event loop read it before failing the probe.
     const timer = setTimeout(() => setTimeout(() => end('silent'), 1), tcpProbeTimeoutMs);
     socket.once('connect', () => end('accepted'));
     socket.on('error', (error: NodeJS.ErrnoException) =>
       end(error.code === 'ECONNREFUSED' ? 'refused' : 'silent'),
     );
-    // `connect` throws an error if the address is invalid.
+    // `connect` throws if the address is invalid, so treat that as no response.
   }).catch(() => 'silent' as const);
 }

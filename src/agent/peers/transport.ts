@@ -163,7 +163,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#listener?.close();
     this.#listener = listener;
     this.#greeting = { ...this.#greeting, address };
-    // Close the open streams, because responses to the previous address no longer arrive.
+    // Close the open streams, because responses sent to the previous address can no longer reach this node.
     for (const [id, stream] of this.#streams) {
       this.#end(stream);
       this.#onEvent({ kind: 'down', id, reason: 'closed' });
@@ -186,7 +186,7 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   async #probeTcp(address: string): Promise<TcpProbeOutcome> {
-    // The address may belong to another device by now.
+    // Check the device first, because the address could have been reassigned.
     const refusal = await this.#options.members.gate.refusalOf(hostOf(address));
     return refusal === '' ? probeTcp(address) : 'silent';
   }
@@ -250,7 +250,7 @@ export class GrpcPeerTransport implements PeerTransport {
     let isWaiting = true;
     const noAnswer = () => call.emit('error', new Error('no response to the handshake'));
     let timer = setTimeout(async () => {
-      // A machine that accepts TCP connections may just be busy, so it gets more time.
+      // A machine that accepts TCP connections could just be busy, so give it more time.
       const isBusy = (await this.#probeTcp(address)) === 'accepted';
       if (isWaiting) timer = setTimeout(noAnswer, isBusy ? handshakeBusyTimeoutMs - handshakeTimeoutMs : 0);
     }, handshakeTimeoutMs);
@@ -349,7 +349,8 @@ export class GrpcPeerTransport implements PeerTransport {
     const stream = new PeerStream(side, epoch, this.#unsent);
     const former = this.#streams.get(id);
     if (former && epoch < former.epoch) {
-      // The peer is from an earlier boot. If this node dialled, `superseded` would wrongly refer to this node.
+      // This node is already connected to a newer instance of the same peer. If this node dialled, report `protocol`, because `superseded`
+      // would mean that this node is the outdated one.
       const reason = dialledByUs ? 'protocol' : 'superseded';
       fail(reason, `a later boot of the same node (${former.epoch}) is also running`);
       this.#onEvent({ kind: 'outdated', id, address: listens, epoch });

@@ -1,4 +1,4 @@
-// Runs the reconciler of one role group on this machine, after each change and periodically. Passes never overlap.
+// Runs the reconciler for one role group on this machine. A pass runs periodically and after each change. Passes never overlap.
 import type { ClusterView, ServiceReport } from '../../integrations/cluster-view.ts';
 import type { RoleGroup } from '../../integrations/integration.ts';
 import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';

@@ -1,6 +1,6 @@
-// The lease for exclusive roles. This node may act in an exclusive role only while the lease is valid. If the role has moved, the new
-// holder waits until this node has released the role or its lease is guaranteed to have expired. The role lease is based on the election
-// lease (election/lease.ts).
+// The lease for exclusive roles. This node is allowed to run an exclusive role only while the lease is valid. If the role has moved, the
+// new holder waits until the previous holder has released the role, or until that node's lease is guaranteed to have expired. The role
+// lease is based on the election lease (election/lease.ts).
 import type { Assignment } from '../../election/cluster-state.ts';
 import type { RoleLeaseView } from '../../integrations/cluster-view.ts';
 import { roleLeaseAloneMs, roleLeaseMs, roleLeaseRenewMs } from '../../integrations/limits.ts';
@@ -18,7 +18,7 @@ export interface RoleLeaseOptions {
 }
 
 export interface RoleLease extends RoleLeaseView {
-  /** Extends the lease. At `baseMs`, this node had applied all committed entries. */
+  /** Extends the lease from `baseMs`, a time at which this node had applied all committed entries. */
   renew(baseMs: number): void;
   /** @param isOnlyMember whether this node is the only member, in which case no other node can have been assigned its roles */
   decided(assignments: readonly Assignment[], isOnlyMember?: boolean): void;
@@ -70,7 +70,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
 
     decided(assignments, isOnlyMember = false) {
       if (isAlone && !isOnlyMember) {
-        // The service received a longer lease while this node was the only member. The next renewal must shorten that lease.
+        // Another member has joined, so the next renewal must shorten the long lease that the service received in a single-node cluster.
         untilMs = Math.min(untilMs, nowMs() + roleLeaseMs);
         renewedAtMs = Number.NEGATIVE_INFINITY;
       }
@@ -82,8 +82,8 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
       const before = held;
       held = new Set(exclusive.filter(({ node }) => node === self).map(({ service }) => service));
       // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader.
-      // Otherwise, two nodes could run the service, because the new holder waits only one lease period. Count at least one lease period
-      // from the start of this process, because an earlier process on this node may have just renewed the lease.
+      // Otherwise, two nodes could run the service, because the new holder waits only one lease period. Assume that the lease lasts at
+      // least one period after this process started, because the previous agent process could have renewed it just before exiting.
       for (const service of before.symmetricDifference(held))
         watch(service, Math.max(untilMs, startedAtMs + lifeMs()));
     },

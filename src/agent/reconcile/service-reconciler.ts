@@ -1,5 +1,5 @@
 // Runs the services that are assigned to this node, and stops exclusive roles as soon as their lease expires. On the leader, also asks each
-// integration which decisions are due, and proposes them. Uses only committed state, so that a new leader resumes where the old leader left
+// integration which changes it needs, and proposes them. Uses only committed state, so that a new leader resumes where the old leader left
 // off.
 import type { ClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
@@ -34,7 +34,7 @@ export class ServiceReconciler {
       self: options.id,
       onLapse: service => this.#onLapse(service),
       onRenewed: services => {
-        // Once this agent is stopping, only `Integration.stop` may renew the lease.
+        // Once this agent is stopping, only `Integration.stop` is allowed to renew the lease.
         if (this.#isClosed) return;
         const leftMs = () => this.#roleLease.leftMs();
         for (const integration of options.integrations)
@@ -69,7 +69,7 @@ export class ServiceReconciler {
       .filter(({ state, clusterId }) => isReachable(state) && !['', own].includes(clusterId));
   }
 
-  /** Extends the role lease. At `baseMs` (monotonic clock), this node had applied all committed entries. */
+  /** Extends the role lease from `baseMs`, a monotonic time at which this node had applied all committed entries. */
   renew(baseMs: number): void {
     this.#roleLease.renew(baseMs);
   }
@@ -197,8 +197,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Returns the earliest time at which the first role may be assigned. A single node without assignments can still join another cluster, so
-   * it waits longer if another cluster may exist.
+   * Returns the earliest time at which the leader can assign the first role. A single node without assignments can still join another
+   * cluster, so it waits longer if there could be another cluster.
    */
   #firstAssignmentAtMs(): number {
     const { nodes, assignments } = this.#context.consensus.state;

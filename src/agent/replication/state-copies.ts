@@ -1,4 +1,4 @@
-// Replicates the state folder of one exclusive role. The standbys fetch each new state from the node that holds the role, and a node that
+// Replicates the state folder of one exclusive role. The standbys fetch each new version from the node that holds the role. A node that
 // takes over the role installs the newest copy.
 import type { ManifestPart } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import type { Copies } from '../../integrations/copies.ts';
@@ -49,7 +49,7 @@ export class StateCopies implements Copies {
   readonly #queue = new SerialQueue();
   #source: { readonly token: number; readonly folder: string; readonly of: StateSource } | undefined;
   readonly #standbys = new Map<string, Standby>();
-  /** Resolves when this node has a new state, or when a standby reports its copy. */
+  /** Resolves when this node's state changes, or when a standby reports the version of its copy. */
   #change = Promise.withResolvers<void>();
   #holder: PeerAddress | undefined;
   #holderLink: StateLink | undefined;
@@ -71,7 +71,7 @@ export class StateCopies implements Copies {
     return this.#store.manifest;
   }
 
-  /** Like `newest`, but without the files. If there is no copy, the token is 0. */
+  /** Like `newest`, but without the file list. If there is no copy, the token is 0. */
   describe(): DatedCopy {
     const { token, generation, atMs } = this.newest() ?? noCopy;
     return { token, generation, atMs };
@@ -81,7 +81,7 @@ export class StateCopies implements Copies {
     return this.#store.content(sha256);
   }
 
-  /** The newest state served to the standbys; undefined if this node does not hold the role or has not read the folder yet. */
+  /** The version that is served to the standbys; undefined if this node does not hold the role or has not read the folder yet. */
   get served(): CopyName | undefined {
     const newest = this.newest();
     return newest?.token === this.#source?.token ? newest : undefined;
@@ -168,7 +168,7 @@ export class StateCopies implements Copies {
     if (holder) this.#copyFrom(holder);
   }
 
-  /** Replicates each new state from `holder` until this node switches to another holder. */
+  /** Copies each new version of the state from `holder` until this node switches to another holder. */
   async #copyFrom(holder: PeerAddress): Promise<void> {
     const { link, setTimer, onProblem } = this.#options;
     let problem = '';

@@ -20,7 +20,7 @@ export class StateLink {
     this.#setTimer = setTimer;
   }
 
-  /** Waits about a second for the peer to have a manifest newer than `held`, and returns that manifest. Returns undefined on timeout. */
+  /** Returns the peer's manifest as soon as it is newer than `held`. Returns undefined if nothing changes within about a second. */
   newerThan(held: Manifest | undefined): Promise<Manifest | undefined> {
     const { token = 0, generation = 0 } = held ?? {};
     const parts = this.#read<ManifestPart__Output>(
@@ -89,7 +89,7 @@ export class StateLink {
       }
     } finally {
       cancelLimit();
-      // Cancelling emits an error event, which must have a handler.
+      // Cancelling emits an error event, which would crash the process if it had no handler.
       call.on('error', () => {});
       call.cancel();
     }

@@ -1,4 +1,4 @@
-// Serves state copies to peers over gRPC. Only admitted members may call this service.
+// Serves state copies to peers over gRPC. Only admitted members are allowed to call this service.
 import { type ServerWritableStream, status } from '@grpc/grpc-js';
 import type { ContentPiece } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { FetchContentsRequest__Output } from '../../api/gen/clusteros/v1/FetchContentsRequest.ts';

@@ -139,7 +139,7 @@ function reportSecrets(log: EventLog, before: ClusterState, after: ClusterState)
 function reportRecord(log: EventLog, record: SavedRecord, before: ClusterState): void {
   const { service, key, event, message, fields } = record;
   const former = before.serviceRecords.find(each => each.service === service && each.key === key);
-  // A newer version of ClusterOS may have events that this version does not know.
+  // Skip unknown event names, which can come from a newer version of ClusterOS.
   if (former?.message !== message && isEventName(event))
     log.report(event, message, { fields: { ...fields, service } });
 }

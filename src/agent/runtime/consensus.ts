@@ -25,7 +25,7 @@ export interface Answer {
   readonly refused?: string;
 }
 
-/** Only `ElectionEffects` may change the fields. */
+/** Only `ElectionEffects` is allowed to modify this class's public fields. */
 export class Consensus {
   state: ClusterState;
   configuration: Configuration;
@@ -36,7 +36,7 @@ export class Consensus {
   readonly #core: Election;
   readonly #queue: WorkQueue<ElectionInput>;
   readonly #environment: Pick<Environment, 'setTimer'>;
-  /** Pending requests, by number. */
+  /** Callbacks for pending requests, keyed by request number. */
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #requests = 0;
 

@@ -21,13 +21,13 @@ export type UnreachableReason =
   /** This node has only an old cluster key or a ticket, and the peer did not give it the current key. */
   | 'old-key'
   | 'clock'
-  /** The tailnet does not allow a peer at this address. */
+  /** The tailnet device at this address is not allowed to be a peer. */
   | 'device'
   /** The peer's tailnet device does not match the device in its Hello or its record. */
   | 'other-device'
   | 'protocol'
   | 'duplicate'
-  /** The peer has proved that a later boot of this node is also running. */
+  /** The peer has proved that a newer instance of this node (one with a higher boot epoch) is also running. */
   | 'superseded'
   /** The peer reports that an operator has removed this node from the cluster. */
   | 'removed';
@@ -37,7 +37,7 @@ export interface PeerRefusal {
   readonly address: string;
   readonly reason: UnreachableReason;
   readonly detail: string;
-  /** Peer id authenticated in the handshake; empty if the connection failed earlier. */
+  /** Peer id authenticated in the handshake; empty if the connection failed before authentication. */
   readonly id?: string;
 }
 
@@ -50,7 +50,7 @@ export type TransportEvent =
   /** This node rejected a connection. */
   | (PeerRefusal & { readonly kind: 'turned-away' })
   | { readonly kind: 'own-address'; readonly address: string }
-  /** This node rejected a connection from an earlier boot of `id`, because a later boot is connected. */
+  /** This node rejected a connection from peer `id`, because it is already connected to a newer instance of that peer. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
   /** Another process uses this node's identity, for example because the disk was cloned. */
   | { readonly kind: 'duplicate-identity'; readonly address: string; readonly epoch: number }

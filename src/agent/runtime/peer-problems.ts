@@ -7,8 +7,8 @@ import type { PeerRefusal } from './environment.ts';
 import type { EventName } from './event-log.ts';
 
 /**
- * The other process may have acknowledged log entries on behalf of this node. If this node continued with its older log, the cluster could
- * lose those entries. This node must therefore rejoin with a new identity.
+ * Another process with the same identity could have acknowledged log entries on behalf of this node. If this node continued with its older
+ * log, the cluster could lose those entries. This node must therefore rejoin with a new identity.
  */
 const cloneFix =
   "the disk was cloned or restored; move this node's data folder aside and start its agent again so that it joins as a new member";
@@ -61,7 +61,7 @@ export class PeerProblems {
   }
 
   /**
-   * Reports that two processes are using the same identity. The process from the earlier boot stops. If the epochs are equal, both
+   * Reports that two processes are using the same identity. The process with the lower boot epoch stops. If the epochs are equal, both
    * processes stop, because neither can be trusted.
    */
   duplicate(id: string, epoch: number, address: string, yields: boolean): void {
@@ -98,7 +98,7 @@ export class PeerProblems {
     this.#keyRefusals += 1;
     const { size } = this.#refusedBy.add(address);
     const listed = options.peers.length;
-    // One configured peer is enough, because the operator chose it. A single discovered peer may have the wrong key itself.
+    // One configured peer is enough, because the operator chose it. One discovered peer is not, because its own key could be the wrong one.
     const isEnough = size >= Math.max(listed, found) && (listed > 0 || size > 1);
     if (this.#keyRefusals < keyRefusalsMax || !isEnough) return;
     const reason =

@@ -80,7 +80,7 @@ export class WorkQueue<Input, Effect = unknown> {
           const done = performer.perform(effect);
           if (done !== undefined) await done;
         }
-        // The queue may never become empty under load, but the core still needs its ticks.
+        // Set the timer inside the loop too, because under load the queue might never become empty and the core still needs its ticks.
         if (this.#wakesAtMs === Number.POSITIVE_INFINITY) this.#setTimer();
       }
     } catch (error) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { diskNeededBytes, diskReserveBytes } from '../limits.ts';
 import { StartError } from '../start-error.ts';
 
-/** The log disk. The simulator has its own implementation. */
+/** The disk that stores the Raft log. The simulator has its own implementation. */
 export interface LogDisk {
   freeBytes(): Promise<number>;
   reserve(): Promise<void>;

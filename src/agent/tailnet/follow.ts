@@ -1,5 +1,5 @@
 // Adapts an agent to changes in its tailnet. The agent listens on the machine's tailnet address, dials the cluster's other devices, and
-// publishes its own device.
+// publishes its own device ID.
 import { SerialQueue } from '../../integrations/serial.ts';
 import { addressOf } from '../address.ts';
 import type { Agent } from '../agent.ts';

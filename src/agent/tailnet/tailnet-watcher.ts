@@ -25,7 +25,7 @@ export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wall
   readonly requireTag: boolean;
   readonly port: number;
   readonly boundIps: () => ReadonlySet<string>;
-  /** Compares the machine on which this node was enrolled with the current machine. @param stableId the current device */
+  /** Checks whether this node is still on the machine where it was enrolled. @param stableId ID of the current tailnet device */
   readonly enrolment: (stableId: string | undefined) => Promise<EnrolmentVerdict>;
 }
 
@@ -121,7 +121,7 @@ export class TailnetWatcher implements PeerGate {
 
   mismatchOf(ip: string, device: string): string {
     const known = this.#whois.get(ip);
-    // A host name may have just started resolving to a different address.
+    // The lookup can be missing if a host name has just started resolving to a different address.
     if (!known) return `tailscaled has not identified ${ip} yet`;
     const { found } = known;
     if (device === '' || !found || found.stableId === device) return '';

@@ -35,7 +35,7 @@ export interface Device extends z.infer<typeof columns> {
 
 /** @throws BootError if lsblk fails */
 export async function inspectDevices(host: Host): Promise<readonly Device[]> {
-  // Without NAME, lsblk prints a flat list that does not show the underlying devices.
+  // Request the NAME column: without it, lsblk prints a flat list that does not show the underlying devices.
   const names = ['name', ...Object.keys(columns.shape)].join(',');
   const args = ['--json', '--bytes', '--output', names];
   const { exitCode: code, stdout, stderr } = await host.run('lsblk', args, { timeoutMs: probeTimeoutMs });
@@ -81,7 +81,7 @@ export function systemDisks(devices: readonly Device[]): ReadonlyMap<string, str
   return disks;
 }
 
-/** False if the root file system is not on a disk, or if its disk is hidden, as in an overlay. */
+/** Whether lsblk shows which device holds the root file system. False if the root is not on a disk, or if an overlay hides the disk. */
 export const isRootKnown = (devices: readonly Device[]) =>
   devices.some(({ mountpoints }) => mountpoints.includes('/'));
 

@@ -25,12 +25,12 @@ const defaults = new Set([
 
 export const isDefaultName = (name: string): boolean => defaults.has(name.toLowerCase());
 
-/** Whether the name is a single DNS label. Member names may be longer, so they are not always valid host names. */
+/** Whether the name is a single DNS label. Member names can be longer, so they are not always valid host names. */
 export const isHostName = (name: string): boolean =>
   /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/.test(name);
 
 /**
- * Returns `node-` followed by the last six digits of the first card's MAC address. Wired cards come before WiFi cards.
+ * Returns `node-` followed by the last six digits of the first card's MAC address. Prefers wired cards to WiFi cards.
  * @param otherwise the hardware hash (`machineIdentity`), used if the machine has no network card
  */
 export function derivedHostName(cards: readonly Card[], otherwise: string): string | undefined {
@@ -51,7 +51,7 @@ export async function physicalCards(host: Host): Promise<Card[]> {
   for (const name of await host.listFolder(root)) {
     const entries = await host.listFolder(`${root}/${name}`);
     const mac = await read(`${name}/address`);
-    // Type 1 is Ethernet or WiFi. With addr_assign_type 0, the address is permanent; configured and random addresses may change.
+    // Type 1 is Ethernet or WiFi. With addr_assign_type 0, the address is permanent; manually set or random addresses can change.
     const isPermanent =
       (await read(`${name}/type`)) === '1' && (await read(`${name}/addr_assign_type`)) === '0';
     if (!entries.includes('device') || !isPermanent || !/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(mac)) continue;

@@ -34,10 +34,10 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
   ['/var/lib/dbus', /^machine-id$/],
   // A copy of a k3s server would use the original's identity in the etcd cluster.
   ['/var/lib/rancher/k3s', /^server$/],
-  // With the old kubelet certificate, the new node would treat k3s as someone else's installation. The container images stay.
+  // The old kubelet certificate would make the new node treat k3s as part of another cluster. Keep only the container images.
   ['/var/lib/rancher/k3s/agent', /^(?!images$|former-)/],
   ['/etc/rancher/node', /^(?!former-)/],
-  // A copy of a machine that stores home folders would use the original's identity in GlusterFS.
+  // If the original machine stores home folders, the copy would use its GlusterFS identity.
   ['/var/lib/glusterd', /^(glusterd\.info|peers|vols|secure-access)$/],
 ];
 
@@ -67,7 +67,8 @@ export async function createIdentity(
       'this disk comes from another machine, so this machine will become a new node. To keep the old node on this hardware, move the files back from the "former-" folders and run "first-boot --adopt"',
     );
     await refuseWhileInUse(host);
-    // The next step moves tailnet.json aside, and that file may be the only evidence that the disk comes from another machine.
+    // Record the original machine first, because the next step moves tailnet.json aside. That file may be the only evidence that the disk
+    // comes from another machine.
     if (recorded === undefined)
       await act('record which machine this disk comes from', () => record(host, former));
     await moveAside(host, dataDir, former, act);
@@ -183,7 +184,7 @@ async function nameHost(
 ): Promise<void> {
   const [former = ''] = (await textOrEmpty(host, '/etc/hostname')).trim().split('\n');
   if (!isDefaultName(former) && !(isCopy && isDerivedName(former))) return;
-  // The name may depend on the network cards, which may still be initialising.
+  // Wait for the network cards to initialise, in case the name has to be derived from a MAC address.
   await host.run('udevadm', ['settle', `--timeout=${udevSettleS}`], {
     timeoutMs: udevSettleS * 1000 + firstBootCommandTimeoutMs,
   });

@@ -19,7 +19,7 @@ export const targets = {
 } as const;
 export type ImportedFile = keyof typeof targets;
 export const importedFiles = Object.keys(targets) as ImportedFile[];
-/** Files that grant access to anyone who reads them. */
+/** Files that contain secrets. */
 export const secretNames: ReadonlySet<ImportedFile> = new Set(['cluster.key', 'tailscale.env', 'wifi.env']);
 
 /** Reports that import-settings writes to the partition. */
@@ -27,8 +27,8 @@ export const takenFile = 'TAKEN.txt';
 export const problemsFile = 'PROBLEMS.txt';
 const ownFiles = new Set(['readme.txt', takenFile.toLowerCase(), problemsFile.toLowerCase()]);
 /**
- * Name prefix of a file that is being overwritten. After an interruption, the next run wipes the file without reading it, because the
- * machine already has a copy.
+ * Prefix added to a file's name while the file is being wiped. After an interruption, the next run wipes the file without reading it,
+ * because the machine already has a copy.
  */
 export const wipePrefix = 'clusteros-wipe-';
 /** Filler file for overwriting free space. If the file already exists, an earlier run was interrupted. */
@@ -102,8 +102,8 @@ export function contentProblem(name: Exclude<ImportedFile, 'node.yaml'>, text: s
 }
 
 /**
- * Checks the format of a cluster key or ticket: 32 bytes in base64. A test verifies that this matches the agent's cluster-key.ts.
- * Returns undefined if the key is valid.
+ * Checks the format of a cluster key or ticket: 32 bytes in base64. A test verifies that this check agrees with the agent's check in
+ * cluster-key.ts. Returns undefined if the key is valid.
  */
 export function clusterKeyProblem(text: string): Problem | undefined {
   const trimmed = text.replace(/^ticket:/, '').trim();

@@ -25,7 +25,7 @@ import {
 import { agentTimeoutMs, freeSpaceBytesMax } from './limits.ts';
 import { withSshKeys } from './ssh-keys.ts';
 
-/** /run is in memory, so no secrets are left on disk if the program crashes. */
+/** Folder for temporary files. /run is in memory, so no secrets are left on disk if the program crashes. */
 export const runFolder = '/run/import-settings';
 
 export interface Imported {
@@ -76,7 +76,7 @@ export async function importSettings(host: Host, folder: string, act: Act): Prom
 
 /** Returns the content to install, or the reason why the file cannot be imported. */
 async function newText(host: Host, kind: ImportedFile, path: string): Promise<string | Problem> {
-  // A damaged file must not block the other imports, which would leave their secrets on the stick.
+  // A damaged file must not abort the import, or the secrets in the other files would stay on the stick.
   const bytes = await startOf(path).catch(() => undefined);
   if (bytes === undefined) return { why: 'cannot be read', fix: 'copy the file to the stick again' };
   const text = textFrom(bytes);
@@ -94,7 +94,7 @@ async function newText(host: Host, kind: ImportedFile, path: string): Promise<st
   };
 }
 
-/** Reads one byte more than the size limit, to detect a file that is too large. */
+/** Reads up to one byte past the size limit, so that the caller can detect a file that is too large. */
 async function startOf(path: string): Promise<Uint8Array> {
   await using file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(settingsBytesMax + 1));
@@ -129,18 +129,18 @@ async function install(host: Host, path: string, text: string): Promise<void> {
 
 /** Overwrites the file before deleting it. Otherwise, anyone who finds the stick could recover the deleted key. */
 async function wipe(folder: string, name: string): Promise<void> {
-  // If the power fails, this file makes the next run overwrite the free space.
+  // Create the filler file now, so that the next run still overwrites the free space if the power fails.
   await writeFile(join(folder, wipeRestFile), '');
-  // A file with this prefix is never read again.
+  // Rename the file first, so that a later run never imports a partly wiped file.
   const path = join(folder, name.startsWith(wipePrefix) ? name : `${wipePrefix}${name}`);
   await rename(join(folder, name), path);
   await syncFolder(folder);
-  // shred also overwrites the rest of the last block, which may contain the end of an older, longer version.
+  // shred also overwrites the rest of the last block, which may contain data from an older, longer version of the file.
   await promisify(execFile)('shred', ['--iterations=0', '--zero', path]);
   await rm(path);
 }
 
-/** Overwrites the free space, which may contain copies that an editor has deleted. */
+/** Overwrites the free space, which may still contain old copies of the files that a text editor deleted when saving. */
 async function wipeFreeSpace(folder: string): Promise<void> {
   const path = join(folder, wipeRestFile);
   const zeros = Buffer.alloc(2 ** 20);

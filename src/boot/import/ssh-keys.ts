@@ -11,16 +11,16 @@ const types = [
   'sk-ssh-ed25519@openssh.com',
   'sk-ecdsa-sha2-nistp256@openssh.com',
 ];
-/** A line consists of options, type, key and comment. The options field may contain spaces only inside quotes, as in `command="ls -l"`. */
+/** A line consists of options, type, key and comment. The options field can contain spaces only inside quotes, as in `command="ls -l"`. */
 const format = new RegExp(
   `^(?:(?:"(?:\\\\"|\\\\(?!")|[^"\\\\])*"|[^\\s"])+\\s+)?(${types.join('|')})\\s+(\\S+)`,
 );
 
-/** Returns the type and the key, without options and comment; undefined if the line contains no complete key. */
+/** Returns the key's type and data, without the options or the comment. Returns undefined if the line contains no complete key. */
 function identityOf(line: string): string | undefined {
   const [, type = '', encoded = ''] = format.exec(line.trim()) ?? [];
   const blob = Buffer.from(encoded, 'base64');
-  // sshd rejects a key without its padding (the "=" at the end), which is easily lost when the key is copied.
+  // Like sshd, reject a key that is missing its trailing "=" padding. The padding is easily lost when a key is copied.
   if (blob.toString('base64') !== encoded) return undefined;
   // The blob consists of length-prefixed fields, starting with the type (RFC 4253, section 6.6). A truncated key ends inside a field.
   const fields: string[] = [];

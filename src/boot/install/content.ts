@@ -11,7 +11,7 @@ export const unfinishedName = 'clusteros-new';
 
 export type Content =
   | { readonly kind: 'blank' }
-  /** An interrupted installation, which can be erased like a blank disk. */
+  /** An interrupted installation, which is as safe to overwrite as a blank disk. */
   | { readonly kind: 'unfinished' }
   | { readonly kind: 'something'; readonly what: string };
 
@@ -75,8 +75,8 @@ export async function signatureOf(host: Host, path: string, place: readonly stri
 }
 
 /**
- * Whether the system on the disk has ever booted. An installation interrupted near the end is bootable and may have been used since. The
- * installer leaves /etc/machine-id empty, and the first boot fills it. Reads the file without mounting the disk (debugfs(8)).
+ * Whether the system on the disk has ever booted. An installation that was interrupted near the end is bootable, so someone may have used
+ * it. The installer leaves /etc/machine-id empty, and the first boot fills it. Reads the file without mounting the disk (debugfs(8)).
  * @param rootBytes offset of the root file system on the disk
  */
 async function hasBooted(host: Host, path: string, rootBytes: number): Promise<boolean> {

@@ -77,7 +77,7 @@ export function copyFilters(dataFolder: string): readonly string[] {
     '+ /var/lib/rancher/k3s/agent/images/***',
     '+ /var/lib/rancher/k3s/agent/',
     ...[...identities, `${dataFolder}/*`, ...others].map(path => `- ${path}`),
-    // Keep the folders in /var/log, because some daemons do not recreate them.
+    // Skip the logs, but keep the folders in /var/log, because some daemons do not recreate them.
     '- /var/log/journal/*',
     '+ /var/log/**/',
     '- /var/log/**',
@@ -107,7 +107,7 @@ export function fstabText(uuids: { readonly root: string; readonly esp: string }
   return [
     '# Written by cluster-os-install.',
     `UUID=${uuids.root} / ext4 errors=remount-ro 0 1`,
-    // nofail: a machine that boots in BIOS mode does not need the ESP.
+    // Use nofail, because a machine that boots in BIOS mode does not need the ESP.
     `UUID=${uuids.esp} /boot/efi vfat umask=0077,nofail 0 2`,
     ...kept,
     '',

@@ -16,7 +16,7 @@ import {
 } from './limits.ts';
 import { contentText, type Disk, diskRefusals, type Machine, type TestMode } from './plan.ts';
 
-/** Enables test mode (LOOP:FOLDER). This is an environment variable so that nobody enables it by accident. */
+/** Set this variable to /dev/loopN:FOLDER to enable test mode. It is not a command-line option, so that nobody enables it by accident. */
 export const testModeVariable = 'CLUSTEROS_INSTALL_REHEARSAL';
 
 function testModeFrom(value: string | undefined): TestMode | undefined {
@@ -27,7 +27,7 @@ function testModeFrom(value: string | undefined): TestMode | undefined {
   return { loop, source };
 }
 
-/** Required programs that may be missing, mapped to their packages. */
+/** Required programs that are not always installed, mapped to their packages. */
 const programs = { sfdisk: 'fdisk', mke2fs: 'e2fsprogs', 'mkfs.vfat': 'dosfstools', rsync: 'rsync' };
 /** Folders in /usr/lib/grub that GRUB needs on each architecture, mapped to their packages. */
 const grubModules = {
@@ -62,13 +62,13 @@ export async function inspectMachine(host: Host): Promise<Machine> {
   };
 }
 
-/** Folders that are copied only if they are on the root file system. */
+/** Folders that must be on the root file system, because the installation does not copy other file systems. */
 const rootFolders = ['/boot', '/usr', '/var', '/etc', '/opt', '/root', '/srv'];
 const isApart = (folder: string) => existsSync(folder) && statSync(folder).dev !== statSync('/').dev;
 
 /**
  * Returns the disk space that the running system uses, in bytes.
- * @param folder if set, measure the files in this folder instead, because an overlay reports only the size of its upper layer
+ * @param folder if set, add up the files in this folder instead of using statfs, which reports only the upper layer of an overlay
  */
 async function usedBytes(host: Host, folder: string | undefined): Promise<number> {
   if (folder === undefined) {
@@ -125,8 +125,8 @@ export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine):
 }
 
 /**
- * Reads the disk again, right before it is erased. While a prompt waits for an answer, the disk may be unplugged, and another disk may get
- * its device name. A serial number does not always identify a disk: many disks have none, and some docks give every disk the same number.
+ * Reads the disk again, right before it is erased. While the prompt was waiting for an answer, the disk could have been swapped for another
+ * with the same device name. Comparing serial numbers is not enough: many disks have none, and some docks give every disk the same number.
  * @throws BootError if the disk has been swapped or modified
  */
 export async function refuseIfChanged(host: Host, disk: Disk): Promise<void> {

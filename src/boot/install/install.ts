@@ -55,7 +55,7 @@ export class Installation {
       this.#journal.note(`failed: ${(error as Error).message}`);
       // Ignore errors: the disk may be full or not yet mounted.
       await this.#saveLog().catch(() => {});
-      // An error from the operating system, for example because the disk is full or failing.
+      // `syscall` is set on operating system errors, such as those caused by a full or failing disk.
       const isOfSystem = (error as NodeJS.ErrnoException).syscall !== undefined;
       throw isOfSystem ? BootError.failed((error as Error).message, startOver) : error;
     }
@@ -85,7 +85,7 @@ export class Installation {
       `size=${espMib}MiB, type=${partitionTypes.esp}, name=esp`,
       `type=${partitionTypes.root}, name=${unfinishedName}`,
     ];
-    // Writing a new partition table is not enough to erase all old file system, volume and pool signatures.
+    // Wipe explicitly, because a new partition table does not erase all old file system, volume and pool signatures.
     const args = ['--wipe=always', '--wipe-partitions=always', this.#path];
     await this.#journal.must('sfdisk', args, table.join('\n'));
     await this.#appear();
@@ -165,7 +165,7 @@ export class Installation {
     await this.#journal.must('chroot', [target, ...grubMenu]);
   }
 
-  /** Unmounts the file systems first, so that the checks read from the disk rather than the page cache. */
+  /** Verifies the installation. Unmounts the file systems first, so that the checks read from the disk rather than the page cache. */
   async verify(): Promise<void> {
     const { architecture, testMode } = this.#machine;
     await this.#saveLog();
@@ -177,7 +177,7 @@ export class Installation {
     const problems = await this.#differences();
     if (!fstab.includes(`UUID=${uuids.root} / `) || !fstab.includes(`UUID=${uuids.esp} /boot/efi `))
       problems.push('fstab does not contain the UUIDs of the file systems on this disk');
-    // The installation creates an empty machine-id.
+    // The disk must not contain any identity files, except the empty machine-id that the installation creates.
     for (const path of identities.flatMap(glob => globSync(`${target}${glob}`)))
       if ((await lstat(path)).size > 0 || !path.endsWith('/etc/machine-id'))
         problems.push(`${path.slice(target.length)} must not exist on this disk`);
@@ -192,7 +192,10 @@ export class Installation {
     if (problems.length > 0) throw BootError.failed(problems.join('; '), startOver);
   }
 
-  /** Compares the keys, the boot-critical files and a sample of the other files with the source, including their permissions. */
+  /**
+   * Compares the content and permissions of installed files with the originals. Checks all keys and boot-critical files, and a sample of
+   * the rest.
+   */
   async #differences(): Promise<string[]> {
     const files = globSync('**', { cwd: target, withFileTypes: true })
       .filter(entry => entry.isFile())
@@ -218,7 +221,7 @@ export class Installation {
     const problems: string[] = [];
     for (const [, path = ''] of changes.matchAll(/^\S{11} (.*)$/gm)) {
       const { mtimeMs, ctimeMs } = await lstat(join(source, path));
-      // The running system may have changed the file since the installation started.
+      // Ignore files that the running system has changed since the installation started.
       if (Math.max(mtimeMs, ctimeMs) <= this.#startedAtMs)
         problems.push(`/${path} differs from the original`);
     }

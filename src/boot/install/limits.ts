@@ -22,7 +22,7 @@ export const busyPollMs = 100;
 /** How long to wait for a disk that is busy but has no visible mounts or volumes. A process that was just killed may need a moment to exit. */
 export const busyGraceMs = 3000;
 /**
- * How long to wait for a busy disk after an interrupted installation. When the installer is killed, the kernel flushes the copied data
+ * How long to wait for a busy disk after an interrupted installation. After the installer is killed, the kernel flushes the copied data
  * before unmounting, which can take minutes on a slow disk.
  */
 export const writeBackGraceMs = 300_000;
@@ -32,10 +32,10 @@ export const busyNoticeMs = 5000;
 export const comparedFilesMax = 300;
 /** Number of samples read to decide whether an unpartitioned disk is blank. */
 export const blankSamples = 64;
-/** Size of each disk sample, in bytes. */
+/** Size of each sample that is read to decide whether a disk is blank, in bytes. */
 export const blankSampleBytes = 4096;
 /**
- * Number of bytes at the start of a disk that must all be zero for the disk to count as blank. If a disk has lost only its partition table,
+ * A disk counts as blank only if this many bytes at its start are all zero. If a disk has lost only its partition table,
  * its first file system still starts in this area: at 31 KiB, at 1 MiB, or after a small partition.
  */
 export const blankStartBytes = 16 * 2 ** 20;

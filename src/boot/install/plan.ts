@@ -9,7 +9,7 @@ import { biosBootMib, espMib, mibBytes, rootFreeMib, rootOverhead } from './limi
 export interface Machine {
   readonly devices: readonly Device[];
   readonly isRoot: boolean;
-  /** Disk space that the running system uses. */
+  /** Disk space that the running system uses, in bytes. */
   readonly usedBytes: number;
   readonly architecture: Architecture;
   readonly isEfi: boolean;
@@ -35,7 +35,7 @@ export interface Disk {
   readonly isFree: boolean;
 }
 
-/** Returns the reasons why the running system cannot be installed to any disk. */
+/** Returns the problems that prevent an installation, regardless of which disk is selected. */
 export function machineRefusals({ isRoot, missing, apart }: Machine): readonly Problem[] {
   const refusals: Problem[] = [];
   if (!isRoot) refusals.push({ why: 'this command must be run as root', fix: 'run it with sudo' });
@@ -119,7 +119,7 @@ function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] 
 }
 
 /**
- * Returns the reasons why `--auto` does not select this disk. `--auto` never selects a disk with data. A disk with an interrupted
+ * Returns the reasons why `--auto` does not select this disk. It never selects a disk that contains data. A disk with an interrupted
  * installation is eligible even while busy, because the kernel may still be unmounting it.
  */
 function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
@@ -206,7 +206,7 @@ export function contentText(content: Content | undefined): string {
 }
 
 /**
- * Returns the confirmation needed before a disk is erased: none, "y", or the name of the disk.
+ * Returns what the operator must type before the disk is erased: nothing, "y", or the name of the disk.
  * @param assumeYes whether `--yes` is set
  * @throws BootError if `--yes` is used for a disk that may contain data and was not selected by serial number or ID
  */

@@ -34,8 +34,8 @@ export async function loaderName(host: Host): Promise<string> {
 export const espFolder = '/boot/efi';
 
 /**
- * Returns the command that installs shim and GRUB on the ESP, including at the removable media path. The command adds a boot entry to the
- * firmware unless the caller appends `--no-nvram`.
+ * Returns the command that installs shim and GRUB on the ESP, with a fallback copy at the removable media path. The command adds a boot
+ * entry to the firmware unless the caller appends `--no-nvram`.
  */
 export function grubForEfi(target: string, loader: string, folder = espFolder): readonly string[] {
   return [

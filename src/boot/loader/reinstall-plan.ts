@@ -22,7 +22,7 @@ export interface LoaderFacts {
   readonly architecture: Architecture;
   /** Name of the folder in EFI/ where the signed GRUB looks for grub.cfg. */
   readonly loader: string;
-  /** Names of the folders in /usr/lib/grub, one for each platform that GRUB is installed for. */
+  /** Names of the folders in /usr/lib/grub, one for each installed GRUB platform. */
   readonly modules: readonly string[];
   /** Names of the installed packages. */
   readonly packages: readonly string[];
@@ -61,7 +61,7 @@ export function renewalFrom(facts: LoaderFacts): Renewal | string {
   if (!isEfi && biosDisks.length === 0)
     return 'the disk has no boot partition for the installed GRUB packages';
   return {
-    // The firmware's boot entry stays valid because the path of the boot loader does not change.
+    // Pass --no-nvram: the path of the boot loader does not change, so the firmware's boot entry stays valid.
     efi: isEfi ? [...grubForEfi(target, loader, stagingFolder), '--no-nvram'] : undefined,
     others: [...biosDisks.map(({ path }) => grubForBios(path)), grubMenu],
   };

@@ -1,4 +1,5 @@
-// Reads the tailscale-auth settings from /etc/clusteros/tailscale.env or from systemd credentials. Error messages never contain values.
+// Reads the tailscale-auth settings from /etc/clusteros/tailscale.env or from systemd credentials. Error messages never contain setting
+// values.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OAuthClient } from '../../integrations/tailscale/auth-key.ts';
@@ -31,7 +32,7 @@ const matches =
     pattern.test(value) ? undefined : otherwise;
 const credential = matches(/^[\w.~%&?=:/+-]+$/, 'contains a space or an invalid character');
 
-/** The valid settings. */
+/** Maps each valid setting name to its validator. */
 const checks: Readonly<Record<string, Check>> = {
   TAILSCALE_OAUTH_CLIENT_ID: credential,
   TAILSCALE_OAUTH_CLIENT_SECRET: value => problemOfClientSecret(value) ?? credential(value),
@@ -59,7 +60,7 @@ const names = Object.keys(checks);
 /**
  * Parses a settings file and checks the values.
  * @param source file name to use in error messages
- * @throws BootError with the line, the name and a hint
+ * @throws BootError with the line number, the setting name and a hint
  */
 export function settingsFrom(text: string, source: string): Map<string, string> {
   const lines = envLinesFrom(text, source, name => Object.hasOwn(checks, name), names.join(', '));
@@ -72,7 +73,7 @@ function checked(name: string, value: string, source: string): string {
   throw BootError.usage(`${name} in ${source} ${wrong}`, `correct the value of ${name}`);
 }
 
-/** Combines the settings. @throws BootError if the settings contradict each other */
+/** Builds the sign-in settings from the parsed values. @throws BootError if the settings contradict each other */
 export function signInSettings(found: ReadonlyMap<string, string>, source: string): SignInSettings {
   // An empty value means "not set", except for TAILSCALE_TAGS.
   const value = (name: string) => found.get(name) || undefined;
@@ -99,7 +100,7 @@ export function signInSettings(found: ReadonlyMap<string, string>, source: strin
 }
 
 /**
- * Reads the settings file, then each credential named after a setting.
+ * Reads the settings file. A systemd credential with the same name as a setting overrides the value in the file.
  * @param file path from the command line. If undefined, reads the systemd credential tailscale.env or, if there is none, the default file
  * @param credentials $CREDENTIALS_DIRECTORY, where systemd puts the files loaded with LoadCredential=
  * @throws BootError with a hint, for example if other users can read the file

@@ -95,13 +95,13 @@ export class SignIn {
     if (state === 'Stopped' && hasKey) {
       if (isDryRun) return 'would run: tailscale up';
       say('tailscaled is signed in but switched off: switching it on');
-      // Do not pass any flags: with any flag, `tailscale up` also requires a flag for every other setting that differs from its default.
+      // Pass no flags. As soon as one flag is given, `tailscale up` requires a flag for every non-default setting.
       await this.#untilRunning((await this.#tailscale(['up'])) ?? '');
       return await this.#done('switched on');
     }
     const missing = settings.tags.filter(tag => !status.Self?.Tags.includes(tag)).join(', ');
-    // An expired node key does not count as a renewal, because tailscaled handles that case itself. A renewal would create a new node key
-    // on each attempt, but a single-use auth key is consumed by the first attempt.
+    // Do not force a renewal if the node key has expired, because tailscaled handles that case itself. A forced renewal creates a new node
+    // key on each attempt, but a single-use auth key works only for the first attempt.
     this.#isRenewal = state === 'Running';
     if (this.#isRenewal && missing === '') return await this.#done('nothing to do');
     const why = this.#isRenewal ? `this machine is signed in to the tailnet without ${missing}` : stage.text;
@@ -137,7 +137,9 @@ export class SignIn {
     return await this.#done('signed in with TAILSCALE_AUTHKEY');
   }
 
-  /** Rejects a copied disk. Both machines would be the same tailnet node, and signing in here would disconnect the original. */
+  /**
+   * Refuses to sign in from a copied disk. Both machines would be the same tailnet node, and signing in here would disconnect the original.
+   */
   async #refuseClone({ Self, HaveNodeKey }: Status): Promise<void> {
     const { host, enrolmentFile } = this.#options;
     const known = await readEnrolment(host, enrolmentFile);
@@ -170,7 +172,7 @@ export class SignIn {
     for (;;) {
       try {
         const status = await this.#options.api.status({ peers: false });
-        // In the Starting state, a node that has already signed in may be waiting for the control server, and does not need another key.
+        // Keep waiting in the Starting state: the node may already be signed in and only waiting for the control server.
         if (!['NoState', 'Starting'].includes(status.BackendState)) return status;
         const { text, fix } = stageOf(status, new Set());
         await this.#pause(BootError.failed(text, fix));
@@ -193,7 +195,7 @@ export class SignIn {
     const { settings, secrets, say, timeoutMs } = this.#options;
     const { tags, hostname, authKey } = settings;
     say(`requesting a single-use key from ${new URL(this.#apiUrl).host} for ${tags.join(', ')}`);
-    // Use at most half of the timeout if TAILSCALE_AUTHKEY can be tried afterwards.
+    // If TAILSCALE_AUTHKEY is set, leave half of the timeout for trying it as a fallback.
     const limitMs = Math.min(timeoutMs / (authKey === undefined ? 1 : 2), 2 ** 31 - 1);
     const signal = AbortSignal.timeout(limitMs);
     const request = {
@@ -298,8 +300,8 @@ export class SignIn {
   /** Runs the `tailscale` command. Resolves with the output on failure, or undefined on success. */
   async #tailscale(args: readonly string[], key = ''): Promise<string | undefined> {
     const { host, tailscale, api } = this.#options;
-    // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node's standard input is a socket,
-    // which tailscale cannot open by its path.
+    // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node.js gives the child a socket as standard
+    // input, which tailscale cannot open by its path.
     const command = ['-c', 'cat | "$0" "$@"', tailscale, '--socket', api.socket, ...args];
     const timeoutMs = upTimeoutS * 1000 + upGraceMs;
     const outcome = await host.run('sh', command, { timeoutMs, input: key });

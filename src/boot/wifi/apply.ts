@@ -13,7 +13,7 @@ export const wifiSettingsFile = '/etc/clusteros/wifi.env';
 export interface WifiMachine {
   readonly host: Host;
   readonly say: (line: string) => void;
-  /** Path of wifi.env. Settings that are still being tried are in {@link trialFile} instead. */
+  /** Path of wifi.env. During a trial (`wifi-setup set`), the new settings are in {@link trialFile} instead. */
   readonly settings: string;
   readonly netplanDir: string;
   /** Folder for temporary files: the YAML for netplan to check, and a marker for settings that have not been applied yet. */
@@ -24,8 +24,8 @@ export interface WifiMachine {
 }
 
 /**
- * Path of the file with settings that are still being tried. If this file exists after an interruption, {@link applyWifi} restores the old
- * settings.
+ * Returns the path of the file that holds the new settings during a trial (`wifi-setup set`). If an interrupted trial leaves this file
+ * behind, {@link applyWifi} restores the old settings.
  */
 export const trialFile = ({ settings }: WifiMachine): string => `${settings}.trial`;
 
@@ -47,7 +47,11 @@ export async function currentSettings({ host, settings }: WifiMachine): Promise<
   return wifiSettingsFrom(settings, await textOrEmpty(host, settings));
 }
 
-/** Applies these settings, even if an earlier run was interrupted between writing and applying them. @throws BootError */
+/**
+ * Writes these settings to the netplan file and applies them. Also applies the file if an earlier run wrote it but was interrupted before
+ * applying it.
+ * @throws BootError
+ */
 export async function putWifi(machine: WifiMachine, settings: WifiSettings): Promise<string> {
   const { host, netplan, netplanDir, runDir } = machine;
   const cards = await cardsFor(machine, settings);
@@ -108,8 +112,8 @@ async function haveSupplicants(host: Host, cards: readonly string[]): Promise<bo
 }
 
 /**
- * Returns the YAML after netplan has accepted it; empty if WiFi is not used. If the installed netplan does not support WPA3, skips the WPA3
- * networks.
+ * Generates the YAML and checks it with netplan. Returns an empty string if WiFi is not used. If the installed netplan does not support
+ * WPA3, skips the WPA3 networks.
  * @throws BootError if netplan rejects the settings, or if all networks would be skipped
  */
 async function acceptedYaml(
@@ -159,7 +163,7 @@ async function checked({ host, netplan, netplanDir, runDir }: WifiMachine, text:
   }
 }
 
-/** Returns only the first line of netplan's error, because the other lines quote the rejected setting. */
+/** Returns only the first line of netplan's error, because the other lines quote the rejected setting, which may be a secret. */
 function netplanMessage({ netplan }: WifiMachine, { exitCode, stderr }: Outcome): string {
   const [first = ''] = stderr.trim().split('\n');
   return `${netplan} rejected the WiFi settings (exit code ${exitCode}): ${first.replace(/^\S+\.yaml:\d+:\d+: /, '')}`;

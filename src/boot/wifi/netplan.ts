@@ -1,4 +1,4 @@
-// Converts WiFi settings to netplan YAML. Has no side effects. Uses a YAML library because names and passphrases may contain any
+// Converts WiFi settings to netplan YAML. Has no side effects. Uses a YAML library because names and passphrases can contain any
 // character. With networkd, netplan can select a WiFi card only by name (it rejects "match"), so the caller passes the names of the cards.
 import { pbkdf2Sync } from 'node:crypto';
 import { stringify } from 'yaml';
@@ -44,7 +44,7 @@ export function wifiNetplan(
 const pskOf = (ssid: string, passphrase: string) =>
   pbkdf2Sync(passphrase, ssid, 4096, 32, 'sha1').toString('hex');
 
-/** The YAML library omits undefined values. */
+/** Returns the netplan settings for one network. Undefined values are omitted from the YAML. */
 function accessPoint({ ssid, kind, settings }: WifiNetwork): object {
   const { KEY = '', HIDDEN, PHASE2 = 'mschapv2' } = settings;
   const hidden = HIDDEN?.toLowerCase() === 'true' || undefined;

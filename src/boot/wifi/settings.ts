@@ -1,5 +1,5 @@
-// Parses /etc/clusteros/wifi.env, which lists the networks that this machine may join. Has no side effects. Error messages never contain
-// values.
+// Parses /etc/clusteros/wifi.env, which lists the networks that this machine can join. Has no side effects. Error messages never contain
+// setting values.
 import { envLinesFrom } from '../env-file.ts';
 import { BootError } from '../exit.ts';
 import { wifiNetworksMax } from '../limits.ts';
@@ -16,18 +16,18 @@ const text: Check = value =>
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the check looks for control characters
   /[\x00-\x1f\x7f]/.test(value) ? 'contains a control character' : undefined;
 /**
- * Whether wpa_supplicant 2.10 would truncate this value. After a double quote, it treats # as the start of a comment, even inside
- * quotes. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not escape the value.
+ * Whether wpa_supplicant 2.10 would truncate this value. It treats any # that comes after a double quote in the value as the start of a
+ * comment. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not escape the value.
  */
 export const isCutByWpaSupplicant = (value: string) => /".*#/.test(value);
 const cut = 'contains # after a double quote, which wpa_supplicant cannot parse';
-/** netplan 1.1 escapes quotes but not backslashes, so wpa_supplicant would look for a network with a different name. */
+/** Rejects backslashes: netplan 1.1 escapes only quotes, so wpa_supplicant would look for a network with a different name. */
 const ssid: Check = value => {
   if (value.includes('\\')) return 'contains a backslash, which netplan 1.1 does not support';
   if (isCutByWpaSupplicant(value)) return cut;
   return Buffer.byteLength(value) > 32 ? 'is longer than 32 bytes' : text(value);
 };
-/** netplan 1.1 escapes quotes with a backslash, which wpa_supplicant would send as part of the identity. */
+/** Rejects double quotes: netplan 1.1 escapes them with a backslash, which wpa_supplicant would send as part of the identity. */
 const identity: Check = value =>
   value.includes('"') ? 'contains a double quote, which netplan 1.1 does not support' : text(value);
 const secret: Check = value => {
@@ -94,7 +94,7 @@ const kinds: Readonly<Record<string, readonly [needed: readonly Field[], accepte
 
 export interface WifiNetwork {
   readonly ssid: string;
-  /** One of the kinds above. */
+  /** A key of `kinds`, such as `wpa2`. */
   readonly kind: string;
   readonly settings: Readonly<Partial<Record<Field, string>>>;
 }
@@ -114,7 +114,7 @@ const known = new Map<string, Check>([
 ]);
 const names = `WIFI_COUNTRY and, for each network, ${fields.map(field => `WIFI_${field}`).join(', ')}; add _2 for the second network, and so on up to _${wifiNetworksMax}`;
 
-/** @throws BootError with the line, the setting and a hint */
+/** @throws BootError with the line number, the setting name and a hint */
 export function wifiSettingsFrom(source: string, content: string): WifiSettings {
   const lines = envLinesFrom(content, source, name => known.has(name), names);
   const refusal = (name: string, what: string, fix: string) =>

@@ -1,5 +1,5 @@
 // Tries new WiFi settings on a running machine. Keeps them if the tailnet still works, and otherwise restores the old settings. wifi.env
-// changes only after the test has passed, so `wifi-setup apply` can restore the old settings after a crash or power cut.
+// changes only after the trial has succeeded, so `wifi-setup apply` can restore the old settings after a crash or power cut.
 import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
 import { BootError, exitCode } from '../exit.ts';
 import { systemctlTimeoutMs, wifiDeadManGraceMs, wifiTrialPollMs, wifiTrialSettleMs } from '../limits.ts';
@@ -72,7 +72,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
     const { exitCode: code, fix } = error instanceof BootError ? error : BootError.failed(message, '');
     throw new BootError(code, `${message}; the old WiFi settings were restored`, fix);
   }
-  // From here on, the new settings are kept, even if the power fails between the next two lines: the trial file matches wifi.env.
+  // Writing wifi.env commits the new settings. If the power fails before the trial file is removed, the rollback just reapplies them.
   await host.writeFile(machine.settings, text, { mode: 0o600 });
   await host.removeFile(trialFile(machine));
   await stopTimer();

@@ -70,14 +70,14 @@ export function addCluster(program: Verb): void {
     });
 }
 
-/** Saves the addresses of all members, so that clusterctl still works when `member` is offline. */
+/** Adds a cluster. Saves the addresses of all its members, so that clusterctl can still connect when `member` is offline. */
 async function add(
   { shell, timeoutMs }: Session,
   _flags: object,
   name: string,
   member: string,
 ): Promise<void> {
-  // Users may paste the web page URL.
+  // Also accept the URL of the web page, because users are likely to paste it.
   const host = /^(?:https?:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(member)?.[1] ?? member;
   const client = openAdminClient(`tcp:${host}`, timeoutMs);
   const { members } = await client.members().finally(client.close);
@@ -93,7 +93,7 @@ async function add(
   );
 }
 
-/** Returns the list of clusters. @throws CliError if it does not contain `name` */
+/** Returns the list of clusters. @throws CliError if `name` is not in the list */
 function listWith(shell: Shell, name: string): Clusters {
   const known = readClusters(shell);
   if (Object.hasOwn(known.clusters, name)) return known;

@@ -44,7 +44,7 @@ const files = '//files';
 /** Placeholder for the member names, which come from the agent. */
 const members = '//members';
 
-/** Completions for each placeholder in the help, such as `<STATE>`. An entry that starts with a command applies only to that command. */
+/** Completions for each placeholder in the help, such as `<STATE>`. A key like `grant ROLE` applies only to the named command. */
 const byPlaceholder: Readonly<Record<string, readonly string[]>> = {
   FORMAT: formats,
   STATE: memberStates,
@@ -81,7 +81,7 @@ export function addCompletion(program: Verb): void {
     });
 }
 
-/** @param typed the words between `clusterctl` and `last`, the word under the cursor */
+/** @param typed the words after `clusterctl`, excluding the word being completed (`last`) */
 function candidatesFor(program: Command, typed: readonly string[], last: string): readonly string[] {
   let command = program;
   let places = 0;

@@ -54,7 +54,7 @@ async function events(session: Session, { watch, since, member, local }: Flags):
   }
   const rows: Event__Output[] = [];
   for await (const event of client.events(wanted)) if (isWanted(event)) rows.push(event);
-  // There may still be events about a removed member, so check the name only if no events are found.
+  // A removed member can still appear in the history, so report an unknown name only if no events match.
   if (member !== '' && rows.length === 0) checkNames((await client.members()).members, [member]);
   await printList(session, eventNoun, rows);
   if (rows.length === 0) note(session.shell, 'No events.');

@@ -27,7 +27,7 @@ interface Flags {
 interface RecoverFlags extends Flags {
   /** Name or ID of the server. If empty, defaults to the server that has the snapshot or the newest datastore. */
   readonly server: string;
-  /** Snapshot name or name prefix. If undefined, recovers from the datastore. */
+  /** Snapshot name or name prefix. If undefined, the server's own datastore is used. */
   readonly snapshot?: string;
 }
 

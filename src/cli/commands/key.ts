@@ -100,8 +100,8 @@ export interface RotateFlags {
 }
 
 /**
- * Rotates the key and prints each member's status. Exits with code 6 if a reachable member is not using the new key yet.
- * @param service undefined for the cluster key
+ * Rotates the key and prints each member's status. Returns exit code 6 if a reachable member is not using the new key yet.
+ * @param service the service whose key to rotate, or undefined to rotate the cluster key
  */
 export async function rotateKey(
   session: Session,

@@ -1,4 +1,4 @@
-// `clusterctl leader`: shows the leader, and whether a majority of the voters confirms it. `leader transfer` changes the leader.
+// `clusterctl leader`: shows the leader, and whether a majority of the voters still supports it. `leader transfer` changes the leader.
 
 import type { LeaderReply__Output } from '../../api/gen/clusteros/v1/LeaderReply.ts';
 import { spanText } from '../../api/text.ts';

@@ -119,8 +119,8 @@ async function remaining(
 }
 
 /**
- * Services that run workloads. `workers` lists the roles that run the workloads. The service's other roles move to a member that has the
- * `successor` role. Other services, such as users and home folders, keep running on a drained member.
+ * The services that a drain affects. `workers` lists the roles that run jobs or pods. Any other role moves to a member that has the
+ * `successor` role. Services not listed here, such as users and home folders, keep running on a drained member.
  */
 const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
   slurm: { workers: ['worker'], successor: 'standby' },

@@ -100,7 +100,7 @@ async function replaceKeys(client: AdminClient, name: string, withK3s: boolean):
       try {
         replaced.push((await client.rotateKey({ service, noWait: service === 'k3s' })).key);
       } catch (error) {
-        // The service may have no key yet.
+        // Ignore a service that has no key yet.
         if (!isMissing(error)) throw error;
       }
     return replaced;

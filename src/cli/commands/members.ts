@@ -1,4 +1,4 @@
-// `clusterctl members`: lists the members with the state that this node has recorded for them.
+// `clusterctl members`: lists the members and their states, as seen by this node.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MembersReply__Output } from '../../api/gen/clusteros/v1/MembersReply.ts';
 import { worstReports } from '../../api/health.ts';
@@ -86,7 +86,10 @@ function wordsFrom(flag: string, text: string | undefined, allowed: readonly str
   return text === undefined ? allowed : text.split(',').map(word => wordFrom(flag, word, allowed));
 }
 
-/** Returns a function that describes a member, omitting the fields that change constantly: age, round-trip time and message loss. */
+/**
+ * Returns a function that converts a member to text, so that a watch can detect changes. The text omits fields that change constantly:
+ * last-seen time, round-trip time and message loss.
+ */
 function lastingText(session: Session): (member: Member__Output) => string {
   if (!isTable(session)) return member => JSON.stringify({ ...member, rttMs: 0, loss: 0, seenMs: 0 });
   const columns = memberNoun.columns.filter(
@@ -112,7 +115,7 @@ export function memberNamed(members: readonly Member__Output[], wanted: string):
   return members.find(({ id, name }) => name === wanted || id === wanted) as Member__Output;
 }
 
-/** `4 members (alive: 2, suspect: 1, left: 1). Leader: atlas, term 7. Quorum: 2 of 3 voters.` */
+/** Returns a summary such as `4 members (alive: 2, suspect: 1, left: 1). Leader: atlas, term 7. Quorum: 2 of 3 voters.` */
 function summaryOf(reply: MembersReply__Output, rows: readonly Member__Output[]): string {
   const { members, leader, term, voters, votersAnswering, quorum } = reply;
   const all = countText(members.length, 'member');
@@ -125,14 +128,14 @@ function summaryOf(reply: MembersReply__Output, rows: readonly Member__Output[])
   return `${shown}${states}. ${led} ${votes}`;
 }
 
-/** @param names the affected members; prints nothing if there are none */
+/** Prints a hint about a problem that affects the members in `names`. Does nothing if the list is empty. */
 function advise(shell: Shell, problem: string, names: readonly string[], advice: string): void {
   const [first] = names;
   if (first !== undefined)
     hint(shell, `${problem}: ${listed(names)}. Run ${advice.replaceAll('NAME', first)}`);
 }
 
-/** `slurm,k3s:failing`. Shows the reason code if a service is ready but has a problem. */
+/** Lists a member's services, such as `slurm,k3s:failing`. Shows the reason code if a service is ready but has a problem. */
 function servicesText(member: Member__Output): string {
   return worstReports(member)
     .map(({ service, state, reason }) =>

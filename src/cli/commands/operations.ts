@@ -8,7 +8,7 @@ import { type Session, untilStopped, type Verb } from '../verb.ts';
 
 const isoTime = (ms: number) => (ms === 0 ? null : new Date(ms).toISOString());
 
-/** @param nowMs returns the current time on this machine. Operation timestamps come from the leader's clock */
+/** @param nowMs returns the current time on this machine, whereas operation timestamps come from the leader's clock */
 const operationNoun = (nowMs: () => number): Noun<Operation__Output> => ({
   columns: [
     { title: 'ID', widthMin: 4, cell: ({ id }) => String(id) },

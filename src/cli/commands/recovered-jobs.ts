@@ -5,7 +5,7 @@ import { formats, isTable, type Noun, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
-/** @param nowMs the current time on this machine. Job timestamps come from the member that recovered the jobs */
+/** @param nowMs the current time on this machine, whereas job timestamps come from the member that recovered the jobs */
 const jobNoun = (nowMs: number): Noun<RecoveredJob__Output> => ({
   columns: [
     { title: 'OLD ID', widthMin: 6, cell: ({ formerId }) => String(formerId) },

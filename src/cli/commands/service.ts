@@ -139,7 +139,7 @@ const anyService = 'name of the service: slurm, k3s, home or users';
 /** The argument for services that have an exclusive role and their own key. */
 function movable(): Argument {
   const names = ['slurm', 'k3s'] as const;
-  // `choices` is for shell completion. The custom parser makes the error message consistent with other arguments.
+  // `choices` is only for shell completion. The custom parser makes the error message match those of other arguments.
   return new Argument('<SERVICE>', 'name of the service')
     .choices(names)
     .argParser(text => wordFrom('SERVICE', text, names));

@@ -56,13 +56,13 @@ export function addTop(program: Verb): void {
   program
     .verb(
       'top',
-      'Show the load on each member and the job queue. Refreshes until you press Ctrl-C.',
+      'Show the job queue and the load on each member. Refreshes until you press Ctrl-C.',
       detailFormats,
     )
     .run(top);
 }
 
-/** On a terminal, repeats until the user presses Ctrl-C. Otherwise, prints the state once. */
+/** On a terminal, refreshes the display until the user presses Ctrl-C. Otherwise, prints the state once. */
 async function top(session: Session): Promise<void> {
   const { client, shell, format } = session;
   const { isTTY = false, rows = Number.POSITIVE_INFINITY } = shell.stdout;

@@ -84,7 +84,7 @@ async function isLeaderKnown(client: AdminClient): Promise<Finding> {
   return { isMet: fault === '', detail: fault || `${reply.name}, term ${reply.term}` };
 }
 
-/** Requires exactly `count` members, so that a script can also wait for members to leave. */
+/** Checks that exactly `count` members are alive. The match is exact so that a script can also wait for members to leave. */
 async function areAlive(client: AdminClient, count: number): Promise<Finding> {
   const { members } = await client.members();
   const alive = members.filter(({ state }) => state === 'alive' || state === 'degraded').length;

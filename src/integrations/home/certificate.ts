@@ -46,7 +46,7 @@ async function credentialsIn({ secret }: ClusterView) {
     serialNumber: '01',
     name: 'CN=ClusterOS home folders',
     notBefore: new Date('1970-01-01T00:00:00Z'),
-    // Storage would stop working if the certificate expired. Removed members are locked out by their address instead.
+    // The certificate never expires, because the storage would stop working if it did. Removed members are blocked by IP address instead.
     notAfter: new Date('9999-12-31T23:59:59Z'),
     signingAlgorithm: algorithm,
     keys: {

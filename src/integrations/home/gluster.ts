@@ -64,7 +64,7 @@ export async function filesToHeal(host: Host): Promise<number> {
 /** The GlusterFS brick name for the copy on the machine at `ip`. */
 export const placeOn = (ip: string) => `${ip}:${files.copy}`;
 
-/** Resolves with the output. @param command arguments without spaces @throws ServiceError with gluster's error message */
+/** Resolves with the output. @param command space-separated arguments @throws ServiceError with gluster's error message */
 export async function gluster(host: Host, command: string): Promise<string> {
   const { exitCode, stdout, stderr } = await run(host, command);
   if (exitCode !== 0) throw failed(command, `${stderr}${stdout}`);

@@ -78,7 +78,7 @@ export function homeIntegration({ dataDir, retry }: Pick<Context, 'dataDir' | 'r
   };
 }
 
-/** Returns `home-storage` and the free space if this machine can store home folders; otherwise nothing. */
+/** Returns the `home-storage` capability and the free space, or an empty list if this machine cannot store home folders. */
 async function capabilities(host: Host): Promise<string[]> {
   if ((await host.which('glusterd')) === undefined) return [];
   const bytes = (await host.roomIn('/srv')) ?? 0;
@@ -143,8 +143,8 @@ const settings: SettingsChecker = {
 const incompleteMark = 'incomplete';
 
 /**
- * Describes what removing this member would do to the home folders; empty if two other members have a complete copy. With only two copies
- * left, one more failure would make the home folders read-only.
+ * Explains why removing this member would put the home folders at risk; empty if removal is safe. Two other members must have a copy,
+ * because GlusterFS rejects writes when only one of the three copies is available.
  */
 function removalHarm(view: ClusterView, node: string): string {
   const members = storageMembers(view);
@@ -152,7 +152,7 @@ function removalHarm(view: ClusterView, node: string): string {
   if (!own) return '';
   if (members.length === 1) return `${own.name} has the only copy of the home folders, in ${files.copy}`;
   const isOn = own.state === 'alive';
-  // If this member is down, the other storage members may report problems until it is removed and replaced.
+  // If this member is down, do not require the others to be ready, because they might report problems until it is replaced.
   const others = members.filter(
     each => each.id !== node && each.state === 'alive' && (!isOn || storageReport(each)?.state === 'ready'),
   );
@@ -168,6 +168,6 @@ function removalHarm(view: ClusterView, node: string): string {
 async function endStorage(host: Host): Promise<void> {
   if ((await host.which('glusterd')) === undefined) return;
   await systemctl(host, 'disable', '--now', 'glusterd');
-  // The processes that serve files keep running when glusterd stops.
+  // Stopping glusterd does not stop the processes that serve files, so stop them separately.
   await host.run('pkill', ['--exact', 'glusterfsd'], { timeoutMs: 10_000 });
 }

@@ -2,13 +2,13 @@
 
 /** Number of copies of replicated home folders. With three copies, users can still write while one machine is down. */
 export const homeCopies = 3;
-/** Timeout for a gluster command. Most commands take 0.3 s, and adding replicas takes 5 s. Commands that make changes take longer if a machine has just failed. */
+/** Timeout for a gluster command. Most commands take 0.3 s and adding replicas takes 5 s, but any change takes longer if a machine has just failed. */
 export const glusterTimeoutMs = 60_000;
-/** Timeout for connecting to another glusterd. On a tailnet, the first packet may take a second. */
+/** Timeout for connecting to another glusterd. On a tailnet, the first packet can take up to a second. */
 export const glusterPortTimeoutMs = 2000;
 /** Timeout for mounting the home folders. If the NFS server is down, the mount is retried on the next pass. */
 export const mountTimeoutMs = 30_000;
 /** Timeout for starting or stopping a systemd unit. This is longer than the mount timeout, because the home folders are mounted by a unit. */
 export const unitTimeoutMs = 60_000;
-/** Timeout for accessing the home folders. GlusterFS waits 10 s for a machine that has just failed. */
+/** Timeout for accessing the home folders. When a storage member fails, GlusterFS blocks access for 10 s. */
 export const homeAnswerTimeoutMs = 15_000;

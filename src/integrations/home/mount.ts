@@ -14,7 +14,10 @@ import { systemctl } from './systemctl.ts';
 
 const unit = 'home.mount';
 
-/** Mounts or unmounts the home folders according to the settings. Resolves with the report; empty while the default settings apply. */
+/**
+ * Mounts or unmounts the home folders according to the settings. Resolves with a report, or with an empty list if the settings have never
+ * been changed.
+ */
 export async function mountHome(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
   const settings = settingsIn(view);
   // This version of ClusterOS cannot read the settings, so change nothing.
@@ -40,20 +43,21 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, files.mountUnit))) return;
-  // Stop the unit first. If the folders are in use, the unit stays enabled, in case the operator changes the settings back.
+  // Stop the unit before disabling it. If the folders are in use, stopping fails and the unit stays enabled, in case the operator reverts
+  // the settings.
   await systemctl(host, 'stop', unit);
   await systemctl(host, 'disable', unit);
   await host.removeFile(files.mountUnit);
 }
 
-/** Whether the shared home folders are mounted, as opposed to a local disk. */
+/** True if /home is the shared file system rather than a local disk. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
   return type === 'fuse.glusterfs' || /^nfs4?$/.test(type);
 }
 
 /**
- * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because accessing the folder may hang.
+ * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because accessing the folder can hang.
  */
 async function presentMount(host: Host): Promise<Present | undefined> {
   const lines = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));
@@ -74,7 +78,7 @@ async function unitText(host: Host, view: ClusterView, storage: string): Promise
   const members = storageMembers(view);
   const isReady = members.some(each => storageReport(each)?.state === 'ready');
   const [first, ...others] = members.map(({ ip }) => ip);
-  // Once the folders are mounted, they stay available while the volume changes.
+  // If the folders are already mounted, do not wait for a ready member, because they stay available while the volume changes.
   if ((!isReady && !(await isMounted(host))) || first === undefined)
     throw new Waiting('mount', 'waiting for a member that stores the home folders');
   await ensureCertificate(host, view);
@@ -115,7 +119,8 @@ async function mount(host: Host, text: string): Promise<void> {
   // Enabling the unit also makes systemd reload the unit file.
   if (former !== text || !(await isEnabled(host))) await systemctl(host, 'enable', unit);
   if (!present) {
-    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. The mount hides it.
+    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Once they are mounted, the file is
+    // hidden.
     const hint = 'The shared home folders are not mounted.\n';
     await host.writeFile(volumesFolder, hint, { mode: 0o600 });
     return systemctl(host, 'start', unit);
@@ -126,7 +131,7 @@ async function mount(host: Host, text: string): Promise<void> {
   if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
 }
 
-/** Whether the unit is enabled and systemd has read the current file. An earlier pass may have been interrupted. */
+/** Whether the unit is enabled and systemd has read the current file. An interrupted pass can leave either step undone. */
 async function isEnabled(host: Host): Promise<boolean> {
   const properties = '--property=UnitFileState,NeedDaemonReload';
   const { stdout } = await host.run('systemctl', ['show', properties, unit], { timeoutMs: commandTimeoutMs });
@@ -149,7 +154,7 @@ function statHome(host: Host): Promise<Outcome> {
   return host.run('env', command, { timeoutMs: homeAnswerTimeoutMs });
 }
 
-/** The free space for display, rounded so that the report rarely changes. @throws ServiceError if the storage is not responding */
+/** Returns the free space as text, rounded so that the report rarely changes. @throws ServiceError if the storage is not responding */
 async function freeSpace(host: Host): Promise<string> {
   const { exitCode, stdout } = await statHome(host);
   if (exitCode !== 0)

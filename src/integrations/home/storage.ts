@@ -1,4 +1,4 @@
-// Reconciles the `storage` role: runs GlusterFS on this member, which stores a copy of the home folders. One of the storage members also
+// Reconciles the `storage` role: runs GlusterFS on this member, which stores a copy of the home folders. Only one of the storage members
 // manages the volume, because GlusterFS allows only one change at a time.
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
@@ -48,7 +48,7 @@ export const storageReconciler: Reconciler<Desired, Observed> = {
   desired(view) {
     const members = storageMembers(view);
     const alive = members.filter(({ state }) => state === 'alive');
-    // Prefer a member with a copy as the manager, because a member that has lost its disk would create an empty volume.
+    // Prefer a manager that has a copy, because a member that has lost its disk would create an empty volume.
     const manager = alive.find(hasCopy) ?? alive[0];
     return {
       ip: view.self.ip,
@@ -106,17 +106,17 @@ export async function evidenceOn(host: Host): Promise<readonly string[]> {
   return (await host.listFolder(files.copy)).includes('.glusterfs') ? [copyMark] : [];
 }
 
-/** The volume options. Root on a member cannot read other users' files, and addresses outside the cluster cannot connect. */
+/** Returns the volume options. They stop root on a member from reading other users' files, and block addresses outside the cluster. */
 function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
   return {
     'client.ssl': 'on',
     'server.ssl': 'on',
     'server.root-squash': 'on',
-    // How many seconds writes hang when a storage member dies. The default is 42.
+    // Number of seconds for which writes block after a storage member fails. The default is 42.
     'network.ping-timeout': '10',
     // Number of seconds between scans for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
-    // Disable these caches. With them, members often read stale data from a file that another member has just written.
+    // Disable these caches, because they often make a member read stale data from a file that another member has just written.
     'performance.quick-read': 'off',
     'performance.stat-prefetch': 'off',
     // Allow writes only while at least two of the three copies are available. Otherwise, the same file could be changed on both sides of a

@@ -47,7 +47,7 @@ export class K3sAgent {
       return this.#admission(view, assignment, 'ask the coordinator to admit this node');
     const text = agentConfig(own, settingsIn(view), joins);
     const startedWith = essenceOf(text);
-    // Until the node has joined, k3s would keep trying the server in its old settings.
+    // Until the node has joined, a new server address also counts as a change, because k3s would keep trying the old address.
     if (traces.isNode ? startedWith !== essenceOf(config) : text !== config)
       return action('configure', `write ${files.config}`, async () => {
         await writeConfig(host, text);

@@ -14,15 +14,15 @@ export async function k3sCapabilities(host: Host, markFile: string): Promise<str
 }
 
 /**
- * True if k3s was set up outside ClusterOS: it has a datastore or has joined a cluster, but there is no installation record. The record's
- * contents are validated later by the role reconcilers, so that the agent can still start and report a damaged record.
+ * True if k3s was set up outside ClusterOS: it has a datastore or has joined a cluster, but there is no installation record. Checks only
+ * that the record exists, so that a damaged record cannot stop the agent from starting. The role reconcilers validate the record later.
  */
 async function isOthers(host: Host, markFile: string): Promise<boolean> {
   const { isMember, isNode } = await tracesOf(host);
   return (isMember || isNode) && (await host.readFile(markFile)) === undefined;
 }
 
-/** Why no member runs Kubernetes, and the fix; empty when Kubernetes is running or about to start. */
+/** Explains why no member runs Kubernetes, and how to fix that; empty when Kubernetes is running or about to start. */
 export function idleReason(view: ClusterView): string {
   if (coordinatorOf(view)) return '';
   const able = view.nodes.filter(({ capabilities }) => capabilities.includes('k3s-node'));

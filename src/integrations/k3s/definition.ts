@@ -21,18 +21,21 @@ export const k3s: Definition = {
   },
 };
 
-/** Checks the requirements for air-gapped operation. Missing images or a missing default route go unnoticed until a pod needs them. */
+/**
+ * Checks the requirements for air-gapped operation. Without this check, missing images or a missing default route would go unnoticed until
+ * a pod needs them.
+ */
 async function airGapWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
   const warnings: Warning[] = [];
   const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], { timeoutMs });
-  // A line that does not begin with "default" is a route that rejects packets.
+  // Lines that do not begin with "default", such as "unreachable default", are routes that reject packets.
   if (exitCode === 0 && !/^default/m.test(stdout))
     warnings.push([
       'no default route, so service addresses may be unreachable',
       'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
     ]);
   const images = await host.listFolder(folders.images).catch(() => []);
-  // k3s imports image archives automatically, and registries.yaml may name a private registry.
+  // Without internet access, k3s can get images from local archives or from a private registry that is listed in registries.yaml.
   const registries = await host.readFile(`${folders.etc}/registries.yaml`).catch(() => undefined);
   if (!images.some(isImageArchive) && registries === undefined)
     warnings.push([

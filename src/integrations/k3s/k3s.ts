@@ -35,7 +35,7 @@ export function k3sIntegration(
   { dataDir, retry, counterparts, wallMs }: Pick<Context, 'dataDir' | 'retry' | 'counterparts' | 'wallMs'>,
   kube: Kube,
 ): Integration {
-  // Stores this machine's installation record.
+  // Path of this machine's installation record.
   const markFile = `${dataDir}/k3s.json`;
   const fence = fenceIn(`${dataDir}/fencing-k3s.json`);
   const coordinator = new Coordinator(kube, fence, wallMs);
@@ -43,7 +43,8 @@ export function k3sIntegration(
   return {
     name: service,
     keys: [serverToken],
-    // A datastore can be decrypted only with the token that encrypted it, and every server would stop if the certificate authority changed.
+    // These secrets are tied to the running cluster: only the token that encrypted a datastore can decrypt it, and every server would stop
+    // if the certificate authority changed.
     boundSecrets: [serverToken.name, caSecret],
     settings: settingsChecker,
     capabilities: host => k3sCapabilities(host, markFile),

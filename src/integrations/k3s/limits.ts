@@ -6,9 +6,9 @@ export const startDeadlineMs = 300_000;
 export const settleMs = 120_000;
 /** Delay between server restarts when several servers have lost their flannel interface, for example because tailscaled was updated on all of them. */
 export const flannelStaggerMs = 90_000;
-/** Delay before the agent restarts k3s after its first exit. The delay doubles with each subsequent exit. */
+/** Delay before k3s is restarted after its first exit. The delay doubles with each subsequent exit. */
 export const restartFirstMs = 5000;
-/** Maximum delay before the agent restarts k3s after an exit. */
+/** Maximum delay before k3s is restarted after an exit. */
 export const restartMaxMs = 300_000;
 /** How long k3s must run before it is considered healthy and the restart backoff is reset. */
 export const healthyAfterMs = 600_000;
@@ -18,9 +18,9 @@ export const stopTimeoutMs = 60_000;
 export const stopPollMs = 250;
 /** Timeout for `systemctl`, `ip` and `start-stop-daemon`. These commands return almost immediately unless the machine is swapping. */
 export const commandTimeoutMs = 10_000;
-/** Timeout for short k3s commands. `k3s token create`, for example, starts a 60 MB program and calls the API. */
+/** Timeout for short k3s commands. Even `k3s token create` has to load a 60 MB program and call the API. */
 export const k3sCommandTimeoutMs = 30_000;
-/** Number of k3s log lines to search for the cause of an exit or a delay. A server writes about 900 lines in its first minute, most of them from etcd. */
+/** Number of k3s log lines to search for the cause of an exit or a slow start. A server writes about 900 lines in its first minute, most of them from etcd. */
 export const wordLines = 500;
 /** Number of trailing log lines to search for the cause of a k3s exit. Earlier lines only show what k3s had been waiting for. */
 export const fatalLines = 10;
@@ -32,7 +32,7 @@ export const formerTokensMax = 8;
 export const volumesTimeoutMs = 15_000;
 /** Join token lifetime, long enough for one k3s startup. The k3s default is one day. */
 export const joinTokenLifeMs = 900_000;
-/** How long a repeated request returns the same join token, in case the first response was lost. */
+/** How long the coordinator remembers a join token, so that it can send the token again if its first response was lost. */
 export const joinTokenReuseMs = 600_000;
 /** Lease age after which a node is considered stopped. A kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
 export const leaseGoneMs = 60_000;
@@ -44,7 +44,7 @@ export const lostWaitMs = 300_000;
 export const podsShownMax = 5;
 /** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room to show the commands that delete them. */
 export const heldPodsShownMax = 3;
-/** Maximum number of evidence entries in one report. A member record cannot hold more (membership, `evidenceMax`). */
+/** Maximum number of evidence entries in one report. A member record cannot hold more (see `evidenceMax` in the membership code). */
 export const evidenceMax = 16;
 /** Interval at which the coordinator polls the nodes. Long enough to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;

@@ -6,7 +6,7 @@ export const service = 'k3s';
 /** Join steps, as shown by `clusterctl operations`. */
 export const serverParts = ['admission', 'configure', 'start', 'answering', 'ready'];
 export const agentParts = ['admission', 'configure', 'start', 'ready'];
-/** Startup steps for the coordinator role. The coordinator role is ready once the server on the same machine is ready. */
+/** Startup steps for the coordinator role, which is ready as soon as the server on the same machine is ready. */
 export const coordinatorParts = ['answering'];
 /** Steps of a `leave` operation. */
 export const leaveParts = ['drain', 'forget', 'stop'];
@@ -50,7 +50,7 @@ export const files = {
   serverToken: `${etc}/clusteros-server.token`,
   /** Previous server tokens, which are needed to restore older snapshots. */
   formerTokens: `${etc}/clusteros-former.tokens`,
-  /** This agent's join token, valid for 15 minutes. */
+  /** This k3s agent's join token, which is valid for 15 minutes. */
   joinToken: `${etc}/clusteros-join.token`,
   kubeconfig: `${etc}/k3s.yaml`,
   /** File in which k3s itself stores the server token. */
@@ -59,7 +59,7 @@ export const files = {
   authority: `${data}/server/tls/server-ca.crt`,
   /** The StorageClass for the shared home folders. k3s applies all files in this folder (docs.k3s.io, installation/packaged-components). */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
-  /** The provisioner bundled with k3s. The file does not exist if an operator has disabled the component. */
+  /** Manifest of the storage provisioner that is bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,
   /** Exists once a server has accepted this node. */
   kubeletCertificate: `${data}/agent/client-kubelet.crt`,

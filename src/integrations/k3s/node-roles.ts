@@ -126,7 +126,8 @@ export class NodeRoles implements RoleGroup {
 
 /** Returns evidence for the leader, the settings version that k3s is running with, and any non-fatal problems. */
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
-  // Once the leader has recorded the certificate authority, no server will create a new cluster, so the CA files must survive a power cut.
+  // Sync the CA files to disk before reporting their hash. Once the leader has recorded the hash, no server will create a new cluster, so
+  // the files must survive a power cut.
   const problem = view.secret(caSecret) ? '' : await syncFiles(host);
   if (problem !== '') return { detail: problem };
   const hash = await authorityHash(host);
@@ -135,7 +136,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
   const keyId = view.secretId(serverToken.name);
   const hasNewToken = secretIn(token) === view.secret(serverToken.name)?.toHex();
   const isCurrent = mark?.startedWith === startedWithOf(await textOrEmpty(host, files.config), token);
-  // The role stays ready without the home folders, because most pods do not need them.
+  // The server stays ready even if the home folders are unavailable, because most pods do not need them.
   const homeProblem = await offerHomeStorage(host, view);
   return {
     evidence: [
@@ -150,7 +151,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
   };
 }
 
-/** The progress of a drain, which a member reports instead of `ready`. */
+/** Returns the progress of a drain. A draining member reports this progress instead of `ready`. */
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
   if (!status) return draining('cannot list the pods on this node: the coordinator is not responding');

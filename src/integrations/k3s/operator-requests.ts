@@ -1,5 +1,5 @@
-// Handles operator requests to a k3s server for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
-// these requests through the agent of any member.
+// Runs on a k3s server and handles operator requests for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
+// these requests through any member.
 import type { ClusterView } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
 import { ServiceError } from '../service-error.ts';
@@ -81,8 +81,8 @@ async function saveSnapshot(host: Host, name: string): Promise<void> {
 }
 
 /**
- * Describes the datastore on this machine, for comparison with other servers. A datastore from an earlier role does not count: the
- * cluster has been restored or rebuilt since then, so the indexes cannot be compared.
+ * Describes the datastore on this machine, for comparison with other servers. Ignores a datastore from an earlier role assignment: the
+ * cluster has since been restored or rebuilt, so the log indexes are not comparable.
  */
 async function datastoreOf(host: Host, view: ClusterView, markFile: string): Promise<object> {
   const assignment = ownRole(view, roles.server);

@@ -15,11 +15,11 @@ export const evidence = {
   ca: (hash: string) => `ca=${hash}`,
   /** The server's datastore is encrypted with this version of the server token. */
   token: (id: string) => `token=${id}`,
-  /** A server can carry out this recovery operation. The other servers keep their roles until the leader has this evidence. */
+  /** A server can carry out this recovery operation. The leader waits for this evidence before it revokes the other servers' roles. */
   able: (operation: number) => `able=${operation}`,
   /** A server has completed this recovery operation. */
   restored: (operation: number) => `restored=${operation}`,
-  // The coordinator reports the following evidence, each with the token of the relevant role assignment.
+  // The coordinator reports the entries below. Each entry includes the token of the role assignment that it refers to.
   drained: (token: number) => `drained=${token}`,
   gone: (token: number) => `gone=${token}`,
   /** A server that has never joined has been unreachable for a long time. */

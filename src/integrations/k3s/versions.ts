@@ -1,4 +1,4 @@
-// k3s versions, such as `v1.34.9+k3s1`: which are supported, which can run together, and which lose the flannel interface.
+// Parses k3s versions such as `v1.34.9+k3s1`, and checks them for support, version skew and a known flannel bug.
 import { flannelFixedIn } from './limits.ts';
 
 /** Supported Kubernetes minor versions: the tested version and one on either side. */
@@ -44,7 +44,7 @@ export function skewOf(own: Version | undefined, server: Version | undefined): s
   return '';
 }
 
-/** Why a machine with this k3s version cannot get a role, and the fix; empty for a supported or unknown version. */
+/** Explains that this k3s version is not supported, and how to fix that; empty for a supported or unknown version. */
 export function unsupportedText(version: Version | undefined): string {
   if (!version || supportedMinors.includes(version.minor)) return '';
   const supported = `v1.${supportedMinors[0]} to v1.${supportedMinors.at(-1)}`;

@@ -30,7 +30,7 @@ export const nodeOf = ({ nodes }: ClusterView, id: string) => nodes.find(each =>
 
 export const isHere = ({ state }: ViewNode) => state === 'alive' || state === 'degraded';
 
-/** True for a member that is dead or has left, but not for a suspect member. */
+/** True if the member is dead or has left; false if it is only suspect. */
 export const isAway = ({ state }: ViewNode) => state === 'dead' || state === 'left';
 
 /** True if the server is reachable and reports that it has joined. */
@@ -51,13 +51,13 @@ export function wantedRole(view: ClusterView, { name }: ViewNode): K3sSettings['
   return settingsIn(view).roles[name];
 }
 
-/** True unless an operator chose another role for this server. */
+/** True if the member is allowed to be a server, that is, unless an operator has chosen another role for it. */
 export function mayStay(view: ClusterView, member: ViewNode): boolean {
   const wanted = wantedRole(view, member);
   return wanted === undefined || wanted === 'server';
 }
 
-/** Why a member cannot get a role with its k3s version, and the fix; empty for a supported or unknown version. */
+/** Explains why a member's k3s version disqualifies it from any role, and how to fix that; empty for a supported or unknown version. */
 export function versionProblem(
   view: Pick<ClusterView, 'settings'>,
   member: Pick<ViewNode, 'capabilities'>,
@@ -85,7 +85,9 @@ export function candidates(
   );
 }
 
-/** Eligible servers, in order of preference: operator-assigned members, then those with a direct wired connection, then voters. */
+/**
+ * Eligible servers, in order of preference: members that an operator has chosen, then those with a direct wired connection, then voters.
+ */
 export function serverCandidates(
   view: ClusterView,
   states?: readonly ViewNode['state'][],

@@ -1,4 +1,4 @@
-// Detects which SLURM roles this machine supports, and which SLURM version it has.
+// Detects which SLURM roles this machine supports, and which SLURM version is installed.
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { versionQueryTimeoutMs } from '../limits.ts';
@@ -6,8 +6,8 @@ import { hasSystemd } from '../systemd.ts';
 
 /**
  * `slurm-controller` and `slurm-worker`: the daemon and munge are installed. `slurm-accounting`: slurmdbd and MariaDB are installed.
- * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. Without this capability, a job can exceed its
- * request.
+ * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. Without this capability, a job can use more
+ * than it requested.
  */
 export async function slurmCapabilities(host: Host): Promise<string[]> {
   const has = async (program: string) => (await host.which(program)) !== undefined;

@@ -6,7 +6,7 @@ import { slurmQueryTimeoutMs } from './limits.ts';
 /**
  * Runs a program and resolves with its output. `what` describes the action in error messages.
  * @param ignored matches error messages that can be ignored
- * @throws ServiceError when the program fails with another error
+ * @throws ServiceError when the program fails with any other error
  */
 export async function outputOf(
   host: Host,
@@ -36,7 +36,7 @@ export interface SlurmNode {
   /** The node's state in lower case, followed by flags such as `drain`. */
   readonly words: readonly string[];
   readonly reason: string;
-  /** ID of the member that the node belongs to; empty if ClusterOS has not marked the node. */
+  /** The member ID from the node's SLURM comment; empty if ClusterOS has not set the comment. */
   readonly member: string;
   readonly features: readonly string[];
   readonly partitions: readonly string[];
@@ -60,7 +60,7 @@ export function isDrained({ words }: SlurmNode): boolean {
   return words.includes('drain') || words.includes('draining') || words.includes('drained');
 }
 
-/** Whether the node was drained by ClusterOS, not directly in SLURM. */
+/** Whether ClusterOS drained the node. False for a drain that was set directly in SLURM. */
 export function isOurDrain(node: SlurmNode): boolean {
   return isDrained(node) && node.reason.startsWith(drainMark);
 }

@@ -1,5 +1,5 @@
-// Finds the reason code and the fix for an error message from SLURM or munge. Most patterns are for SLURM 22.05 and munge 0.5.15. Unknown
-// errors are treated as temporary.
+// Maps error messages from SLURM and munge to a reason code and a suggested fix. Most patterns are for SLURM 22.05 and munge 0.5.15.
+// Unknown errors are treated as temporary.
 import { oneLine, ServiceError } from '../service-error.ts';
 import { leaseEndText } from './names.ts';
 

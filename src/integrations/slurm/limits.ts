@@ -1,24 +1,24 @@
 // Limits for the SLURM integration, with units and rationale.
 
-/** The supervisor tells slurmctld to save its queue and exit this long before the role lease expires. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
+/** How long before the role lease expires the supervisor tells slurmctld to save its queue and exit. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
 export const controllerSaveMs = 700;
 /** How long a new SLURM controller waits for the previous controller's agent to restart, if the previous controller's machine is still up. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
 export const agentRestartTimeoutMs = 15_000;
-/** Timeout for connecting to a local SLURM daemon, or to slurmd on a dead member. If a dead member's slurmd does not respond, its machine is assumed to be off. */
+/** Timeout for connecting to a local SLURM daemon, or to slurmd on the previous controller's machine. If that slurmd does not respond, the machine is assumed to be off. */
 export const slurmdAnswerTimeoutMs = 1000;
 /** How long to wait for slurmctld to respond after it starts (measured: 0.05 to 3 s). If slurmctld is still loading a large queue, the next pass checks again. */
 export const controllerAnswerTimeoutMs = 5000;
-/** Timeout for a query to slurmctld. SLURM's own commands would retry for much longer. */
+/** Timeout for a query to slurmctld. Without this timeout, SLURM's commands would keep retrying for much longer. */
 export const slurmQueryTimeoutMs = 5000;
-/** Timeout for validating a configuration with slurmd. slurmd reports conflicting settings within 30 ms. If the configuration is valid, slurmd may never exit. */
+/** Timeout for validating a configuration with slurmd. slurmd reports conflicting settings within 30 ms, but might never exit if the configuration is valid. */
 export const confCheckTimeoutMs = 2000;
-/** How long a daemon may take to stop before it is killed. */
+/** How long to wait for a daemon to stop before killing it. */
 export const stopDaemonTimeoutMs = 5000;
 /** Number of trailing log lines to search for the reason a daemon exited. Earlier lines may relate to older problems. */
 export const logTailLines = 5;
 /** Polling interval while waiting for a daemon or unit to start or stop. */
 export const stopPollMs = 50;
-/** How long slurmctld may take to list a node after its slurmd has started. This normally takes 20 ms. If the node is still missing after this time, it must have been deleted from slurmctld. */
+/** How long to wait for slurmctld to list a node after the node's slurmd has started. This normally takes 20 ms. If the node is still missing after this time, it must have been deleted from slurmctld. */
 export const registrationTimeoutMs = 5000;
 /** Polling interval while waiting for slurmd to register. */
 export const registrationPollMs = 250;
@@ -26,11 +26,11 @@ export const registrationPollMs = 250;
 export const memoryReserveShare = 0.05;
 /** Minimum memory that a worker reserves for the operating system and the agent, in MiB. */
 export const memoryReserveMib = 512;
-/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. A kernel update changes the value by less than this. */
+/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. The small change that a kernel update causes stays within this tolerance. */
 export const memoryToleranceShare = 1 / 16;
 /** Default memory per CPU for a job, in MiB. The default is lowered if any worker has less memory per CPU. */
 export const memoryPerCpuMibDefault = 1024;
-/** The default memory per CPU is rounded down to a multiple of this many MiB. This avoids small changes, each of which would restart slurmctld. */
+/** The default memory per CPU is rounded down to a multiple of this many MiB. Without rounding, every small change would restart slurmctld. */
 export const memoryPerCpuMibStep = 64;
 /** Maximum memory per CPU that an operator can set, in MiB (1 TiB). */
 export const memoryPerCpuMibMax = 1024 * 1024;
@@ -48,7 +48,7 @@ export const accountingMonthsMax = 120;
 export const databaseMakeTimeoutMs = 60_000;
 /** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but can take longer if MariaDB has to replay its log after a crash. */
 export const databaseAnswerTimeoutMs = 30_000;
-/** Timeout for dumping or loading all accounting records. The records may take up a gigabyte, and the disk may be slow. */
+/** Timeout for dumping or loading all accounting records. It allows for a gigabyte of records on a slow disk. */
 export const databaseCopyTimeoutMs = 600_000;
 /** How long to wait for slurmdbd to respond after it starts (measured: about 0.2 s). If slurmdbd is still converting tables after an upgrade, the next pass checks again. */
 export const accountingAnswerTimeoutMs = 5000;
@@ -56,33 +56,33 @@ export const accountingAnswerTimeoutMs = 5000;
 export const accountsBytesMax = 32 * 1024 * 1024;
 /** Minimum free disk space for an accounting dump, in bytes. The uncompressed dump is about ten times as large as the compressed one. A dump must not fill the disk, because slurmctld saves its queue there. */
 export const accountsRoomBytesMin = 1024 * 1024 * 1024;
-/** How long slurmdbd may take to stop during a planned move. */
+/** How long to wait for slurmdbd to stop during a planned move of the controller role. */
 export const accountsEndMs = 1000;
-/** Timeout for the final accounting dump during a planned move. The next controller starts three seconds after it is chosen, so the dump must finish before then. */
+/** Timeout for the final accounting dump during a planned move of the controller role. The next controller starts three seconds after it is chosen, so the dump must finish before then. */
 export const accountsLastWriteMs = 1500;
 /** Minimum interval between accounting dumps. If the controller's machine fails, changes since the last dump may be lost. */
 export const accountsWriteMs = 15_000;
-/** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so dumps run at most 5% of the time. */
+/** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so dumping takes up at most 5% of the time. */
 export const accountsWriteMsPerMib = 3000;
 /** Maximum number of GPUs in a machine. The largest servers have 16. */
 export const gpusPerMachineMax = 64;
-/** Timeout for a new controller to fetch a newer copy of the queue from another standby node. The copy may be several megabytes in size, and the connection may use a slow relay. */
+/** Timeout for a new controller to fetch a newer copy of the queue from another standby node. It allows for a copy of several megabytes over a slow relay. */
 export const takeOverTimeoutMs = 20_000;
-/** Maximum number of nodes that can be the SLURM controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */
+/** Maximum number of controller candidates, including the current controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */
 export const controllersMax = 3;
-/** How many months a slurmd release may lag behind the slurmctld release. SLURM accepts the two previous releases, or the previous three starting with 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
+/** Maximum number of months by which the slurmd release can lag behind the slurmctld release. slurmctld accepts the two previous releases, or three as of 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
 /** Delay after slurmctld starts before nodes with running jobs re-register. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = 30_000;
-/** How long job scheduling is paused after a crash or failover. slurmctld asks the nodes to register within three seconds of starting. A job must not start in the same second that its node registers. */
+/** How long job scheduling is paused after a crash or failover. slurmctld asks the nodes to register within three seconds of starting, and a job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
-/** How long the controller waits for the workers to switch to a new munge key before it starts slurmctld again. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */
+/** How long the controller waits for the workers to switch to a new munge key before restarting slurmctld. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */
 export const workerKeyTimeoutMs = 10_000;
 /** Interval at which the controller checks whether the workers have switched to the new munge key. */
 export const workerKeyPollMs = 250;
 /** Interval between diagnostic checks while the controller is rejecting a node's credentials. */
 export const mungeCheckMs = 10_000;
-/** Minimum free disk space for slurmctld, in bytes. slurmctld writes each new state file alongside the old one. If free space drops below this limit, another node takes over as controller. */
+/** Minimum free disk space for slurmctld, in bytes. slurmctld needs this space because it writes each new state file alongside the old one. If free space drops below this limit, another node takes over as controller. */
 export const stateRoomBytesMin = 8 * 1024 * 1024;
 /** Interval at which a machine compares its user accounts with the owners of queued jobs. Accounts rarely change, and each comparison makes slurmctld scan the entire queue. */
 export const userCheckMs = 60_000;
@@ -94,7 +94,7 @@ export const usersShownMax = 3;
 export const stepsEndTimeoutMs = 20_000;
 /** Polling interval while waiting for the job steps on a removed node to end. */
 export const stepsEndPollMs = 200;
-/** Maximum number of jobs per node handled in one pass. The next pass handles the rest. */
+/** Maximum number of jobs on a node that one pass handles. The next pass handles the rest. */
 export const nodeJobsMax = 256;
 /** Maximum number of jobs to list in a report. */
 export const jobsShownMax = 8;
@@ -102,11 +102,11 @@ export const jobsShownMax = 8;
 export const slurmNodesMax = 1024;
 /** Largest job ID in SLURM (MaxJobId in slurm.conf(5), 0x03ff0000). */
 export const jobIdMax = 67_043_328;
-/** Number of job IDs to skip after the largest known ID when slurmctld starts. The gap prevents ID reuse, because srun jobs and array tasks use IDs without creating a job folder. slurmctld may assign 2000 IDs a second, and saves its state every 5 s. */
+/** Number of job IDs to skip after the largest known ID when slurmctld starts. The gap prevents ID reuse, because srun jobs and array tasks use IDs without creating a job folder. slurmctld can assign up to 2000 IDs per second, but saves its state only every 5 s. */
 export const jobIdGap = 10_000;
-/** Maximum number of recorded job submissions. slurmctld saves its state every 5 s, so this is enough for 200 submissions a second. Each record is a small file in the state folder. */
+/** Maximum number of recorded job submissions. slurmctld saves its state every 5 s, so this is enough for 200 submissions per second. Each record is a small file in the state folder. */
 export const requestsMax = 1024;
-/** Timeout for sbatch when it resubmits a lost job. sbatch may retry for several seconds. If the script contains "#SBATCH --wait", sbatch blocks until the job ends, and a held job never ends. */
+/** Timeout for sbatch when it resubmits a lost job. It allows for several seconds of retries. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
 export const offerTimeoutMs = 10_000;
 /** Maximum length of a job name or user name in job listings, in characters. This is enough to identify the job. */
 export const jobNameLengthMax = 64;

@@ -4,7 +4,7 @@ import type { SecretKey } from '../integration.ts';
 export const service = 'slurm';
 /** munged accepts keys of 32 to 1024 bytes (munged(8)). There is no downside to a long key. */
 export const mungeKey: SecretKey = { name: 'slurm/munge.key', bytes: 1024 };
-/** The join steps for each role, in order. */
+/** The steps that a node completes to take on each role, in order. */
 const parts: Readonly<Record<string, readonly string[]>> = {
   controller: ['munge', 'slurmctld', 'answering'],
   worker: ['munge', 'slurmd', 'registered'],
@@ -23,7 +23,7 @@ export const files = {
   controllerConf: '/etc/slurm/clusteros-slurmctld.conf',
   /** An operator's own slurm.conf lines for this machine. ClusterOS creates the file and never changes it again. */
   operatorConf: '/etc/slurm/local.conf',
-  /** A configuration that ClusterOS is checking. The file exists only during the check. */
+  /** Temporary file that holds a configuration while ClusterOS validates it. */
   checkedConf: '/etc/slurm/clusteros-checked.conf',
   /** Lists this machine's GPUs. */
   gresConf: '/etc/slurm/gres.conf',
@@ -60,7 +60,7 @@ export const folders = {
   conf: '/etc/slurm',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
   requests: '/var/lib/slurm/slurmctld/requests',
-  /** Jobs that slurmctld had acknowledged but not saved. They are in the state folder, so standby nodes copy them too. */
+  /** Jobs that slurmctld acknowledged but did not save. They are in the state folder, so standby nodes copy them too. */
   unrecorded: '/var/lib/slurm/slurmctld/unrecorded',
   /** Script and environment of the job being resubmitted. The folder is in memory, and only the job's user can read the files. */
   offer: '/run/clusteros-offer',

@@ -83,8 +83,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       const assignment = controllerAssignment(view);
       if (assignment?.node !== view.self.id) return;
       if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld may keep running while the agent restarts. The supervisor stops slurmctld when the
-        // process named in the lease exits, so use PID 1, which always exists.
+        // No other node can have the role, so slurmctld can keep running while the agent restarts. Put PID 1 in the lease, because the
+        // supervisor stops slurmctld when the process named there exits, and PID 1 never does.
         await lease.renew(host, () => view.roleLease.leftMs(), 1);
         return;
       }
@@ -112,7 +112,10 @@ export function slurmIntegration(options: SlurmOptions): Integration {
 /** Returns the next step that a role still needs on this machine; undefined if it needs none. */
 type MissingStep = (host: Host, view: ClusterView, assignment: Assignment) => Promise<Step | undefined>;
 
-/** Returns a factory for a role's pass function. Each pass function remembers its last report, to detect persistent problems. */
+/**
+ * Returns a factory that creates the reconcile pass for a role. Each pass remembers the previous report, so that it can detect persistent
+ * problems.
+ */
 function passesWith({ fencingFile, retry }: SlurmOptions) {
   const fence = fenceIn(fencingFile);
   return (role: string, missingStep: MissingStep) => {
@@ -202,9 +205,10 @@ function accountingGroup(parts: Parts): RoleGroup {
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);
       const holds = controller?.node === view.self.id;
-      // Leave accounting unchanged if this agent cannot read the settings, because they may enable it.
+      // Leave accounting unchanged if this agent cannot read the settings, because accounting might be enabled in them.
       if (holds && unreadableSettings(view) !== '') return [];
-      // `endServing` stops slurmctld, slurmdbd and the database in the right order, and saves the accounting data in between.
+      // Leave the shutdown to `endServing`, which stops the daemons in the right order and dumps the accounting data before it stops the
+      // database.
       if ((!holds && (await pidOf(host, slurmctld)) !== undefined) || parts.isEnding) return [];
       if (!holds || !settingsIn(view).accounting.enabled) {
         const mark = holds ? assignmentMark(view.clusterId, controller.token) : undefined;
@@ -248,7 +252,7 @@ async function writeSlurmConf(
   }
 }
 
-/** Reports which packages to install on a member without SLURM, if other members have SLURM. This is not an error. */
+/** If the cluster runs SLURM but this member cannot, reports which packages to install. The report is not an error. */
 async function absence(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
   const own = ownNode(view);
   if (!own || !controllerAssignment(view) || own.capabilities.includes('slurm-worker')) return [];
@@ -263,14 +267,14 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
   return [{ service, role: 'worker', token: 0, state: 'absent', step: '', reason: '', detail }];
 }
 
-/** Adds the settings version that slurmctld is using, or the reason why it rejected the latest settings. */
+/** Adds to the report either the settings version that slurmctld is using, or the reason why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
   const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl service configure slurm"`;
   return { ...report, detail };
 }
 
-/** Adds the munge key's ID to a ready role's report. The role uses the key that was current when the pass began. */
+/** Adds the munge key's ID to a ready role's report. This is the key that was current when the pass began. */
 function withKey({ secretId }: ClusterView, report: ServiceReport): ServiceReport {
   return { ...report, keyId: secretId(mungeKey.name) };
 }

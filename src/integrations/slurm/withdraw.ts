@@ -12,8 +12,8 @@ import { slurmQueryTimeoutMs, stepsEndPollMs, stepsEndTimeoutMs } from './limits
 import { files, folders } from './names.ts';
 
 /**
- * Stops SLURM and deletes its files, if ClusterOS configured it. Resolves with a message about job steps that are still running; empty if
- * there are none.
+ * Stops SLURM and deletes its files, if ClusterOS configured SLURM. Resolves with a message that lists the job steps still running, or an
+ * empty string if there are none.
  */
 export async function withdrawSlurm(host: Host): Promise<string> {
   const isGenerated = async (path: string) => isOurs(await textOrEmpty(host, path));
@@ -45,7 +45,7 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   const command = pid === undefined ? '' : await textOrEmpty(host, `/proc/${pid}/cmdline`);
   const name = /\0-N\0([^\0]+)/.exec(command)?.[1];
   if (name === undefined) return [];
-  // Each step has a socket named NODE_JOB.STEP. After a crash, the folder may contain sockets from before the node was renamed.
+  // Each step has a socket named NODE_JOB.STEP. After a crash, the folder can still contain sockets with an earlier node name.
   const isStep = (file: string) => file.startsWith(`${name}_`) && /_\d+\.\S+$/.test(file);
   const steps = async () => (await host.listFolder(folders.spool)).filter(isStep);
   if ((await steps()).length === 0) return [];

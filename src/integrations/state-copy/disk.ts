@@ -1,4 +1,4 @@
-// File access for the state copies. Tests use a disk that fails after a given number of changes.
+// File access for the state copies. Tests substitute an implementation that fails after a given number of write operations.
 import { execFile } from 'node:child_process';
 import { constants, statSync } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
@@ -14,7 +14,7 @@ export interface ListedFile {
   /** Permission bits. */
   readonly mode: number;
   readonly bytes: number;
-  /** Inode, modification time and size. A file keeps its version when it is renamed. */
+  /** Combines the inode number, modification time and size. A file keeps its version when it is renamed. */
   readonly version: string;
 }
 
@@ -49,10 +49,10 @@ export const realDisk = {
   /** Reads a file; undefined if it no longer exists. */
   async read(path: string) {
     try {
-      // A link or a pipe may have replaced the file since it was listed.
+      // Do not follow links or block, because a symlink or a pipe may have replaced the file since it was listed.
       await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const { ino, mtimeNs, size } = await file.stat({ bigint: true });
-      // find(1) prints the time with ten decimal places.
+      // Match the format of `files`: find(1) prints the time with ten decimal places.
       const version = `${ino} ${mtimeNs / 10n ** 9n}.${String(mtimeNs).slice(-9)}0 ${size}`;
       return { content: await file.readFile(), version, changedMs: Number(mtimeNs / 10n ** 6n) };
     } catch (error) {

@@ -12,10 +12,10 @@ export interface StateFile {
   readonly sha256: string;
 }
 
-/** Identifies a state of the folder by the holder's fencing token and a generation number. */
+/** Identifies one version of the state folder by the role holder's fencing token and a generation number. */
 export interface CopyName {
   readonly token: number;
-  /** Increases with each new state for a given token, even across restarts of the holder's agent. Numbers may be skipped. */
+  /** Increases with each new version under the same token, even across restarts of the holder's agent. The numbers are not consecutive. */
   readonly generation: number;
 }
 
@@ -26,7 +26,7 @@ export interface Manifest extends CopyName {
   readonly files: ReadonlyMap<string, StateFile>;
 }
 
-/** Any state from a later role assignment is newer than all states from earlier assignments. */
+/** True if `a` is newer than `b`. A copy from a later role assignment is always newer, regardless of its generation. */
 export function isNewer(a: CopyName, b: CopyName | undefined): boolean {
   return b === undefined || a.token > b.token || (a.token === b.token && a.generation > b.generation);
 }

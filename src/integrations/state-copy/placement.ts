@@ -1,5 +1,5 @@
-// Replaces a folder with a copy. First writes the whole copy under a temporary name, then renames the old folder, and finally renames the
-// copy to the folder's original name. After a crash between the two renames, `recoverPlacement` completes the replacement.
+// Replaces a folder with a copy. First writes the whole copy under a temporary name, then renames the old folder, and finally moves the
+// copy into its place. After a crash between these last two steps, `recoverPlacement` completes the replacement.
 import { basename, dirname, join } from 'node:path';
 import { formerFoldersKept, stateFilesAtOnce } from '../limits.ts';
 import type { Disk } from './disk.ts';
@@ -37,7 +37,7 @@ export async function place(disk: Disk, { manifest, content, target, owner }: Pl
   await disk.sync([folder]);
   if (disk.exists(target)) {
     await disk.rename(target, `${target}.before-${Date.now()}`);
-    // Sync before the next rename: otherwise, a power cut could lose the first rename but keep the second.
+    // Sync before the next rename. Otherwise, a power cut could undo this rename but preserve the next one.
     await disk.sync([folder]);
   }
   await disk.rename(readyName(target), target);

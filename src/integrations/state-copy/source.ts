@@ -1,5 +1,5 @@
-// Runs on the node whose state is copied. Stores each new state of the folder as a generation that the standby nodes can copy. Never writes
-// to the folder.
+// Watches the state folder on the node that holds the role. Stores each new version of the folder as a generation that the standby nodes
+// can copy. Never writes to the folder.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -78,7 +78,7 @@ export class StateSource {
       const startedMs = performance.now();
       const former = changes;
       changes = await disk.changesIn(folder).catch(() => '');
-      // Read the folder once more after a change, because new files may have been incomplete or not yet created in a new subfolder.
+      // Read the folder once more after a change, because the first read can find a file half-written or a new subfolder still empty.
       if (changes !== former || isRecent || idleMs >= stateScanMs) {
         isRecent = (await this.#publish()) || changes !== former;
         idleMs = 0;
@@ -89,12 +89,12 @@ export class StateSource {
     }
   }
 
-  /** Publishes the folder, and returns whether it has changed. Never rejects: the next read tries again. */
+  /** Publishes the folder, and returns whether it has changed. Never rejects: after a failure, the next call tries again. */
   async #publish(): Promise<boolean> {
     const { store, folder, token, onManifest, onProblem } = this.#options;
     try {
       const files = await this.#read();
-      // An empty folder is not a valid state: slurmctld has not started yet, or someone has deleted the files. Keep the existing copies.
+      // An empty folder means that slurmctld has not started yet or that someone has deleted the files, so keep the existing copies.
       if (files.size === 0) throw new Error(`${folder} is empty`);
       const former = store.manifest;
       const hasChanged = former?.token !== token || !isSame(former.files, files);
@@ -115,7 +115,7 @@ export class StateSource {
     }
   }
 
-  /** Reads the folder. SLURM replaces files in its top level, so a missing file may reappear within milliseconds. */
+  /** Reads the folder. Rechecks missing top-level files, because they disappear for a few milliseconds while SLURM replaces them. */
   async #read(): Promise<Files> {
     const { formerSuffix } = this.#options.rules;
     let files = await this.#look();
@@ -161,7 +161,7 @@ export class StateSource {
       await store.put(sha256, read.content);
       const file = { path, mode, bytes: read.content.length, sha256 };
       files.set(path, file);
-      // A second write in the same clock tick would not update the timestamp, so reread the file next time.
+      // Do not cache a file that has just changed, because a second write in the same clock tick would not update its timestamp.
       if (startedMs - read.changedMs > changeTimeGrainMs) known.set(read.version, file);
     });
     this.#known = known;

@@ -8,7 +8,7 @@ import { checkManifest, isNewer, type Manifest, type StateFile } from './manifes
 import { place } from './placement.ts';
 import { sha256Of } from './time-slices.ts';
 
-/** The only key that is not the hash of its value. */
+/** Key of the manifest. Every other key is the hash of its value. */
 const manifestKey = 'manifest';
 const hashLength = 64;
 /** Errors that do not mean the copy is damaged: the disk is full, another process is using the copy, or the system is out of resources. */
@@ -25,12 +25,12 @@ export class CopyStore {
   readonly #mutex = new SerialQueue();
   #manifest: Manifest | undefined;
   #damage: string | undefined;
-  /** Hashes of the stored contents, including the pending ones. */
+  /** Hashes of the stored file contents, including those still in `#pending`. */
   #stored = new Set<string>();
   /** Writes to apply in one batch, so that one sync covers many files. */
   #pending: Change[] = [];
   #pendingBytes = 0;
-  /** After an error, LevelDB can lose later writes until the database is opened again. */
+  /** True if the database must be reopened before the next change. After a failed write, LevelDB can lose further writes until then. */
   #isBroken = true;
   #isClosed = false;
 
@@ -109,7 +109,7 @@ export class CopyStore {
     if (!this.has(sha256)) return undefined;
     const content = await this.#db.get(sha256).catch(() => undefined);
     if (content && (await sha256Of(content)) === sha256) return content;
-    // Check the whole copy. A damaged copy is treated as missing and fetched again.
+    // The content is unreadable or corrupt, so reopen the store to check the whole copy. A damaged copy is deleted and fetched again.
     this.#change(async () => {
       await this.#write([]);
       await this.#reopen();
@@ -161,7 +161,10 @@ export class CopyStore {
     this.#isBroken = false;
   }
 
-  /** LevelDB needs space to open. If the disk is full, leave the database open, so that other nodes can still read the copy. */
+  /**
+   * Reopening LevelDB needs free space. If the disk is full, this throws and leaves the database open, so that other nodes can still read
+   * the copy.
+   */
   async #reopen(): Promise<void> {
     if (this.#db.status === 'open' && (await this.#disk.roomIn(this.#folder)) < storeRoomBytesMin)
       throw new Error(`the disk containing ${this.#folder} is full`);

@@ -1,7 +1,7 @@
 // Uses Tailscale's API to create an auth key for one machine: exchanges an OAuth client's credentials for an access token (RFC 6749,
 // 4.4), and uses the token to create the key. Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another
 // server.
-// Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error texts from Tailscale's issue tracker.
+// Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error messages from Tailscale's issue tracker.
 import { z } from 'zod';
 import { apiMessageLengthMax, apiTimeoutMs, authKeyLifeS, keyDescriptionLengthMax } from './limits.ts';
 
@@ -34,7 +34,7 @@ export interface AuthKeyRequest {
   readonly client: OAuthClient;
   /** At least one tag: a node that signs in with an OAuth client has no user, so it must have tags. */
   readonly tags: readonly string[];
-  /** Shown in the admin console. May contain letters, digits, dashes and spaces. */
+  /** Shown in the admin console. Can contain letters, digits, dashes and spaces. */
   readonly description: string;
   /** Lifetime in seconds; default {@link authKeyLifeS}. */
   readonly lifeS?: number;

@@ -1,4 +1,4 @@
-// Parses an OAuth client secret. As in Tailscale's own programs, options may follow the secret:
+// Parses an OAuth client secret. As in Tailscale's own programs, options can be appended to the secret:
 // "tskey-client-…?ephemeral=false&preauthorized=true" (tailscale.com/kb/1215). The options apply when a key is created, and are not part of
 // the secret.
 import { isPrivateWay } from './auth-key.ts';

@@ -1,6 +1,6 @@
-// Records the machine on which a tailnet node signed in. tailscaled keeps its identity in a file. If a disk is copied, both machines become
-// the same Tailscale node, and the node's address switches between them. Only the hardware distinguishes the two machines. The record
-// contains no key.
+// Records the machine on which a tailnet node signed in. tailscaled keeps its identity in a file, so copying a disk makes two machines the
+// same Tailscale node, and they compete for its address. The record identifies the hardware, which is the only way to tell the two apart.
+// It contains no key.
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Host } from '../host.ts';
@@ -8,7 +8,7 @@ import type { Host } from '../host.ts';
 export const enrolmentFile = '/var/lib/clusteros/tailnet.json';
 
 const shape = z.object({ machine: z.string(), stableId: z.string() });
-/** Written when this machine signs in. */
+/** The record that is written when this machine signs in. */
 export type Enrolment = z.infer<typeof shape>;
 
 /** Files that expose the serial number from the firmware or device tree. The first usable number identifies the machine. */
@@ -76,7 +76,7 @@ export function enrolmentVerdict(
   stableId: string | undefined,
 ): EnrolmentVerdict {
   if (!enrolment || machine === undefined) return 'unknown';
-  // A cloned machine that has signed in again has its own tailscaled state.
+  // A machine with a different stable ID is no longer a clone: it has signed in again, so it has its own tailscaled state.
   if (enrolment.machine !== machine)
     return stableId === undefined || stableId === enrolment.stableId ? 'cloned' : 'unknown';
   return stableId === undefined || stableId === enrolment.stableId ? 'same' : 'renewed';

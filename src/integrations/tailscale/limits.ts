@@ -1,14 +1,14 @@
 // Limits for tailscaled and Tailscale's API, with their units and reasons.
 
-/** Timeout for requests to tailscaled. Responses are served from memory, so a longer delay means that tailscaled is hung. */
+/** Timeout for requests to tailscaled. tailscaled answers from memory, so a longer delay means that it is hung. */
 export const localApiTimeoutMs = 5000;
 /** Maximum number of characters of an invalid response to quote in an error message. */
 export const shownAnswerLength = 120;
-/** How many days before the node key expires to show a notice. */
+/** A notice is shown this many days before the node key expires. */
 export const keyExpiryNoticeDays = 30;
-/** How many days before the node key expires to escalate the notice to a warning. A week gives the operator time to react. */
+/** The notice becomes a warning this many days before the node key expires. A week gives the operator time to react. */
 export const keyExpiryWarningDays = 7;
-/** How many days before the node key expires to escalate the warning to an error. Without a valid key, the node is unreachable over the tailnet. */
+/** The warning becomes an error this many days before the node key expires. An expired key cuts the node off from the tailnet. */
 export const keyExpiryErrorDays = 1;
 /** Maximum number of peers listed in a single warning. */
 export const peersNamedMax = 5;

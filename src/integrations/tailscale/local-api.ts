@@ -8,7 +8,7 @@ import { localApiTimeoutMs, shownAnswerLength } from './limits.ts';
 import { type Prefs, prefsShape, type Status, statusShape, whoIsShape } from './schemas.ts';
 import type { Stage } from './stage.ts';
 
-/** Socket path in Debian's and Tailscale's packages. */
+/** Socket path that both Debian's and Tailscale's packages use. */
 export const defaultSocket = '/run/tailscale/tailscaled.sock';
 
 /** tailscaled did not respond, or its response was invalid. */
@@ -78,7 +78,7 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
     const headers = { Host: 'local-tailscaled.sock' };
     const asked = request({ socketPath, path: `/localapi/v0/${path}`, headers, agent: false, signal });
     const answered = once(asked, 'response') as Promise<[IncomingMessage]>;
-    // Errors that occur after the response has started are reported when the body is read.
+    // Ignore later error events. If an error occurs after the response has started, reading the body throws it.
     asked.on('error', () => {});
     asked.end();
     const [response] = await answered;

@@ -16,7 +16,7 @@ const flag = z
   .transform(value => value ?? false);
 
 const peer = z.object({
-  /** Stable ID, which stays the same if the key, name or address changes. This is the only reliable way to identify a device. */
+  /** Stable ID, which stays the same even if the key, name or address changes. This is the only reliable way to identify a device. */
   ID: z.string(),
   HostName: text,
   /** Ends in a dot; empty if MagicDNS is disabled. */
@@ -34,11 +34,11 @@ const peer = z.object({
   PeerRelay: text,
   /** Whether packets were sent to the device in the last few minutes. */
   Active: flag,
-  /** Whether the device's key has expired. Such a device cannot be reached. */
+  /** Whether the device's key has expired, which makes the device unreachable. */
   Expired: flag,
   /** RFC 3339 timestamp; empty if the key does not expire. */
   KeyExpiry: text,
-  /** Whether the device belongs to another tailnet and is listed only because this node is shared with its user. */
+  /** Whether the device belongs to another tailnet and is listed only because this node is shared with the device's owner. */
   ShareeNode: flag,
 });
 export type Device = z.infer<typeof peer>;
@@ -69,7 +69,8 @@ export const statusShape = z.object({
 export type Status = z.infer<typeof statusShape>;
 
 /**
- * Returns the devices that can be members, sorted by stable ID. Other devices, such as phones and laptops, are excluded.
+ * Returns the devices that are eligible to be cluster members, sorted by stable ID. Other devices, such as phones and laptops, are
+ * excluded.
  * @param tag the tag that identifies the cluster's devices, such as `tag:cluster`
  */
 export function membersIn({ Peer }: Status, tag: string): readonly Device[] {

@@ -1,4 +1,4 @@
-// Determines this machine's progress in joining the tailnet, and what to do next. Pure.
+// Determines which stage of joining the tailnet this machine has reached, and what to do next. Has no side effects.
 import type { Status } from './schemas.ts';
 
 export interface Stage {
@@ -71,8 +71,8 @@ export function stageOf(
   const [first] = Self?.TailscaleIPs ?? [];
   if (!Self || first === undefined)
     return stage('no-address', 'tailscaled is running but has no address yet', 'check "tailscale status"');
-  // Members connect to each other over IPv4 if they have IPv4 addresses, so the IPv4 address must be usable. IPv6 may be disabled on this
-  // machine.
+  // Require only the first address, which is IPv4 if the node has one. Members prefer IPv4 when they connect to each other, and IPv6 might
+  // be disabled on this machine.
   if (!bound.has(first))
     return stage(
       'no-address',

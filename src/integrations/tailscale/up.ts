@@ -1,5 +1,6 @@
-// Builds the arguments for `tailscale up`, and interprets its errors. Pure. Never uses `--reset`, so that an operator's settings are kept.
-// The error texts are from cmd/tailscale/cli/up.go and health/warnings.go of tailscale.com v1.102.3, from Tailscale issues about its
+// Builds the arguments for `tailscale up`, and interprets its errors. Has no side effects. Never uses `--reset`, which would discard an
+// operator's settings.
+// The error messages come from cmd/tailscale/cli/up.go and health/warnings.go of tailscale.com v1.102.3, from Tailscale issues about its
 // control server, and from headscale v0.29.2.
 
 export interface UpRequest {
@@ -23,12 +24,12 @@ export function upArguments(request: UpRequest): string[] {
   return [
     'up',
     `--auth-key=file:${keyFile}`,
-    // Pods inherit the host's resolv.conf. If it pointed to MagicDNS, they could not resolve some names (tailscale#1003, #6651).
+    // Pods inherit the host's resolv.conf, and would fail to resolve some names if it pointed to MagicDNS (tailscale#1003, #6651).
     '--accept-dns=false',
     ...(tags === undefined ? [] : [`--advertise-tags=${tags.join(',')}`]),
     ...(hostname === '' ? [] : [`--hostname=${hostname}`]),
     ...(loginServer === '' ? [] : [`--login-server=${loginServer}`]),
-    // Signing in again briefly interrupts Tailscale SSH. tailscale asks for confirmation unless this risk is accepted here.
+    // Signing in again briefly interrupts Tailscale SSH, so tailscale would ask for confirmation without --accept-risk.
     ...(isRenewal ? ['--force-reauth', '--accept-risk=lose-ssh'] : []),
     `--timeout=${timeoutS}s`,
   ];

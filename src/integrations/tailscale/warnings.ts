@@ -1,4 +1,4 @@
-// Lists current and upcoming tailnet problems on this node, each with its fix. Pure.
+// Lists current and upcoming tailnet problems on this node, each with its fix. Has no side effects.
 import type { EnrolmentVerdict } from './enrolment.ts';
 import { keyExpiryErrorDays, keyExpiryNoticeDays, keyExpiryWarningDays, peersNamedMax } from './limits.ts';
 import { type Device, membersIn, nameOf, type Status } from './schemas.ts';
@@ -57,7 +57,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       text: `${nameOf(self)} ${self.Tags.length === 0 ? 'belongs to a user and has no tag' : `has ${self.Tags.join(', ')}`}: without ${tag}, the other members cannot find it`,
       fix: `set TAILSCALE_TAGS=${tag} in /etc/clusteros/tailscale.env, use a key or OAuth client that is allowed to assign this tag, and run "tailscale-auth --renew"`,
     });
-  // `Relay` is the device's home region, even if no traffic is relayed.
+  // Checking `Relay` is not enough, because it names the device's home DERP region even if no traffic is relayed.
   const relayed = membersIn(status, tag).filter(
     each => each.Active && each.Relay !== '' && each.CurAddr === '' && each.PeerRelay === '',
   );

@@ -1,5 +1,5 @@
-// Creates, updates and deletes ClusterOS accounts on this machine. Never touches other accounts, which may be managed by an administrator
-// or a directory service such as LDAP.
+// Creates, updates and deletes ClusterOS accounts on this machine. Never touches other accounts, because they might be managed by an
+// administrator or a directory service such as LDAP.
 import { textOf, textOrEmpty } from '../file-text.ts';
 import { entriesOf } from '../getent.ts';
 import type { Host } from '../host.ts';
@@ -42,7 +42,7 @@ export async function withTheirId(host: Host, users: readonly User[]): Promise<r
 
 /**
  * Makes the accounts match the settings. Continues after an error, so that one account cannot block the others.
- * @param listFile lists the accounts that ClusterOS created; its folder must exist
+ * @param listFile file that lists the accounts that ClusterOS created; its folder must exist
  * @returns one message for each problem
  */
 export async function matchAccounts(
@@ -82,7 +82,7 @@ export async function matchAccounts(
         await run(host, 'groupadd', ['--gid', String(gid), name]);
         created.groups[name] = gid;
       });
-    // Groups created by Debian packages, such as docker, have different IDs on each machine.
+    // Accept any GID below 1000, because groups that Debian packages create, such as docker, have different IDs on each machine.
     else if (its !== gid && its >= 1000)
       problems.push(
         `group ${name} already exists with GID ${its} instead of ${gid}: delete the group on this member`,
@@ -94,7 +94,8 @@ export async function matchAccounts(
     const its = userIds.get(name);
     if (its === undefined)
       await attempt(`create user ${name}`, async () => {
-        // Record the account before creating it. If the agent crashes in between, the next pass creates the account.
+        // Record the account before creating it, so that a crash cannot leave an unrecorded account. If the agent crashes in between, the
+        // next pass creates the account.
         created.users[name] = uid;
         await save();
         try {

@@ -5,8 +5,8 @@ import { accountTimeoutMs } from './limits.ts';
 import type { User } from './settings.ts';
 
 /**
- * Only the user may read a new home folder. The user's own group may enter it, because SLURM reads containers in shared home folders with
- * this group's permissions.
+ * Only the owner can list a new home folder. The owner's group can traverse it, because SLURM uses that group's permissions to read
+ * containers in shared home folders.
  */
 const umask = '0067';
 

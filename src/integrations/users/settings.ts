@@ -70,8 +70,8 @@ export type UserSettings = Omit<z.infer<typeof shape>, 'users'> & { readonly use
 export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1 };
 
 /**
- * The complete settings in `value`, or the reason why they are invalid. Users and groups without an ID keep their ID from `before`, or get
- * the next free one.
+ * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. Users and groups without an ID
+ * keep their ID from `before`, or get the next free one.
  * @param isSystemGroup whether a group, such as `video`, is expected to exist on every machine and therefore needs no ID
  */
 export function settingsFrom(
@@ -108,7 +108,7 @@ export function settingsFrom(
     return { refused: `the name "${sharedName}" is used by more than one user or group` };
   const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
   if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
-  // The added groups and IDs must be valid too. Otherwise, no member could read the settings.
+  // Validate again, because no member could read the settings if the groups or IDs added above were invalid.
   const complete = shape.safeParse({ users, groups, lastId });
   return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);
 }

@@ -11,8 +11,7 @@ const configFolder = '/etc/ssh/sshd_config.d';
 const configFile = `${configFolder}/50-clusteros-users.conf`;
 
 /**
- * Installs these users' keys and deletes all others. Does nothing without sshd. Resolves with one message for each
- * problem.
+ * Installs these users' keys and deletes all others. Does nothing if sshd is not installed. Resolves with one message for each problem.
  */
 export async function matchSshKeys(host: Host, users: readonly User[]): Promise<readonly string[]> {
   const installed = await host.listFolder(folder);

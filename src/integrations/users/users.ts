@@ -14,7 +14,7 @@ import { matchSshKeys, removeSshKeys } from './ssh-keys.ts';
 const service = 'users';
 
 export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Integration {
-  // Lists the accounts that ClusterOS created on this machine. The list is not in the data folder, because an installation from a USB
+  // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = `${configDir}/accounts.json`;
   return {
@@ -39,7 +39,7 @@ const settings: SettingsChecker = {
   async judge(host, view, wanted) {
     const decided = view.settings[service];
     const before = decided ? settingsOf(decided) : noUsers;
-    // Without the current settings, all users would be deleted, and their IDs reused.
+    // Refuse the change if the current settings are unreadable, because it would delete all users and reuse their IDs.
     if (!before) return { refused: newerSettings };
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
@@ -76,7 +76,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
     const users = await withTheirId(host, wanted.users);
     const problems = [...accountProblems, ...(await matchSshKeys(host, users))];
     const storage = homeSettingsIn(view)?.storage ?? 'none';
-    // Wait for the mount, because it would hide a home folder that was created earlier.
+    // Create home folders only after /home is mounted, because the mount would hide folders on the local disk.
     const isWaiting = storage !== 'none' && !(await isMounted(host));
     if (!isWaiting) problems.push(...(await createHomes(host, users, storage)));
     if (problems.length > 0) return [failing('accounts-differ', problems.join('; '))];

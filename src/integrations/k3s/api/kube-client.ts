@@ -100,7 +100,7 @@ type Access = RequestOptions & { readonly server: string };
 
 export type Kube = ReturnType<typeof kubeClient>;
 
-/** @param root folder that contains the k3s files */
+/** @param root prefix for the paths of all k3s files */
 export const kubeClient = (root = '') => ({ ...kubernetesCalls(root), ...datastoreCalls(root) });
 
 /** Requests to the Kubernetes API. */
@@ -172,8 +172,8 @@ function kubernetesCalls(root: string) {
 function datastoreCalls(root: string) {
   return {
     /**
-     * Re-encrypts the bootstrap data for joining servers with a new server token. Each server must then restart with the new token.
-     * Succeeds even if the token has already been replaced and this server is still using the old one.
+     * Re-encrypts the bootstrap data for joining servers with a new server token. Each server must then restart with the new token. Can
+     * safely be repeated while this server is still running with the old token.
      */
     async replaceServerToken(former: string, next: string): Promise<void> {
       // Send the same request as "k3s token rotate" (k3s, pkg/cli/token). Running the command itself would expose both tokens in its
@@ -206,7 +206,7 @@ const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const pathOf = ({ namespace, name }: KubePod) => `/api/v1/namespaces/${namespace}/pods/${name}`;
 const listOf = <Item>(item: z.ZodType<Item>) => z.object({ items: z.array(item) });
 
-/** The Kubernetes API, with the k3s administrator credentials. */
+/** Returns the URL of the Kubernetes API and the k3s administrator credentials. */
 async function administratorIn(root: string): Promise<Access> {
   const { clusters, users } = parse(await readFile(`${root}${files.kubeconfig}`, 'utf8'));
   const [{ cluster }, { user }] = [clusters[0], users[0]];
@@ -219,7 +219,10 @@ async function administratorIn(root: string): Promise<Access> {
   } as Access;
 }
 
-/** etcd's JSON gateway (k3s, pkg/etcd, listenClientHTTPURLs). It reads and writes 64-bit numbers as strings. */
+/**
+ * Returns the URL and credentials for etcd's JSON gateway (k3s, pkg/etcd, listenClientHTTPURLs). The gateway encodes 64-bit numbers as
+ * strings.
+ */
 async function etcdIn(root: string): Promise<Access> {
   const read = (name: string) => readFile(`${root}${folders.data}/server/tls/etcd/${name}`);
   const [ca, cert, key] = await Promise.all(['server-ca.crt', 'client.crt', 'client.key'].map(read));

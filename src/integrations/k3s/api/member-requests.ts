@@ -58,7 +58,7 @@ function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined
 /**
  * True when a leader has confirmed that the role assignment with this token still exists. After a restart, a node knows only the cluster
  * state from before it stopped. If two servers acted on that old state, they could form a quorum for a datastore that has since been
- * replaced. The leader does not contact observers, so they ask a voter or learner.
+ * replaced. The leader does not contact observers, so an observer asks a voter or learner instead.
  */
 export async function isRoleConfirmed(
   view: ClusterView,
@@ -76,7 +76,7 @@ export async function isRoleConfirmed(
 }
 
 /**
- * Tells another member whether it still has the role assignment with this token.
+ * True if the member `asker` still has the role assignment with this token.
  * @throws Error if this member has not yet synchronised with a leader
  */
 export function hasRole(view: ClusterView | undefined, asker: string, token: number): boolean {

@@ -62,7 +62,7 @@ function changesBetween(before: K3sSettings, after: K3sSettings): readonly strin
     .map(key => `${key}: ${JSON.stringify(before[key])} becomes ${JSON.stringify(after[key])}`);
 }
 
-/** When a node leaves Kubernetes, its pods move to other nodes, but the data on its disk does not. */
+/** Warns about each node that will leave Kubernetes, because its pods move to other nodes but the data on its disk does not. */
 function harmsOf(
   { nodes, assignments }: ClusterView,
   before: K3sSettings,

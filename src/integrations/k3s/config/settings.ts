@@ -1,4 +1,4 @@
-// The Kubernetes settings that an operator may change, parsed from JSON. All servers use the same settings, because a k3s server does not
+// The Kubernetes settings that an operator can change, parsed from JSON. All servers use the same settings, because a k3s server does not
 // start if its settings differ from those of the other servers (docs.k3s.io, cli/server, "critical configuration values"). Pure.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
@@ -169,8 +169,8 @@ export type K3sSettings = z.infer<typeof shape>;
 export const defaultSettings: K3sSettings = shape.parse({});
 
 /**
- * Settings that cannot change once the cluster exists, because pods and services have addresses from these ranges, and k3s cannot enable
- * encryption later (docs.k3s.io, cli/secrets-encrypt). As a result, every snapshot is compatible with the current settings.
+ * Settings that cannot change once the cluster exists: pods and services already depend on the network settings, and k3s cannot enable
+ * encryption later (docs.k3s.io, cli/secrets-encrypt). Because these settings never change, every snapshot is compatible with them.
  */
 export const fixedKeys = [
   'clusterCidr',
@@ -197,7 +197,9 @@ export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<
   return clusterDns === usualDns(rest.serviceCidr) ? rest : { clusterDns, ...rest };
 }
 
-/** Cache of parsed settings, keyed by the cluster state object. The leader reads the settings many times per decision. */
+/**
+ * Caches the parsed settings, because the leader reads them many times per decision. The key is the settings object in the cluster state.
+ */
 const parsed = new WeakMap<object, K3sSettings>();
 
 /** The settings in the cluster state. If this version of ClusterOS cannot read them, the defaults apply. */

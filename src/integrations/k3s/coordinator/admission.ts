@@ -26,8 +26,8 @@ export class Admissions {
   }
 
   /**
-   * Handles a member's admission request. A request repeated while the admission is in progress gets the same response, because a second
-   * admission could mistake the node that has just joined for the previous node.
+   * Handles a member's admission request. If the member repeats its request while the admission is in progress, both requests get the same
+   * response. A second admission could mistake the newly joined node for a previous node with the same name.
    */
   async answer(host: Host, view: ClusterView, asker: string, role: string): Promise<Admission> {
     const key = `${role} ${asker}`;
@@ -60,7 +60,7 @@ export class Admissions {
     return '';
   }
 
-  /** Servers wait until the previously admitted server has joined, because etcd accepts only one learner at a time. */
+  /** Makes a server wait until the previously admitted server has joined, because etcd accepts only one learner at a time. */
   #assertNoneJoins(view: ClusterView, asker: string): void {
     const { id = asker, atMs = 0 } = this.#newest ?? {};
     const server = holdersOf(view, roles.server).find(({ node }) => node === id);
@@ -69,7 +69,7 @@ export class Admissions {
       throw wait(`${server.member.name} is joining: servers join one at a time`);
   }
 
-  /** Cleans up any previous node with this name. Resolves with the remaining members and nodes. */
+  /** Cleans up any previous node with this name. Resolves with the remaining etcd members and Nodes. */
   async #removeFormer(view: ClusterView, { id, name }: ViewNode): Promise<Etcd> {
     const kube = this.#kube;
     const node = await kube.node(name);
@@ -89,7 +89,7 @@ export class Admissions {
     return etcd;
   }
 
-  /** Creates a join token. A member that retries shortly afterwards gets the same token, in case the first response was lost. */
+  /** Creates a join token. If the member asks again soon, it gets the same token once more, in case the first response was lost. */
   async #joinToken(host: Host, view: ClusterView, { id, name }: ViewNode): Promise<string> {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
@@ -117,8 +117,8 @@ function assertCoordinator(view: ClusterView): void {
 function assertNoneStale(view: ClusterView, { members, nodes }: Etcd): void {
   const servers = holdersOf(view, roles.server).map(({ member }) => member.name);
   const byHand = nodes.filter(node => memberOf(node) === '').map(({ name }) => name);
-  // A member that has never started has no name. Ignore it: it may be left over from the requesting server's earlier join attempt, in which
-  // case k3s recognises it by its address.
+  // Ignore unnamed etcd members, which have never started. Such a member might be left over from an earlier join attempt by the same
+  // server, in which case k3s recognises the member by its address.
   const stale = members.find(each => !['', ...servers, ...byHand].includes(nodeNameOf(each)));
   if (stale)
     throw wait(

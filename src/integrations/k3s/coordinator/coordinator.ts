@@ -45,7 +45,7 @@ export class Coordinator implements RoleGroup {
   #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: 0 };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
-  /** Wall-clock time at which the coordinator first noticed each lost server and each orphaned etcd member. */
+  /** When the coordinator first noticed each orphaned etcd member, and each server that went down while joining (wall-clock time). */
   #lostSince: ReadonlyMap<string, number> = new Map();
   #last: ServiceReport | undefined;
   #lastAtMs = 0;
@@ -136,7 +136,8 @@ export class Coordinator implements RoleGroup {
    * report.
    */
   async #keep(view: ClusterView): Promise<Pick<ServiceReport, 'evidence' | 'detail'>> {
-    // A concurrent status request may overwrite `#seen` with a pre-drain observation, which lacks the drained node's pods.
+    // Use a local copy, because a concurrent status request could overwrite `#seen` with an observation from before the drain, which lacks
+    // the draining node's pods.
     const seen = await this.#look(view);
     const orphans = orphansIn(view, seen);
     const newcomers = holdersOf(view, roles.server).filter(
@@ -166,7 +167,7 @@ export class Coordinator implements RoleGroup {
       ...newcomers.filter(({ token }) => isLong(`${token}`)).map(({ token }) => evidence.away(token)),
       ...operationsUnderWay(view, 'leave').flatMap(leave => this.#progressOf(view, seen, leave, problems)),
     ];
-    // Evidence that completes a step takes precedence over messages for the operator.
+    // The list may be truncated, so put evidence that completes a step before messages for the operator.
     const sorted = words.toSorted((a, b) => Number(isText(a)) - Number(isText(b)));
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }

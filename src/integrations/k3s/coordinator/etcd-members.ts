@@ -70,14 +70,14 @@ export function holdsWithout(view: ClusterView, { members, nodes }: Etcd, leavin
 
 /** An etcd member that k3s cannot remove, because it has no Node. */
 export interface Orphan extends EtcdMember {
-  /** True when the ClusterOS member is losing its role, so it will not register a Node. Any other orphan may still register one. */
+  /** True when the ClusterOS member is losing its role and so will never register a Node. Other orphans might still register one. */
   readonly isLeaving: boolean;
 }
 
 /**
  * Finds orphaned etcd members. An orphan has no Node, and its ClusterOS member is not a server, is losing the server role, or is waiting to
- * be readmitted. Excludes servers that may be joining, because their nodes are about to register. Also excludes unnamed members (which have
- * never started), because k3s itself drops learners that make no progress.
+ * be readmitted. Excludes servers that might be joining, because their nodes are about to register. Also excludes unnamed members (which
+ * have never started), because k3s itself drops learners that make no progress.
  */
 export function orphansIn(view: ClusterView, { members, nodes }: Etcd): readonly Orphan[] {
   return members.flatMap(member => {

@@ -20,7 +20,7 @@ export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining
   return leaveOf(view, id) && { reason: "this node's role is being unassigned", forceAtMs: 0 };
 }
 
-/** The ID of a Node's member, taken from the label set at registration; empty if the Node has no such label. */
+/** Returns the member ID from the Node's label, or an empty string if the label is missing. */
 export const memberOf = (node: KubeNode) => node.labels[memberLabel] ?? '';
 
 /** True when the node has stopped, judging by its lease. */
@@ -45,12 +45,12 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
     return ours === undefined
       ? undefined
       : { unschedulable: false, annotations: { [drainAnnotation]: null } };
-  // If an operator has cordoned the node, do not mark the cordon as ours: it must remain after the drain.
+  // If an operator has cordoned the node, do not mark the cordon as ours, because the node must stay cordoned after the drain.
   if (node.unschedulable && (ours === undefined || ours === draining.reason)) return undefined;
   return { unschedulable: true, annotations: { [drainAnnotation]: draining.reason } };
 }
 
-/** Updates the labels for a member's tags and hardware. A kubelet sets them only when it first registers. */
+/** Keeps the labels for a member's tags and hardware up to date, because a kubelet sets them only when it first registers. */
 function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   const wanted: Readonly<Record<string, string | null>> = labelsOf(member);
   const isOurs = (key: string) => key.startsWith(tagPrefix) || key.startsWith('clusteros.io/');

@@ -27,8 +27,8 @@ export async function setAside(host: Host, nowMs: number): Promise<void> {
  */
 export async function resetDatastore(host: Host, label: string, snapshot: string): Promise<void> {
   await copyOnce(host, folders.database, `${folders.database}.before-${label}`);
-  // k3s refuses another reset while this file exists. k3s writes the file before it resets etcd (k3s, pkg/etcd, Reset), so an interrupted
-  // reset also leaves the file behind. Repeating the reset is harmless.
+  // Remove the flag file, because k3s refuses to reset again while it exists. k3s writes the file before it resets etcd (k3s, pkg/etcd,
+  // Reset), so even an interrupted reset leaves it behind. Repeating the reset is harmless.
   await host.removeFile(`${folders.database}/reset-flag`);
   if (snapshot === '') await commitWholeLog(host);
   // k3s refuses to reset if its configuration specifies a server to join (k3s, pkg/cli/server).
@@ -45,8 +45,8 @@ export async function resetDatastore(host: Host, label: string, snapshot: string
 }
 
 /**
- * Copies a folder atomically. Does nothing if `to` already exists, or if `from` is empty or missing because the disk was
- * replaced.
+ * Copies a folder atomically. Does nothing if `to` already exists, or if `from` is empty or missing (for example, after the disk was
+ * replaced).
  */
 async function copyOnce(host: Host, from: string, to: string): Promise<void> {
   if ((await host.listFolder(to)).length > 0 || (await host.listFolder(from)).length === 0) return;

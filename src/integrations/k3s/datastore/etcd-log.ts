@@ -27,7 +27,7 @@ export async function logEndOf(host: Host): Promise<LogEnd | undefined> {
   return endOf((await lastSegments(host)).map(({ bytes }) => bytes));
 }
 
-/** @param segments the last segments, oldest first. The newest segment may not contain an entry yet */
+/** @param segments the last segments, oldest first. The newest segment might not contain any entries yet */
 export function endOf(segments: readonly Uint8Array[]): LogEnd | undefined {
   let end: LogEnd | undefined;
   for (const { kind, data } of segments.flatMap(bytes => recordsIn(bytes).records)) {
@@ -69,7 +69,7 @@ export function withCommitted(segment: Uint8Array, index: number): Uint8Array | 
   return changed;
 }
 
-/** Returns the last two segments, because the newest segment may not contain an entry yet. etcd starts a new segment every 64 MB. */
+/** Returns the last two segments, because the newest one might not contain any entries yet. etcd starts a new segment every 64 MB. */
 async function lastSegments(
   host: Host,
 ): Promise<readonly { readonly path: string; readonly bytes: Uint8Array }[]> {

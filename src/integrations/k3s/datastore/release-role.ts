@@ -42,15 +42,15 @@ async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
 }
 
 /**
- * Stops k3s and moves its data aside, after the member was removed or the Kubernetes cluster was discarded. Resolves with a message about
- * what remains; empty when nothing remains.
+ * Stops k3s and moves its data aside, after the member was removed or the Kubernetes cluster was discarded. Resolves with a message that
+ * describes what is left on the machine; empty if nothing is left.
  */
 export async function withdrawK3s(host: Host, markFile: string, nowMs: number): Promise<string> {
   let mark: Mark | undefined;
   try {
     mark = await readMark(host, markFile);
   } catch (error) {
-    // Without a readable record, this installation might not be ours, so leave it running.
+    // If the record is unreadable, k3s might have been set up outside ClusterOS, so leave it running.
     if (error instanceof ServiceError) return error.message;
     throw error;
   }

@@ -64,7 +64,7 @@ function roleDecisions(view: ClusterView): Decision[] {
 
 /**
  * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits indefinitely for this
- * server, because it may already have created a cluster. Chooses another member only after an operator has removed the first.
+ * server, because it might already have created a cluster. Another member is chosen only if an operator removes this one.
  */
 function founding(view: ClusterView): Decision[] {
   const coordinator = coordinatorOf(view);
@@ -85,7 +85,8 @@ function coordinatorMoves(view: ClusterView): Decision[] {
     member.standing !== 'observer' && !member.drain && mayStay(view, member);
   const coordinator = coordinatorOf(view);
   const server = holdersOf(view, roles.server).find(({ node }) => node === coordinator?.node);
-  // A server that is not an etcd member is waiting for admission. A coordinator cannot admit its own server, so the role must move.
+  // If the coordinator's own server has dropped out of etcd, it waits for admission. A coordinator cannot admit its own server, so the role
+  // must move.
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
   if (server && !isAway(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
@@ -103,7 +104,7 @@ const leave = ({ role, node, token }: Assignment): Decision => {
 
 /** Adds or removes one server. Waits until all other servers are ready, because each change also adds or removes an etcd member. */
 function serverChanges(view: ClusterView): Decision[] {
-  // An agent may be leaving in order to become a server.
+  // Wait for all `leave` operations, even those of agents, because an agent might be leaving in order to become a server.
   if (operationsUnderWay(view, 'leave').length > 0) return [];
   const servers = holdersOf(view, roles.server);
   const leavers = leavingServers(view, servers);
@@ -114,16 +115,16 @@ function serverChanges(view: ClusterView): Decision[] {
       .map(leave);
   if (!servers.every(isServing)) return [];
   const next = nextServers(view);
-  // Drain all agents that are due for promotion before promoting any of them. A drain can take arbitrarily long, and in the meantime two
-  // servers would be less reliable than one.
+  // Drain all agents that are due for promotion before promoting any of them. A drain can take arbitrarily long, and the cluster would
+  // otherwise spend that time with two servers, which is less reliable than one.
   const agent = holdersOf(view, roles.agent).find(({ member }) => next.includes(member));
   if (agent) return [leave(agent)];
   return next.slice(0, 1).map(({ id }) => ({ kind: 'assign', service, role: roles.server, node: id }));
 }
 
 /**
- * Returns the servers to remove. Servers that an operator has reassigned come first. If there are none, returns one server that is surplus
- * or must be replaced. Among surplus servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
+ * Returns the servers to remove. These are the servers that an operator has reassigned or, if there are none, one server that is surplus or
+ * must be replaced. If there are too many servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -140,7 +141,7 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 
 /**
  * The members that will soon become servers. Members that have failed as servers come last. Members without a role come before agents,
- * because an agent must be drained first. Empty while further joins are blocked by a server that cannot be replaced.
+ * because an agent must be drained first. Empty while a server is unable to join and has no replacement.
  */
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);
@@ -188,7 +189,8 @@ function leaveProgress(view: ClusterView, operation: OperationView): Decision[] 
   const coordinator = coordinatorOf(view);
   const words = coordinator?.report?.evidence ?? [];
   const assignment = view.assignments.find(each => each.token === token);
-  // The node has since become the coordinator because no other server was ready, so there is no server left to remove it from etcd.
+  // The leaving node has become the coordinator because no other server was ready. Fail the operation, because no other server can remove
+  // the node from etcd.
   if (assignment?.role === roles.server && coordinator?.node === node)
     return [{ kind: 'advance-operation', id, steps, outcome: 'failed', reason: 'is-coordinator' }];
   const isForgotten = assignment === undefined || words.includes(evidence.gone(token));

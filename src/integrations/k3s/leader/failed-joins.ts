@@ -20,8 +20,8 @@ const serverJoins = ({ operations }: ClusterView) =>
   operations.filter(each => each.kind === 'join' && each.service === service && each.role === roles.server);
 
 /**
- * True when neither the server's report nor the log shows that it has joined. A server with no join in the log (because the join was long
- * ago or is only just starting) is treated as joined.
+ * True when neither the server's report nor the operation history shows that the server has joined. If the history has no join for the
+ * server (because the join was long ago or is only just starting), the server is treated as joined.
  */
 export function hasNeverJoined(view: ClusterView, { token, report }: Holder): boolean {
   const joins = serverJoins(view).filter(each => each.token === token);
@@ -30,8 +30,8 @@ export function hasNeverJoined(view: ClusterView, { token, report }: Holder): bo
 
 /**
  * Servers that will not join unless something changes. Either the join failed permanently and the server has reported no progress since, or
- * the coordinator reports that the server has long been unreachable. Never includes the coordinator's own server, which creates the cluster
- * or already belongs to it.
+ * the coordinator reports that the server has been unreachable for a long time. Never includes the coordinator's own server, which creates
+ * the cluster or already belongs to it.
  */
 export function hopelessServers(view: ClusterView): readonly Holder[] {
   const coordinator = coordinatorOf(view);
@@ -46,10 +46,13 @@ export function hopelessServers(view: ClusterView): readonly Holder[] {
   });
 }
 
-/** True when, according to the log, the member's last attempt to become a server failed or the member was replaced before it joined. */
+/**
+ * True if the operation history shows that the member's last attempt to become a server failed, or that the member was replaced before it
+ * joined.
+ */
 export function hasFailedBefore(view: ClusterView, id: string): boolean {
   const ended = serverJoins(view).findLast(({ node, outcome }) => node === id && outcome !== 'running');
-  // When an operator discards a cluster, all of its joins are marked as failed, through no fault of the members.
+  // Discarding a Kubernetes cluster marks all of its joins as failed. Ignore those failures, because the members did not cause them.
   return ended?.outcome === 'failed' && ended.reason !== 'forgotten';
 }
 
@@ -68,7 +71,7 @@ export function replaceable(view: ClusterView, hopeless: readonly Holder[]): Hol
 /**
  * True if etcd has a majority now and would keep it without `leaving`, according to the members' own reports. If `leaving` has never
  * joined, only servers that have joined count as voters. Otherwise, a server that has never joined counts as an unreachable voter, because
- * it may already have a vote. The coordinator repeats this check against etcd's own member list before removing a member.
+ * etcd might already have given it a vote. The coordinator repeats this check against etcd's own member list before removing a member.
  */
 export function mayLose(view: ClusterView, leaving: Holder): boolean {
   const servers = holdersOf(view, roles.server);

@@ -1,8 +1,8 @@
-// Records the progress of an operation: when a step ends, and when the reason for waiting changes. Pure.
+// Updates an operation's progress whenever a step ends or the reason for waiting changes. Pure.
 import type { Decision, OperationView } from '../../cluster-view.ts';
 
 /**
- * The decision that updates an operation's steps; none when nothing has changed.
+ * Returns the decision that updates an operation's steps, or an empty list if nothing has changed.
  * @param done whether each step is done, in order
  * @param waitsFor what the first unfinished step is waiting for, as text for the operator; undefined keeps the current text
  */
@@ -18,7 +18,7 @@ export function advanced(
     if (i > at) return { name, state: 'pending', detail: '' };
     return { name, state: 'running', detail: waitsFor ?? detail };
   });
-  // Ignore counts and times: they can change on every pass, and are not worth a new log entry.
+  // Ignore counts and times: they can change on every pass, and are not worth a new Raft log entry.
   const essence = (all: OperationView['steps']) =>
     all.map(({ state, detail }) => `${state} ${detail.replace(/\d+/g, '#')}`).join();
   if (!isDone && essence(steps) === essence(before)) return [];

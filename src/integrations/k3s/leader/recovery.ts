@@ -1,6 +1,6 @@
-// The leader's decisions in a recovery, which resets one server's datastore or restores it from a snapshot. All other reachable servers
-// lose their role first, because former etcd members would otherwise rejoin with stale data (k3s#7841). A server that was unreachable has
-// lost its role by the time it returns, so it must rejoin. Pure.
+// The leader's decisions in a recovery, which resets one server's datastore or restores it from a snapshot. The leader first revokes the
+// roles of all other servers, because former etcd members would otherwise rejoin with stale data (k3s#7841). This includes unreachable
+// servers, which must join from scratch when they come back. Pure.
 import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { roles, service } from '../names.ts';
 import { evidence } from '../reports.ts';

@@ -7,10 +7,10 @@ import { certificateWarningMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { type Kind, unitOf } from './service-unit.ts';
 
-/** Returns a message about the expiring certificates and the fix; empty when there are none. */
+/** Returns a message that lists the expiring certificates and says how to renew them; empty if none are expiring. */
 export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string> {
   const folder = `${folders.data}/${kind === 'server' ? 'server/tls' : 'agent'}`;
-  // A restart does not renew CA certificates.
+  // Skip CA certificates, because a restart does not renew them.
   const names = (await host.listFolder(folder)).filter(name => name.endsWith('.crt') && !/-ca\./.test(name));
   const ending: string[] = [];
   for (const name of names)
@@ -23,7 +23,7 @@ export async function certificateProblem(host: Host, kind: Kind, nowMs: number):
       );
 }
 
-/** The certificate's expiry time; infinity if k3s is still writing the file. */
+/** The certificate's expiry time; infinity if the file cannot be parsed, for example because k3s is still writing it. */
 function endOf(pem: Uint8Array | undefined): number {
   try {
     return new X509Certificate(pem ?? '').validToDate.getTime();

@@ -1,5 +1,5 @@
 // Renders a machine's k3s configuration file, 10-clusteros.yaml. Settings that must be the same on all servers (docs.k3s.io, cli/server)
-// come from the cluster state. k3s then reads the operator's own files in the same folder. Pure.
+// come from the cluster state. k3s reads this file first, and then any files that the operator has added to the same folder. Pure.
 import { stringify } from 'yaml';
 import type { ViewNode } from '../../cluster-view.ts';
 import type { K3sSettings, TaintRule } from '../config/settings.ts';
@@ -61,21 +61,24 @@ const textOf = (values: Record<string, unknown>) => configMark + stringify(value
 /** The URL of the Kubernetes API on a server. */
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
 
-/** The URL of the server to join, or `found` if these settings create the cluster. k3s ignores this once it is an etcd member. */
+/**
+ * Returns the URL of the server to join, or `found` if the settings create the cluster. k3s ignores both settings once it is an etcd
+ * member.
+ */
 export function joinLineOf(text: string): string | undefined {
   return /^cluster-init: true$/m.test(text) ? 'found' : /^server: (\S+)$/m.exec(text)?.[1];
 }
 
 /**
- * Returns only the settings that require a k3s restart when they change. k3s uses the others only once: the server to join, and the
- * labels and taints of a new node.
+ * Returns only the settings that require a k3s restart when they change. Omits the server to join and the node's labels and taints, because
+ * k3s uses them only once.
  */
 export function essenceOf(text: string): string {
   // List entries follow their key on indented lines.
   return text.replace(/^(server|cluster-init|node-label|node-taint):.*\n( .*\n)*/gm, '');
 }
 
-/** Returns the labels for a member's Node: its ID, hardware and tags. Omits invalid label values (RFC 1123 names). */
+/** Returns the labels for a member's Node: its ID, hardware and tags. Omits labels whose key or value Kubernetes would reject. */
 export function labelsOf({
   id,
   capabilities,

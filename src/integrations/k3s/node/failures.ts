@@ -1,6 +1,6 @@
-// Determines from the k3s log why k3s fails to start, whether a retry can help, and how to fix the problem. The tests use log messages from
-// the real k3s (test/k3s/recorded.ts). The patterns are loose, because messages differ between versions. Unrecognised messages are treated
-// as temporary failures.
+// Determines from the k3s log why k3s fails to start, whether a retry can help, and how to fix the problem. The tests use messages recorded
+// from real k3s runs (test/k3s/recorded.ts). The patterns are loose, because messages differ between versions. Unrecognised messages are
+// treated as temporary failures.
 import { oneLine, ServiceError } from '../../service-error.ts';
 import { fatalLines } from '../limits.ts';
 
@@ -124,13 +124,13 @@ const failures: readonly Failure[] = [
   },
   {
     code: 'server-starting',
-    // A starting server also logs this message about its own requests.
+    // A server that is starting also logs this message when it sends requests to itself.
     pattern: /server is not ready: .*(503 Service Unavailable|runtime core not ready)/i,
     fix: 'the server that this node is joining is still starting',
   },
   {
     code: 'node-object-gone',
-    // Quotes within a message are escaped.
+    // The backslashes are optional because k3s escapes quotes inside a quoted message.
     pattern: /nodes? \\?"[^"\\]*\\?" not found/i,
     fix: 'the node is not registered in Kubernetes yet',
   },

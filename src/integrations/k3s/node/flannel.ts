@@ -25,7 +25,7 @@ export class FlannelWatch {
       return false;
     }
     if (!isReady) {
-      // The node may need a few more minutes to create the interface.
+      // Restart the timer, because a node that is not ready yet might still create the interface.
       if (Number.isFinite(this.#lostAtMs)) this.#lostAtMs = undefined;
       return false;
     }

@@ -66,8 +66,8 @@ export function isForeign(
 }
 
 /**
- * True if the record belongs to this cluster, even if it predates a recovery. A recovery changes the ID of the ClusterOS cluster, but not
- * the Kubernetes cluster.
+ * True if the record belongs to this cluster, under its current ID or a former one. Recovering the ClusterOS cluster changes its ID, but
+ * the Kubernetes cluster stays the same.
  */
 export function isOf(
   { clusterId, formerClusters }: Pick<ClusterView, 'clusterId' | 'formerClusters'>,

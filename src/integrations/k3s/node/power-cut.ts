@@ -15,7 +15,7 @@ const remade: readonly (readonly [folder: string, names: RegExp])[] = [
   ['/etc/rancher/node', /^password$/],
 ];
 
-/** Removes empty files. Must be called before k3s starts. */
+/** Removes the files that a power cut has left empty. Must be called before k3s starts. */
 export async function removeEmptied(host: Host): Promise<void> {
   for (const [folder, names] of remade)
     for (const name of await host.listFolder(folder)) {

@@ -1,5 +1,6 @@
-// Decides when k3s may restart, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
-// Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted agent always makes one attempt.
+// Decides when to restart k3s, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
+// Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so the ClusterOS agent always makes one attempt
+// after it has restarted.
 import { action, failure, type Step } from '../../step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
@@ -37,7 +38,7 @@ export class Restarts {
     return this.#wasReady;
   }
 
-  /** Milliseconds until k3s may start. */
+  /** Milliseconds until the backoff ends and k3s can be started. */
   waitMs({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): number {
     if (key !== this.#key || this.#isFixed) return 0;
     const delayMs = Math.min(restartMaxMs, restartFirstMs * 2 ** (this.#count - 1));
@@ -45,7 +46,10 @@ export class Restarts {
     return Math.min(delayMs, Math.max(0, this.#startedAtMs + delayMs - nowMs));
   }
 
-  /** The step that starts k3s. If k3s may not start yet, the step fails with the reason for the last exit. */
+  /**
+   * Returns the step that starts k3s. During the backoff or after a permanent failure, the step instead fails with the reason for the last
+   * exit.
+   */
   start(life: Life, summary: string, run: Step['run']): Step {
     const start = action('start', summary, run);
     if (life.key !== this.#key || this.#isFixed) return start;
@@ -54,7 +58,7 @@ export class Restarts {
     return mustWait ? failure('start', error.message, error) : start;
   }
 
-  /** Returns the reason code for the logged failure if it can be acted on now, or an empty string otherwise. */
+  /** Returns the reason code of the failure in the log. Empty if there is no failure, the log is outdated, or the backoff has not ended. */
   failure(life: Life): string {
     const isOld = !life.running && this.#isFixed;
     return isOld || this.waitMs(life) > 0 ? '' : (failureIn(life.words)?.failure.code ?? '');
@@ -62,7 +66,7 @@ export class Restarts {
 
   /** True when k3s must restart because its Node was deleted: a kubelet registers its node only when it starts (kubernetes#92769). */
   lacksNode(life: Life): boolean {
-    // Every kubelet logs this message until it has registered its node.
+    // Wait for `settleMs` first, because every kubelet logs "node not found" until it has registered its node.
     return life.nowMs - this.#startedAtMs >= settleMs && this.failure(life) === 'node-object-gone';
   }
 
@@ -88,7 +92,7 @@ export class Restarts {
     this.#isFixed = false;
   }
 
-  /** Runs `reset` with the same backoff as a start. After a failure, rethrows the error until the next attempt is due. */
+  /** Runs `reset` with the backoff that also applies to starting k3s. After a failure, rethrows the error until the next attempt is due. */
   async attempt(life: Pick<Life, 'key' | 'nowMs'>, reset: () => Promise<void>): Promise<void> {
     if (this.waitMs(life) > 0 && this.#failure) throw this.#failure;
     this.started(life);
@@ -107,7 +111,10 @@ export class Restarts {
     this.#wasReady = true;
   }
 
-  /** Records that k3s was stopped on purpose, or that the cause of its exit was fixed. Does not reset the backoff. */
+  /**
+   * Records that k3s was stopped on purpose, or that the cause of its exit was fixed. The next start is immediate, but the backoff counter
+   * is not reset.
+   */
   fixed(): void {
     this.#isFixed = true;
   }

@@ -1,7 +1,7 @@
 // Runs k3s as a service. With systemd, k3s runs as our own unit, or as an operator's unit with our drop-in. Without systemd, k3s is a
-// process that outlives the agent. The agent does not wait for systemd, because starting k3s with a bad token would block forever (k3s,
-// install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an exit, because a restart
-// does not fix every failure.
+// background process that outlives the ClusterOS agent. The agent does not wait for the unit to start, because the wait would never end if
+// k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an
+// exit, because a restart does not fix every failure.
 import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';
 import { daemonAppearTimeoutMs } from '../../limits.ts';
@@ -18,8 +18,8 @@ const mark = '# Written by ClusterOS.';
 const pidFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.pid`;
 const logFile = (kind: Kind) => `/var/log/clusteros/k3s-${kind}.log`;
 /**
- * This file exists while the agent wants k3s to run. The unit does not start without it, so an enabled unit cannot start before the agent
- * at boot.
+ * This file exists while the agent wants k3s to run. The unit does not start without the file, so even an enabled unit cannot start before
+ * the agent at boot.
  */
 const leaveFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.may-start`;
 const unitFile = (kind: Kind) => `/etc/systemd/system/${unitOf(kind)}.service`;
@@ -125,7 +125,7 @@ ExecStart=${program} ${kind}
 
 async function startProcess(host: Host, kind: Kind, program: string): Promise<void> {
   await host.ensureFolder('/var/log/clusteros', { mode: 0o750 });
-  // Start a new log, so that it contains only lines from this start.
+  // Start a new log, so that it contains only lines from this run.
   await host.rename(logFile(kind), `${logFile(kind)}.before`);
   const places = ['--make-pidfile', '--pidfile', pidFile(kind), '--output', logFile(kind)];
   const args = ['--start', '--background', ...places, '--startas', program, '--', kind];
@@ -176,7 +176,7 @@ export async function runFreely(
   timeoutMs: number,
 ): Promise<Outcome> {
   if (!(await hasSystemd(host))) return host.run(program, args, { timeoutMs });
-  // --wait and --pipe need D-Bus, which a minimal Debian system lacks. systemd-run waits for a oneshot unit even without them.
+  // Avoid --wait and --pipe, because they need D-Bus, which a minimal Debian system lacks. systemd-run waits for a oneshot unit anyway.
   const logFile = `/run/clusteros-k3s-${name}.log`;
   await host.writeFile(logFile, '', { mode: 0o600 });
   const unit = [

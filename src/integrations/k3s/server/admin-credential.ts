@@ -1,5 +1,5 @@
-// Creates a kubeconfig for an administrator. It contains a new client certificate with an operator-specified lifetime, signed by the client
-// CA that is present on every k3s server. ClusterOS never hands out k3s's own credential.
+// Creates a kubeconfig for an administrator. The kubeconfig contains a new client certificate whose lifetime the operator chooses. The
+// certificate is signed by the client CA, which every k3s server has. ClusterOS never hands out k3s's own credential.
 import 'reflect-metadata';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import {
@@ -52,7 +52,7 @@ export async function kubeconfig(
   serial[0] = (serial[0] ?? 0) & 0x7f;
   const certificate = await X509CertificateGenerator.create({
     serialNumber: serial.toString('hex'),
-    // The API server treats this group as administrators (kubernetes.io, RBAC, system:masters).
+    // The API server treats members of this group as administrators (kubernetes.io, RBAC, system:masters).
     subject: 'O=system:masters, CN=clusteros:admin',
     issuer: issuer.subject,
     notBefore: new Date(nowMs - credentialBackdateMs),

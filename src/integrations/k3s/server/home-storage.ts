@@ -1,5 +1,5 @@
-// Exposes the shared home folders to pods as the `home` StorageClass. k3s controls the settings of its bundled local-path provisioner, so
-// this class uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
+// Exposes the shared home folders to pods as the `home` StorageClass. k3s manages the settings of its bundled local-path provisioner
+// itself, so the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 import type { ClusterView } from '../../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
 import { isMounted } from '../../home/mount.ts';
@@ -10,8 +10,8 @@ import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 
 /**
- * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them may apply manifests. If the home
- * folders are no longer shared, the manifest has no objects, and k3s deletes the class.
+ * Writes the StorageClass manifest for k3s to apply. Must be called on every server, because any of them might be the one that applies
+ * manifests. If the home folders are no longer shared, the manifest has no objects, and k3s deletes the class.
  * @returns why pods cannot use the home folders; empty when there is no problem
  */
 export async function offerHomeStorage(host: Host, view: ClusterView): Promise<string> {
@@ -35,7 +35,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
 }
 
 /**
- * Creates the folder for all volumes. Anyone can create files in /home, so a user could have put a link to another folder there.
+ * Creates the folder for all volumes. Also checks its type and owner, because anyone can create files in /home and a user could have put a
+ * symbolic link there.
  * @returns why the folder cannot be used; empty when there is no problem
  */
 async function prepareFolder(host: Host): Promise<string> {

@@ -82,7 +82,7 @@ export async function recover(
 /** Writes the settings and tokens that a k3s server needs, because a machine with a new disk does not have them. */
 async function prepareServer(host: Host, view: ClusterView, snapshot: string): Promise<void> {
   const present = tokenFrom(view) ?? '';
-  // The restored datastore may need an old token. The coordinator rotates the token after startup.
+  // The snapshot might be encrypted with an old token. If so, the coordinator switches to the current token after startup.
   const secret = await secretOfSnapshot(host, view, snapshot);
   if (secret === undefined)
     throw new ServiceError('no-snapshot', false, `cannot read the snapshot ${snapshot}`, true);

@@ -14,8 +14,8 @@ export const sha256 = (content: string | Uint8Array) => createHash('sha256').upd
 export function tokenFrom(view: Pick<ClusterView, 'secret'>): string | undefined {
   const secret = view.secret(serverToken.name)?.toHex();
   if (secret === undefined) return undefined;
-  // The first server must use the bare secret. A full token contains the hash of the CA, which does not exist yet (docs.k3s.io,
-  // cli/token).
+  // The first server must use the bare secret, because a full token contains the hash of the CA, and the CA does not exist yet
+  // (docs.k3s.io, cli/token).
   const ca = view.secret(caSecret);
   return ca ? `K10${new TextDecoder().decode(ca)}::server:${secret}` : secret;
 }
@@ -36,7 +36,7 @@ export async function writeServerFiles(host: Host, token: string, config: string
   await writeConfig(host, config);
 }
 
-/** Secrets of earlier server tokens on this machine, newest first. */
+/** The secrets of the server tokens that this machine used previously, newest first. */
 export async function formerTokens(host: Host): Promise<readonly string[]> {
   return (await textOrEmpty(host, files.formerTokens)).split('\n').filter(line => line !== '');
 }

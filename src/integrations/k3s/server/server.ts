@@ -72,7 +72,8 @@ export class K3sServer {
     const why = whyAdmission(pass);
     if (why !== '') return this.#admission(pass, why);
     const other = readyServers(view).find(({ id }) => id !== view.self.id);
-    // Without a datastore, k3s would follow its old settings: it would create another cluster, or join a former server.
+    // Reuse the old join setting only if a datastore exists. Without one, k3s would act on the setting, and create another cluster or join
+    // a former server.
     const former = traces.isMember ? joinLineOf(config) : undefined;
     const joins = isFirst ? 'found' : other ? urlOf(other.ip) : former;
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
@@ -113,8 +114,8 @@ export class K3sServer {
   }
 
   /**
-   * Replaces the server token. k3s accepts only the token it was started with. After several token changes, k3s may still be running
-   * with any of the older tokens, so try all of them.
+   * Replaces the server token. k3s accepts only the token it was started with. After several token changes, that could be any of the older
+   * tokens, so try all of them.
    */
   async #replaceToken(host: Host, next: string): Promise<void> {
     const present = secretIn((await textOrEmpty(host, files.serverToken)).trim());
@@ -135,7 +136,7 @@ export class K3sServer {
     const { restarts, markFile } = this.#means;
     const token = (await textOrEmpty(host, files.serverToken)).trim();
     const startedWith = startedWithOf(text, token);
-    // Keep the old settings and stay ready until it is this server's turn. The other servers restart only while this one is ready.
+    // Keep running with the old settings until it is this server's turn, because the other servers restart only while this one is ready.
     if (running && mark?.startedWith !== startedWith && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
@@ -148,7 +149,7 @@ export class K3sServer {
     const fix = problem === '' ? undefined : this.#fix(pass, life);
     if (fix) return fix;
     if (!running) {
-      // Without a datastore, k3s would join etcd again while the coordinator removes this member.
+      // Do not start a leaving server that has no datastore, because k3s would rejoin etcd while the coordinator is removing the member.
       if (!traces.isMember && isLeaving) throw new Waiting('start', "this node's role is being unassigned");
       return restarts.start(life, 'start k3s as a server', async () => {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
@@ -176,8 +177,8 @@ export class K3sServer {
     const { view, running, traces, isFirst, isLeaving, isCoordinator } = pass;
     const { restarts } = this.#means;
     const failure = restarts.failure(life);
-    // A first server that was stopped too early lacks data that other servers need to join, and k3s can no longer start (k3s, pkg/cluster).
-    // Starting over is safe because no other server has joined yet.
+    // If the first server is stopped before it has stored the bootstrap data that other servers need to join, k3s can no longer start (k3s,
+    // pkg/cluster). Starting over is safe because no other server has joined yet.
     if (failure === 'bootstrap-incomplete' && isFirst && !running)
       return action('start', 'create the cluster again, because its datastore is incomplete', async host => {
         await setAside(host, life.nowMs);
@@ -217,7 +218,7 @@ export class K3sServer {
   async #readdress(host: Host, life: Life): Promise<void> {
     const { restarts } = this.#means;
     await stopK3s(host, 'server');
-    // After a failure, the next attempt uses the same copy of the datastore.
+    // Keep the label after a failure, so that the next attempt reuses the same backup of the datastore.
     this.#asideLabel ||= `address-${life.nowMs}`;
     await restarts.attempt(life, () => resetDatastore(host, this.#asideLabel, ''));
     this.#asideLabel = '';
@@ -234,10 +235,11 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
 /** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
 function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignment }: Pass): string {
   if (isFirst) return '';
-  // A datastore from an earlier role assignment is missing all later writes.
+  // A datastore from an earlier role assignment is stale: it lacks all writes made since that assignment ended.
   const isCurrent = mark?.token === assignment.token || (traces.isMember && isCoordinator);
   if (!isCurrent) return 'ask the coordinator to admit this node';
-  // At its next start, k3s would move the datastore aside and join the server in its settings, so the settings must be corrected first.
+  // After removal from etcd, k3s would move the datastore aside at its next start and join whichever server its settings name, so the
+  // settings must be corrected first.
   if (!traces.isRemoved) return '';
   if (isLeaving) throw new Waiting('admission', "this node's role is being unassigned");
   return 'ask the coordinator to admit this node again: it was removed from etcd';

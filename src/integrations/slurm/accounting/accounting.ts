@@ -1,6 +1,6 @@
 // The accounting role: runs slurmdbd and its database on the controller's machine, if an operator has enabled accounting. slurmctld never
-// waits for slurmdbd or the database, because it keeps unsent records in its own state. The next controller loads the last dump of the
-// database.
+// waits for slurmdbd or the database, because it keeps unsent records in its own state. When the role moves, the next controller loads the
+// latest database dump.
 import type { Assignment, ClusterView } from '../../cluster-view.ts';
 import { confMark, isGenerated, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -129,7 +129,7 @@ export async function endRecording(host: Host): Promise<void> {
 
 /**
  * Dumps the accounting data for the next controller, with a short timeout. Call this after slurmdbd has stopped. Resolves with the reason
- * why data may be lost; empty when the dump succeeded or there is nothing to dump.
+ * why data may be lost, or an empty string if the dump succeeded or there is nothing to dump.
  */
 export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
   if (!(await isOurs(host))) return '';
@@ -155,7 +155,7 @@ export async function endAccounting(host: Host): Promise<void> {
   await stopDaemon(host, mariadbd);
 }
 
-/** Whether ClusterOS has configured slurmdbd. A site may have its own slurmdbd. */
+/** Whether ClusterOS configured slurmdbd. Some sites run their own slurmdbd, which must be left alone. */
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**

@@ -19,7 +19,7 @@ export const schema = 'slurm_acct_db';
 const data = `${folders.accounting}/data`;
 const conf = `${folders.accounting}/database.cnf`;
 const markFile = `${folders.accounting}/taken`;
-/** Only root can read this folder, because it briefly contains all accounting data. */
+/** Only root can read this folder, because it holds all accounting data during a dump or load. */
 const work = `${folders.accounting}/work`;
 /** This folder is in memory, so it is recreated after a reboot. It is owned by the mysql user. */
 const runFolder = '/run/clusteros-database';
@@ -51,12 +51,12 @@ export async function startDatabase(host: Host): Promise<void> {
   if ((await host.readFile(conf)) === undefined) await makeDatabase(host);
   await host.ensureFolder(runFolder, { mode: 0o755, owner: 'mysql' });
   await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
-  // mariadbd cannot create its log in a folder that belongs to another user.
+  // Create the log file for mariadbd, which cannot create files in the log folder because the slurm user owns it.
   if ((await host.readFile(mariadbd.log)) === undefined)
     await host.writeFile(mariadbd.log, '', { mode: 0o640, owner: 'mysql' });
   // Rewrite the options on every start, so that a ClusterOS upgrade can change them.
   await host.writeFile(conf, confText, { mode: 0o644 });
-  // mariadbd writes its own PID file only after it has replayed its log.
+  // Write a separate PID file right away, because mariadbd writes its own only after replaying its log.
   const start = `echo $$ >${mariadbd.pidFile}; exec mariadbd --defaults-file=${conf}`;
   await startDaemon(host, mariadbd, ['sh', '-c', start]);
   await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => databaseAnswers(host));
@@ -87,7 +87,7 @@ export async function contentMark(host: Host): Promise<string> {
   return (await textOrEmpty(host, markFile)).trim();
 }
 
-/** Identifies a role assignment. Includes the cluster, because tokens from different clusters cannot be compared. */
+/** Identifies a role assignment. Includes the cluster ID, because tokens from different clusters cannot be compared. */
 export function assignmentMark(clusterId: string, token: number): string {
   return `${clusterId} ${token}`;
 }
@@ -146,7 +146,7 @@ async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
 /**
  * Dumps the database into the state folder, from which the standby nodes copy it. Replaces the previous dump atomically.
  * Resolves with the size of the dump in bytes.
- * @throws ServiceError `accounts-too-large` when the dump would delay replication of the queue; the previous dump is kept
+ * @throws ServiceError `accounts-too-large` when the dump is large enough to delay queue replication; the previous dump is kept
  */
 export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTimeoutMs): Promise<number> {
   const text = `${work}/dump.sql`;

@@ -1,5 +1,5 @@
-// Checks a configuration before a daemon uses it. A SLURM command parses the configuration, and slurmd checks for conflicting settings.
-// Other errors, such as a missing plugin, appear only when a daemon starts.
+// Checks a configuration before a daemon uses it. scontrol checks the syntax, and slurmd checks for conflicting settings. Other errors,
+// such as a missing plugin, appear only when a daemon starts.
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
 import { oneLine } from '../../service-error.ts';
@@ -39,8 +39,8 @@ export async function faultIn(host: Host, text: string): Promise<string> {
 
 /**
  * The fatal error that slurmd reports for the checked configuration, such as "PrologFlags=Contain is required for use with
- * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). slurmd 24.11 does not
- * exit, so it is killed after the timeout.
+ * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). In 24.11, however, slurmd
+ * keeps running, so it is killed after the timeout.
  */
 async function contradictionIn(host: Host): Promise<string> {
   const args = ['-G', '-N', 'x', '-f', files.checkedConf];

@@ -31,7 +31,7 @@ ConstrainDevices=yes
 
 /**
  * The TaskProlog script (slurm.conf(5)), which SLURM runs before each task. It makes MPI use the network that all members share. Otherwise,
- * Open MPI would also try interfaces such as docker0, which have the same address on every machine, and the job would hang.
+ * Open MPI would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
  */
 function taskProlog(ips: readonly string[], device: string | undefined): string {
   // If the machine has InfiniBand, do not set a device list, because that would stop UCX from using InfiniBand.
@@ -45,7 +45,7 @@ ${device === undefined ? '' : ucx}exit 0
 `;
 }
 
-/** The smallest IPv4 network that contains all addresses, such as 100.64.0.0/10. */
+/** The smallest IPv4 network that contains all the given addresses, such as 100.64.0.0/10. */
 export function networkOf(ips: readonly string[]): string {
   const numbers = ips.map(ip => ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
   const [first = 0] = numbers;
@@ -68,7 +68,7 @@ ${[
   .map(([key, action]) => `${key}="${files.containerScript} ${action} %m/crun %n.%u.%j.%s.%t %b"\n`)
   .join('')}`;
 
-/** SLURM also queries containers that have exited. crun may already have deleted them, so the script reports "stopped" itself. */
+/** SLURM also queries containers that have exited. Because crun may have deleted them by then, this script reports "stopped" itself. */
 const containerScript = `#!/bin/sh
 ${confMark}
 # Runs a container of a job as the job's user. usage: ${files.containerScript} run|state|kill|delete FOLDER ID BUNDLE

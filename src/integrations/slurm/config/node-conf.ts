@@ -12,7 +12,7 @@ import { jobFiles } from './job-files.ts';
 import { settingsIn } from './node-resources.ts';
 import { slurmConfText } from './slurm-conf.ts';
 
-/** Marker appended to slurm.conf until slurmd has read the file. */
+/** Marker that stays at the end of slurm.conf until slurmd has been told to reread the file. */
 const unread = '# Not read by slurmd yet.\n';
 
 /** The desired slurm.conf for this node. */
@@ -32,8 +32,8 @@ export function confines(view: ClusterView): boolean {
 
 /**
  * Writes the configuration files that are missing or outdated.
- * @param serves whether the first controller in slurm.conf is responding. If slurmd reads the file while that controller is down, it tries
- * each controller in turn, and stops accepting jobs for more than ten seconds (observed with 22.05)
+ * @param serves whether the first controller in slurm.conf is responding. If slurmd reads the file while that controller is down, slurmd
+ * tries each controller in turn and stops accepting jobs for more than ten seconds (observed with 22.05)
  */
 export async function keepNodeConf(host: Host, view: ClusterView, serves: boolean): Promise<void> {
   await maskUnits(host);
@@ -57,7 +57,10 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   await host.writeFile(files.slurmConf, text, { mode: 0o644 });
 }
 
-/** Creates the file for an operator's own lines. The file must exist even if it sets nothing, because slurm.conf includes it. */
+/**
+ * Creates local.conf, where an operator can add slurm.conf lines. The file must exist even if it sets nothing, because slurm.conf includes
+ * it.
+ */
 async function ensureOperatorConf(host: Host): Promise<void> {
   if ((await host.readFile(files.operatorConf)) !== undefined) return;
   await host.ensureFolder(folders.conf, { mode: 0o755 });
@@ -68,7 +71,7 @@ const operatorConfText = `# Lines of slurm.conf(5) for this machine only. Cluste
 # of all machines, run "clusterctl service configure slurm".
 `;
 
-/** The operator's lines for this machine, without comments and blank lines. */
+/** The slurm.conf lines that the operator has added on this machine, without comments and blank lines. */
 export async function operatorLines(host: Host): Promise<string> {
   const lines = (await textOrEmpty(host, files.operatorConf)).split('\n');
   return lines

@@ -51,7 +51,7 @@ export function memoryPerCpuMib(view: ClusterView): number {
       return memory === undefined ? [] : [memory / Math.max(1, numberOf(node, 'cores'))];
     });
   const least = Math.min(memoryPerCpuMibDefault, ...shares);
-  // Round down in steps, so that small differences between machines do not change the value.
+  // Round down to a multiple of `memoryPerCpuMibStep`, so that small differences between machines do not change the value.
   return Math.max(memoryPerCpuMibStep, Math.floor(least / memoryPerCpuMibStep) * memoryPerCpuMibStep);
 }
 
@@ -75,7 +75,7 @@ export function featuresOf(
     return key === 'gpu' ? [`gpu_${value.split(':', 1)[0]}`] : [];
   });
   const labels = Object.entries(tags).map(([key, value]) => `${key}_${value}`);
-  // A tag such as partition=gpu must not put the machine into a partition.
+  // The `partition_` prefix is reserved. Otherwise, a tag such as partition=gpu would put the machine into a partition.
   const words = [...facts, ...labels].map(featureWord).filter(each => !each.startsWith('partition_'));
   const places = partitions.filter(each => selectsByTags(each) && isIn(each, tags)).map(partitionFeature);
   return [...new Set(words), ...places].toSorted();

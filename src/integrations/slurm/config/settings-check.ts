@@ -50,7 +50,7 @@ function withoutAccounting(view: ClusterView): readonly string[] {
 }
 
 /**
- * Turns on accounting before SLURM starts for the first time, if every possible controller can run it and no operator has changed the
+ * Turns on accounting before SLURM starts for the first time, if every controller candidate can run it and no operator has changed the
  * settings.
  */
 export function accountingFromStart(view: ClusterView): Decision[] {
@@ -61,8 +61,8 @@ export function accountingFromStart(view: ClusterView): Decision[] {
 }
 
 /**
- * The settings to save in the cluster state. Omits default values, because older versions of ClusterOS reject the whole set if it contains
- * an unknown setting.
+ * The settings to save in the cluster state. Omits default values, because older versions of ClusterOS reject all the settings if even one
+ * is unknown.
  */
 function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>> {
   const isUsual = ([key, value]: [string, unknown]) =>
@@ -72,8 +72,8 @@ function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>>
 }
 
 /**
- * Lists the jobs that the change may terminate. SLURM 22.05 terminates all jobs in a removed partition, and may terminate jobs when a
- * partition's machines change.
+ * Lists the jobs that the change might terminate. SLURM 22.05 terminates all jobs in a removed partition, and can also terminate jobs when
+ * a partition's set of machines changes.
  */
 async function harmsOf(
   host: Host,

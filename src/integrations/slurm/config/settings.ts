@@ -1,5 +1,5 @@
-// Operator-configurable SLURM settings and their defaults. Parses hand-written JSON. If a setting is unknown or invalid, the error names it
-// and nothing is changed. Pure.
+// Operator-configurable SLURM settings and their defaults. Parses hand-written JSON. If a setting is unknown or invalid, the error names
+// that setting, and no changes are applied. Pure.
 import { z } from 'zod';
 import { counted } from '../../counted.ts';
 import { readable, settingsError, textual } from '../../settings-file.ts';
@@ -119,7 +119,7 @@ export function settingsOf(decided: { readonly settings: unknown } | undefined):
   return (decided && readable(settingsFrom(decided.settings))) ?? defaultSettings;
 }
 
-/** The settings without the operator's extra lines and partition options, which slurmctld may reject. */
+/** Returns the settings without the parts that slurmctld might reject: the operator's extra lines and partition options. */
 export function plainSettings(settings: SlurmSettings): SlurmSettings {
   return { ...settings, extra: [], partitions: settings.partitions.map(each => ({ ...each, options: {} })) };
 }

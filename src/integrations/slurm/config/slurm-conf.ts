@@ -10,7 +10,7 @@ import { type Partition, plainSettings, type SlurmSettings } from './settings.ts
 export interface SlurmConf {
   /** Name of the cluster. SLURM allows lower-case letters, digits, `-` and `_`, at most 40 characters (slurm.conf(5)). */
   readonly clusterName: string;
-  /** The serving controller first, then the standby nodes. */
+  /** The active controller first, then the standby nodes. */
   readonly controllers: readonly ControllerHost[];
   readonly settings: SlurmSettings;
   /** Only for slurmctld: memory per CPU for jobs that do not request memory. */
@@ -20,7 +20,7 @@ export interface SlurmConf {
   /** slurmdbd's address, as seen by the daemon that reads this file. If undefined, accounting is disabled. */
   readonly accountingHost?: string;
   /**
-   * Only for slurmctld: the operator's lines for this machine. They are copied into the file instead of loaded with Include, so that the
+   * Only for slurmctld: the operator's lines from local.conf. They are copied into the file instead of loaded with Include, so that the
    * agent notices changes.
    */
   readonly local?: string;
@@ -83,7 +83,7 @@ ${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for 
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
-/** Keys that ClusterOS sets but operators may override. The last value wins. */
+/** Keys that ClusterOS sets but operators can override. The last value wins. */
 const changeable =
   /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
@@ -91,7 +91,7 @@ const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|Slurmct
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
 const accountingKey = /^(AccountingStorage(Type|Host|Port|BackupHost)|JobAcctGather(Type|Frequency))$/i;
 
-/** The first reserved key in the operator's extra lines. */
+/** Returns the first key in the operator's extra lines that ClusterOS manages, if any. */
 export function ownKeyIn(settings: SlurmSettings): string | undefined {
   const controllers = [{ hostName: '', ip: '' }];
   const text = slurmConfText({ clusterName: '', controllers, settings: plainSettings(settings) });

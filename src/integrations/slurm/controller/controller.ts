@@ -1,4 +1,4 @@
-// The controller role: runs slurmctld on the one machine that has the role, with the previous controller's state. Starts slurmctld
+// The controller role: runs slurmctld on the single machine that holds the role, using the previous controller's state. Starts slurmctld
 // only when the previous slurmctld is certain to have exited, and only while this node's role lease is valid.
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
@@ -51,7 +51,7 @@ export interface ControllerParts {
   /** Keeps two roles from changing munged at once. */
   readonly mutex: SerialQueue;
   readonly refusal: ConfRefusal;
-  /** slurmctld stops when its lease is not renewed. */
+  /** The lease that the agent must renew to keep slurmctld running. */
   readonly lease: ControllerLease;
 }
 
@@ -116,7 +116,8 @@ export async function missingControllerStep(
     });
   // slurmctld is using the current settings, so clear the earlier rejection.
   if (present === wanted) Object.assign(refusal, { text: '', why: '' });
-  // Report a full disk only after slurmctld has started. If no other node can take over, a slurmctld with a full disk is better than none.
+  // Report a full disk only after slurmctld has started. If no other node can take over, running with a full disk is better than not
+  // running at all.
   const full = await diskProblem(host);
   return full && failure('answering', 'the disk containing the state folder is full', full);
 }
@@ -162,7 +163,7 @@ async function awaitKeyOnWorkers(
 }
 
 /**
- * Resumes a suspended slurmctld, whose state is still intact.
+ * Resumes a suspended slurmctld. No restart is needed, because its state is still intact.
  * @throws ServiceError always, so that the report names the problem; the next pass checks again
  */
 async function resume(host: Host, pid: number): Promise<never> {
@@ -172,7 +173,7 @@ async function resume(host: Host, pid: number): Promise<never> {
   throw new ServiceError('slurmctld-stopped', false, detail, true);
 }
 
-/** The next step needed before slurmctld may start with the previous controller's state; undefined if none is needed. */
+/** The next step needed before slurmctld can start with the previous controller's state; undefined if none is needed. */
 async function missingStateStep(
   host: Host,
   view: ClusterView,
@@ -197,7 +198,7 @@ async function missingStateStep(
     previous?.state !== 'left' &&
     !roleLease.hasReleased(assignment) &&
     roleLease.knownForMs(token) < agentRestartTimeoutMs;
-  // slurmd keeps running without the agent, so its open port shows that the machine is up.
+  // slurmd keeps running without the agent, so if its port is open, the previous controller's machine is still up.
   if (previous && mayReturn && (await host.accepts(previous.ip, workerPort, slurmdAnswerTimeoutMs)))
     return waiting(
       'slurmctld',
@@ -212,7 +213,8 @@ async function missingStateStep(
 
 /**
  * Replaces the state folder with the newest copy held by any member.
- * @param previous the previous controller, which has the latest state even if it is no longer a candidate; undefined if it was removed
+ * @param previous the previous controller; undefined if it was removed. It has the latest state, so it is queried even if it is no longer a
+ * candidate
  * @throws ServiceError when no node has a copy of the queue, or a newer copy cannot be fetched
  */
 async function takeOver(view: ClusterView, previous: ViewNode | undefined, copies: Copies): Promise<void> {

@@ -1,6 +1,6 @@
-// Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it lists these jobs as running, and other jobs
-// cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It first asks the nodes to register three seconds after it
-// starts, which is too early to find these jobs. After that, it asks only every 20 pings (almost seven minutes; see ping_nodes.c).
+// Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it still lists these jobs as running, so other
+// jobs cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It first asks the nodes to register three seconds
+// after it starts, which is too early to find these jobs. After that, it asks only every 20 pings (almost seven minutes; see ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
@@ -28,7 +28,7 @@ export function endedJobs(counterparts: Counterparts): (host: Host, view: Cluste
     const pid = await pidOf(host, slurmctld);
     if (pid !== known) seenAtMs = wallMs;
     known = pid;
-    // The clock may have been set back.
+    // Use the absolute difference, in case the clock has been set back.
     if (seenAtMs === undefined || Math.abs(wallMs - seenAtMs) < registrationDelayMs) return;
     const names = (await squeue(host, '--states', 'running', '--format', '%B')).split(/\s+/);
     await Promise.all(

@@ -11,10 +11,10 @@ import { files, leaseEndText } from '../names.ts';
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
  * ID. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
- * If the agent has exited, nothing replicates slurmctld's state. The supervisor then sends SIGTERM, so that slurmctld saves its state and
- * exits. The supervisor also sends SIGTERM shortly before the lease ends, because a hung agent cannot renew the lease. slurmctld holds
- * the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and more than 128
- * after a timeout (bash(1)).
+ * The supervisor sends SIGTERM, which makes slurmctld save its state and exit, in two cases: when the agent has exited, because nothing
+ * then replicates the state, and when the lease is about to end, for example because the agent is hung. slurmctld holds the other end of
+ * the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and more than 128 after a timeout
+ * (bash(1)).
  */
 const supervisor = `lease=$1
 shift
@@ -57,7 +57,8 @@ export class ControllerLease {
   readonly #mutex = new SerialQueue();
 
   /**
-   * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock first, so that a delay can only shorten the lease.
+   * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock before calling `leftMs`, so that a delay between the two can
+   * only shorten the lease.
    * @throws Error when /proc/uptime cannot be read
    */
   renew(host: Host, leftMs: () => number, agent = process.pid): Promise<void> {

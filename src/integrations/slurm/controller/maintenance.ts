@@ -1,4 +1,4 @@
-// Lists the steps that the serving controller runs in every pass, once slurmctld is responding.
+// Lists the steps that the active controller runs in every pass, once slurmctld is responding.
 import type { ServiceRecord } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { MaintenanceStep } from '../../step.ts';
@@ -27,7 +27,7 @@ export function controllerMaintenance(parts: {
     { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
     {
       problem: 'cannot check the user IDs',
-      // A report has only one detail, and the problems above are more urgent.
+      // Skip this check if an earlier step has set `detail`. A report has only one detail, and those problems are more urgent.
       run: async (host, view, { detail }) => (detail === '' ? queueUsers.check(host, view) : {}),
     },
     {

@@ -1,6 +1,6 @@
-// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if its agent is down, or if an operator has
-// drained the member. It resumes these nodes afterwards, and deletes the nodes of removed members. It never changes a drain that was set
-// directly in SLURM.
+// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if an
+// operator has drained the member. It resumes these nodes afterwards, and deletes the nodes of removed members. It never changes a drain
+// that was set directly in SLURM.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import {
@@ -16,7 +16,7 @@ import { partitionFeature, selectsByTags, settingsIn } from '../config/node-reso
 import { nodeJobsMax } from '../limits.ts';
 
 /**
- * Updates slurmctld on this machine.
+ * Updates the nodes and partitions in the local slurmctld to match the cluster view.
  * @throws ServiceError when slurmctld rejects a change or does not respond; the next pass makes the remaining changes
  */
 export async function keepNodes(
@@ -48,8 +48,8 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: n
 }
 
 /**
- * The reason to drain the node in SLURM, or undefined to keep it up. An operator's drain takes precedence, because it stays in place when
- * the machine comes back online.
+ * The reason to drain the node in SLURM, or undefined if the node should stay in service. An operator's drain takes precedence, because it
+ * stays in place when the machine comes back online.
  */
 function drainReason({ drain, state }: ViewNode): string | undefined {
   if (drain) return `${drainMark}${drain.reason}`;
@@ -83,7 +83,7 @@ async function keepPartitions(
   }
 }
 
-/** The jobs that are running or completing on a node, at most `nodeJobsMax`. @throws ServiceError when slurmctld does not respond */
+/** Lists up to `nodeJobsMax` jobs that are running or completing on a node. @throws ServiceError when slurmctld does not respond */
 export async function jobsOn(
   host: Host,
   node: string,

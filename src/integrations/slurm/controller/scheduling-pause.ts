@@ -1,4 +1,4 @@
-// Pauses job scheduling after a crash or a failover. The saved queue may list a job as pending even though it is already running. When the
+// Pauses job scheduling after a crash or a failover. The saved queue can list a job as pending even though it is already running. When the
 // job's node registers, slurmctld aborts the job and revokes the job's credential. If the scheduler starts the job on the same node within
 // the same second, slurmd rejects the new credential too, and the job fails with "Job credential revoked" (slurm_cred_handle_reissue).
 import type { Host } from '../../host.ts';
@@ -6,8 +6,8 @@ import { scontrol, squeue } from '../commands.ts';
 import { schedulingPauseMs } from '../limits.ts';
 
 /**
- * Reserves all nodes until they have registered with a slurmctld that has just started. The reservation ends automatically, even if the
- * agent crashes.
+ * Reserves all nodes for `schedulingPauseMs`, which gives them time to register with the newly started slurmctld. The reservation ends
+ * automatically, even if the agent crashes.
  * @throws ServiceError when slurmctld refuses the request or does not respond
  */
 export async function pauseScheduling(host: Host, wallMs: number): Promise<void> {

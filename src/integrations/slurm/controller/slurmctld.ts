@@ -1,5 +1,5 @@
-// Starts and stops slurmctld. Never starts slurmctld while it may still be running on another node. If slurmctld rejects the configuration,
-// retries with a fallback.
+// Starts and stops slurmctld. Never starts slurmctld while it might still be running on another node. If slurmctld rejects the
+// configuration, the agent retries with a fallback configuration.
 import { dirname } from 'node:path';
 import type { Copies } from '../../copies.ts';
 import { isGenerated, textOrEmpty } from '../../file-text.ts';
@@ -81,7 +81,7 @@ async function startController(
     await renewLease();
     await startDaemon(host, slurmctld, supervisedSlurmctld);
   });
-  // The role lease may have expired during startup, before the agent had a process to stop.
+  // Check the role lease again. If it expired during startup, there was no process yet for the agent to stop.
   if (begins() > 0) {
     await endController(host);
     throw expired();
@@ -96,7 +96,7 @@ async function startController(
 const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
 
 /**
- * Waits for slurmctld to respond. May return before slurmctld has finished loading a large queue.
+ * Waits for slurmctld to respond. If the wait times out, for example while slurmctld loads a large queue, returns without an error.
  * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file
  */
 export async function awaitController(host: Host): Promise<void> {
@@ -137,7 +137,7 @@ export async function ownController(host: Host): Promise<number | undefined> {
 
 /**
  * Returns an error if there is too little disk space for slurmctld's state; undefined if there is enough or the free space is unknown. With
- * a full disk, slurmctld keeps running but rejects batch jobs. When it exits, it loses the state that it could not save.
+ * a full disk, slurmctld keeps running but rejects batch jobs, and any unsaved state is lost when it exits.
  */
 export async function diskProblem(host: Host): Promise<ServiceError | undefined> {
   // On a node that has never been the controller, the state folder does not exist yet.

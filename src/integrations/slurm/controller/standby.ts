@@ -19,7 +19,7 @@ export interface StandbySettings {
   readonly takenFile: string;
   /** Runs tasks on the accounting database one at a time. */
   readonly accounting: SerialQueue;
-  /** True while `endServing` stops slurmctld and its accounting. */
+  /** True while `endServing` is stopping slurmctld and the accounting daemons. */
   isEnding: boolean;
 }
 
@@ -58,7 +58,7 @@ export async function standBy(
 }
 
 /**
- * Stops slurmctld and its accounting, if ClusterOS has started them, and lets the standby nodes copy the final state.
+ * Stops slurmctld and the accounting daemons, if ClusterOS has started them, and lets the standby nodes copy the final state.
  * @param mark identifies the role assignment under which slurmctld ran
  * @returns why accounting data may be lost; empty if the data is complete
  */
@@ -79,7 +79,10 @@ export async function endServing(host: Host, settings: StandbySettings, mark: st
   }
 }
 
-/** Offers this former controller's last state to the next controller. slurmctld may have saved that state while the agent was down. */
+/**
+ * Makes this node's final state available to the next controller. The standby nodes might not have that state, because slurmctld may have
+ * saved it while the agent was down.
+ */
 async function keepOwn(host: Host, { copies, takenFile }: StandbySettings, token: number): Promise<void> {
   if ((await takenBy(host, takenFile)) !== token) return;
   await copies.hold(token, folders.state);

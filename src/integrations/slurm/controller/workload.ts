@@ -103,7 +103,7 @@ export function allocationsFrom(text: string): Allocation[] {
   });
 }
 
-/** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which may run at once). */
+/** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which can run at once). */
 const jobId = /^\d+(_(\d+|\[[\d,:-]+(%\d+)?\]))?$/;
 
 export const cancelQuestion = (id: string, account: string) => `cancel-job ${id} ${account}`;
@@ -117,7 +117,7 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
   const [, id, account = ''] = /^cancel-job (\S+) ([a-z_][a-z0-9_-]*)?$/.exec(question) ?? [];
   if (id === undefined) return undefined;
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
-  // squeue accepts only the ID of the whole array.
+  // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.
   const [user = ''] = (await squeue(host, '--job', id.replace(/_.*/, ''), '--format', '%u'))
     .trim()
     .split('\n');

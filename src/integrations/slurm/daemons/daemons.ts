@@ -13,7 +13,7 @@ import { files } from '../names.ts';
 export interface Daemon {
   readonly program: 'munged' | 'slurmctld' | 'slurmd' | 'slurmdbd' | 'mariadbd';
   readonly pidFile: string;
-  /** The log file. Unlike standard error, it says why the daemon exited. */
+  /** The log file. The reason why the daemon exited appears here rather than on standard error. */
   readonly log: string;
 }
 
@@ -52,7 +52,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
   const logLength = (await textOrEmpty(host, log)).length;
-  // systemd keeps the previous process's unit while job steps are running in it, so each start needs a new unit name.
+  // systemd keeps the daemon's previous unit as long as job steps are running in it, so each start needs a new unit name.
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
@@ -97,7 +97,7 @@ function inSession(errorFile: string, command: Command): Command {
   return ['setsid', '--fork', 'bash', '-c', script, errorFile, ...command];
 }
 
-/** Waits until `answers` is true. @throws ServiceError with the reason when the daemon has exited or does not respond in time */
+/** Waits until `answers` returns true. @throws ServiceError with the reason when the daemon has exited or does not respond in time */
 export async function awaitAnswer(
   host: Host,
   daemon: Daemon,
@@ -115,11 +115,11 @@ export async function awaitAnswer(
   throw new ServiceError(`${daemon.program}-silent`, false, detail, true);
 }
 
-/** Why a daemon has exited, from the last lines of its log. */
+/** Returns an error that explains why a daemon exited, based on the last lines of its log. */
 export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError> {
   const tail = (await textOrEmpty(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
   const { reason, permanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
-  // Do not retry in this pass: waiting does not bring the daemon back.
+  // Do not retry in this pass, because waiting will not bring the daemon back.
   return new ServiceError(reason, permanent, message, true);
 }
 

@@ -1,6 +1,6 @@
 // Masks the systemd units of Debian's SLURM packages, so that only ClusterOS starts the daemons. Otherwise, systemd would start slurmctld
-// and slurmd at boot as soon as slurm.conf exists. The cluster could then have two running slurmctld processes, one of them with an old
-// queue.
+// and slurmd at boot as soon as slurm.conf exists. The cluster could then have two running slurmctld processes, one of them with an
+// outdated queue.
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
@@ -10,7 +10,10 @@ const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.
 /** Masked only while ClusterOS runs accounting, because a site may have its own slurmdbd. */
 export const accountingUnits: readonly string[] = ['slurmdbd.service'];
 
-/** Masks the units that systemd could start (systemctl(1)). @throws ServiceError `unit-not-masked` when systemd cannot mask a unit */
+/**
+ * Masks the given units, unless they are already masked (systemctl(1)).
+ * @throws ServiceError `unit-not-masked` when systemd cannot mask a unit
+ */
 export async function maskUnits(host: Host, which: readonly string[] = units): Promise<void> {
   if (!(await hasSystemd(host))) return;
   const fileOf = (unit: string) => `/etc/systemd/system/${unit}`;

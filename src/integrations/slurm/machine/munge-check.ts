@@ -1,6 +1,6 @@
 // Determines why slurmctld and a worker reject each other: either their munge keys or their clocks differ. SLURM reports "Zero Bytes were
-// transmitted" in both cases. After this error, the controller creates a credential and the worker decodes it, because munge reports the
-// exact problem.
+// transmitted" in both cases. To tell them apart, the worker decodes a credential from the controller with unmunge, which reports the exact
+// problem.
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
@@ -15,7 +15,7 @@ import { every } from './interval.ts';
 /** The request handled by `credentialFor`. */
 export const credentialQuestion = 'credential';
 
-/** Returns a function that amends a worker's report if the munge keys or the clocks differ. */
+/** Returns a function that adds the cause to a worker's failure report if the munge keys or the clocks differ. */
 export function mungeCheck(
   counterparts: Counterparts,
   mutex: SerialQueue,

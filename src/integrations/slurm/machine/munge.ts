@@ -48,7 +48,7 @@ export async function restartMunged(host: Host, key: Uint8Array): Promise<void> 
   await credentialFrom(host, ['munge', '--no-input']);
 }
 
-/** Whether this machine has `key`. munged is not running while the key changes. */
+/** Whether this machine's key file contains `key`. The agent always stops munged before changing the file. */
 export async function hasKey(host: Host, key: Uint8Array): Promise<boolean> {
   const present = await host.readFile(files.mungeKey);
   return present !== undefined && Buffer.compare(present, key) === 0;

@@ -1,5 +1,5 @@
-// Checks that users have the same UID on all machines. SLURM identifies a job's owner by UID, but the same UID may belong to different
-// users on different machines. At most once a minute, each worker compares the owners of queued jobs with its own users.
+// Checks that users have the same UID on all machines. SLURM identifies a job's owner by UID, but the same UID can belong to different
+// users on different machines. At most once a minute, each worker compares the owners of queued jobs with its local accounts.
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import { entriesOf } from '../../getent.ts';
@@ -17,7 +17,7 @@ type Check = (host: Host, view: ClusterView) => Promise<Partial<ServiceReport>>;
 
 const fix = 'give each user the same UID on all nodes';
 
-/** On the controller: the users who have jobs in the queue, with their names on this machine. */
+/** On the controller: the users who have jobs in the queue, and their user names on this machine. */
 export class QueueUsers {
   readonly #isDue = every(userCheckMs);
   /** One line for each user, `UID NAME`. The name is empty if the UID does not exist on this machine. */
@@ -60,7 +60,7 @@ function someOf(texts: readonly string[]): string {
   return `${texts.slice(0, usersShownMax).join('; ')}${more}`;
 }
 
-/** Describes which users have a different UID on this machine. `text` is the controller's `QueueUsers.text`. */
+/** Describes each user whose UID on this machine differs from their UID on the controller. `text` is the controller's `QueueUsers.text`. */
 async function differences(
   host: Host,
   text: string,

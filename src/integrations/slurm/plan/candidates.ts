@@ -13,7 +13,7 @@ export function controllerNode(view: ClusterView): ViewNode | undefined {
   return view.nodes.find(({ id }) => id === controllerAssignment(view)?.node);
 }
 
-/** This node; undefined until it is admitted. */
+/** This node's entry in the cluster view; undefined until the node is admitted. */
 export function ownNode({ nodes, self }: Pick<ClusterView, 'nodes' | 'self'>): ViewNode | undefined {
   return nodes.find(({ id }) => id === self.id);
 }
@@ -25,10 +25,10 @@ export function isServing(view: ClusterView): boolean {
 }
 
 /**
- * Up to three controller candidates: the current controller, then voters, then learners. All candidates run the current
- * controller's SLURM release, because an older slurmctld cannot read the state of a newer one. If the controller has been removed from the
- * cluster, its release is unknown, so nodes with any release are candidates. If there is no controller yet, all candidates run the newest
- * installed release, because slurmctld rejects a newer slurmd.
+ * Up to three controller candidates: the current controller, then voters, then learners. All candidates run the current controller's SLURM
+ * release, because an older slurmctld cannot read the state of a newer one. If the controller has been removed from the cluster, its
+ * release is unknown, so a candidate can run any release. If there is no controller yet, all candidates run the newest installed release,
+ * because slurmctld rejects a newer slurmd.
  */
 export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   const releaseIn = (node: ViewNode) => releaseOf(versionOf(node));

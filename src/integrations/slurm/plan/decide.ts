@@ -1,4 +1,5 @@
-// Runs on the leader. Creates the munge key, chooses the controller and the workers, and opens an operation for each join. Pure.
+// Runs on the leader. Creates the munge key, chooses the controller and the workers, and opens an operation to track each node that takes
+// on a role. Pure.
 import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
@@ -14,7 +15,8 @@ export function decideSlurm(view: ClusterView): Decision[] {
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
   const decisions: Decision[] = [];
-  // The munge key may be missing even if there is a controller, because a leader may have failed between the two decisions.
+  // The munge key may be missing even if there is a controller, because an earlier leader may have failed after committing only one of the
+  // two decisions.
   if (!view.secretNames.includes(mungeKey.name)) decisions.push({ kind: 'secret', ...mungeKey });
   if (next)
     decisions.push({
@@ -29,7 +31,7 @@ export function decideSlurm(view: ClusterView): Decision[] {
   return decisions;
 }
 
-/** Whether the current controller cannot keep its role, and `node` has a copy of its queue. */
+/** Whether `node` can replace the current controller: the role must move, and `node` has a copy of the controller's queue. */
 function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations }: ClusterView): boolean {
   const { token, former } = assignment;
   const holder = nodes.find(({ id }) => id === assignment.node);

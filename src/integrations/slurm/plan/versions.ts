@@ -18,7 +18,7 @@ export function accepts(controller: string, worker: string): boolean {
   return olderMonths >= 0 && olderMonths <= olderSlurmdMonthsMax;
 }
 
-/** A release is named after its year and month. */
+/** Converts a release to a number of months. Releases are named YY.MM. */
 function monthOf(release: string): number {
   const [year = 0, month = 0] = release.split('.').map(Number);
   return year * 12 + month;

@@ -1,6 +1,6 @@
 // Starts slurmctld without losing jobs or reusing their IDs. First sets aside the jobs that the previous slurmctld had not saved. Then sets
-// the next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, it is started without the
-// script.
+// the next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, the agent starts it without
+// the script.
 
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -11,8 +11,8 @@ import { jobSubmitText } from './job-submit.ts';
 import { setAside } from './set-aside.ts';
 
 /**
- * The lines after this marker apply to a single start and are not part of the desired configuration. Never change this text: agents look
- * for it in files written by older versions.
+ * The lines after this marker apply to one slurmctld start only, and are not part of the desired configuration. Never change this text:
+ * agents look for it in files written by older versions.
  */
 const startMark = '# Of this start only.\n';
 const problemMark = '# Problem: ';
@@ -22,7 +22,7 @@ const notFound =
 const notRecorded = `jobs lost in a failover will be listed but not resubmitted: ${files.jobSubmit} was not installed by ClusterOS, or slurmctld cannot load job_submit/lua`;
 
 /**
- * Writes slurmctld's configuration, with the lines for this start, and starts slurmctld.
+ * Writes slurmctld's configuration, including the lines that apply only to this start, and then starts slurmctld.
  * @param saved true if the previous slurmctld ran on this machine and saved its full state, so all job IDs are known
  * @param start starts slurmctld once the configuration has been written
  */
@@ -42,7 +42,7 @@ export async function startKeeping(
     await host.writeFile(files.controllerConf, text, { mode: 0o644 });
     await start();
   };
-  // An operator may have their own script.
+  // If an operator has installed their own script, `generate` leaves it in place.
   await generate(host, { path: files.jobSubmit, text: jobSubmitText(), mode: 0o644 });
   const records = isOurs(await textOrEmpty(host, files.jobSubmit));
   try {
@@ -54,7 +54,7 @@ export async function startKeeping(
   }
 }
 
-/** The configuration `text` without the lines for a single start. */
+/** Returns the configuration `text` without `startMark` and the lines after it. */
 export function withoutStartLines(text: string): string {
   const at = text.lastIndexOf(startMark);
   return at < 0 ? text : text.slice(0, at);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { ServiceRecord } from '../../cluster-view.ts';
 
-/** A job that slurmctld had acknowledged but lost when the controller's machine failed. */
+/** A job that slurmctld acknowledged but then lost when the controller's machine failed. */
 export interface RecoveredJob {
   readonly formerId: number;
   /** The new ID; 0 when the job was not resubmitted. */
@@ -33,7 +33,7 @@ const jobFields = z.object({
   note: z.string(),
 });
 
-/** Returns the jobs in `records`, with the wall-clock time of each report. Skips records that are not about a job. */
+/** Returns the jobs in `records`, each with the wall-clock time at which it was recorded. Skips records that are not about a job. */
 export function recoveredJobsIn(
   records: readonly (ServiceRecord & { readonly atMs: number })[],
 ): (RecoveredJob & { readonly atMs: number })[] {

@@ -41,7 +41,7 @@ export function jobRequestFrom(text: string): JobRequest | undefined {
 
 const commentMark = 'clusteros: recovered job ';
 
-/** The old ID in a comment that ClusterOS wrote; undefined for any other comment. */
+/** Extracts the original job ID from a resubmitted job's comment; undefined for any other comment. */
 export function formerIdIn(comment: string): number | undefined {
   const id = comment.startsWith(commentMark) && /^\d+/.exec(comment.slice(commentMark.length))?.[0];
   return id ? Number(id) : undefined;
@@ -85,7 +85,10 @@ export function sbatchOptions(
   return { options, leftOut };
 }
 
-/** Replaces the old IDs in a dependency (sbatch(1), --dependency), and drops the parts that refer to a job without a new ID. */
+/**
+ * Replaces old job IDs with new ones in a dependency (sbatch(1), --dependency), and drops the parts that refer to a lost job that was not
+ * resubmitted.
+ */
 export function remapDependency(
   text: string,
   newIds: NewIds,
@@ -106,7 +109,7 @@ export function remapDependency(
   };
 }
 
-/** SLURM's 16-, 32- and 64-bit sentinels for "not set". Lua rounds the 64-bit value, so both forms are listed. */
+/** SLURM's 16-, 32- and 64-bit sentinels for "not set". Lua rounds the 64-bit value, so both the exact and the rounded value are listed. */
 const notGiven = new Set(['', '65534', '4294967294', '18446744073709551614', '18446744073709551616']);
 
 function given(value: string | undefined): string | undefined {

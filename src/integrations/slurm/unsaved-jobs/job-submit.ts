@@ -5,10 +5,13 @@ import { folders } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
 /**
- * The environment variable that names the job's record. The name is random, so that no user can point to another user's record.
+ * The environment variable that holds the name of the job's submission record. Record names are random, so that users cannot point their
+ * jobs at another user's record.
  */
 export const requestVariable = 'CLUSTEROS_REQUEST';
-/** In a resubmitted job, the variable contains this text, followed by the original values of the variables that sbatch has overwritten. */
+/**
+ * In a resubmitted job, `requestVariable` contains this text, followed by the original values of the variables that sbatch has overwritten.
+ */
 export const restoreMark = 'restore\n';
 
 /** The text of job_submit.lua (Lua 5.1). */

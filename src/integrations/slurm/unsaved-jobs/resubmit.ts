@@ -1,5 +1,5 @@
-// Resubmits the lost jobs that set-aside.ts has saved. Runs on the serving controller. Submits each job once, on hold and as the job's
-// user. A crash can interrupt any step. The agent therefore recognises a resubmitted job by its comment, and deletes the lost job's files
+// Resubmits the lost jobs that set-aside.ts has preserved. Runs on the active controller. Each job is submitted once, on hold, as its
+// owner. Because a crash can interrupt any step, the agent recognises a resubmitted job by its comment, and deletes the lost job's files
 // only after slurmctld has saved the new job.
 import { textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -20,9 +20,9 @@ import { environmentFrom } from './state-files.ts';
 type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 
 /**
- * Resubmits the lost jobs. Runs on the serving controller in every pass until no jobs are left. Resolves with a message for the operator;
+ * Resubmits the lost jobs. Runs on the active controller in every pass until no jobs are left. Resolves with a message for the operator;
  * empty if there is none.
- * @throws ServiceError when slurmctld rejects a job for a temporary reason; the next pass continues
+ * @throws ServiceError when slurmctld rejects a job for a temporary reason; the next pass resumes with that job
  */
 export async function offerUnrecorded(host: Host, remember: Remember): Promise<string> {
   const jobs: RecoveredJob[] = [];
@@ -50,7 +50,7 @@ export async function offerUnrecorded(host: Host, remember: Remember): Promise<s
   return startProblem(host);
 }
 
-/** The result for a job that an earlier pass has handled; undefined for any other job. */
+/** The saved result of resubmitting a job in an earlier pass; undefined if the job has not been handled yet. */
 async function resultOf(host: Host, formerId: number): Promise<string | undefined> {
   const offered = await textOf(host, unrecordedFile(formerId, 'offered'));
   return offered ?? textOf(host, unrecordedFile(formerId, 'refused'));
@@ -116,8 +116,8 @@ async function offer(
 const offerFiles = { environment: `${folders.offer}/environment`, script: `${folders.offer}/script` };
 
 /**
- * The file for `sbatch --export-file`. sbatch replaces the variables that describe a submission with values from this machine;
- * job_submit.lua restores the original values.
+ * Builds the file for `sbatch --export-file`. sbatch overwrites the variables that describe a submission with values from this machine, so
+ * the file also includes the original values for job_submit.lua to restore.
  */
 export function exportFileText(environment: ReadonlyMap<string, string>): Uint8Array {
   const kept = [...environment].filter(([name]) => name !== requestVariable && name !== '');
@@ -128,8 +128,8 @@ export function exportFileText(environment: ReadonlyMap<string, string>): Uint8A
 }
 
 /**
- * Runs sbatch as the job's user. As root, sbatch would read any file that the script's #SBATCH lines name, and the submission would have
- * root privileges in SLURM. Resolves with the new ID, or with the reason (`why`) if SLURM has rejected the job permanently.
+ * Runs sbatch as the job's owner. If run as root, sbatch would read any file that the script's #SBATCH lines name, and the submission would
+ * have root privileges in SLURM. Resolves with the new ID, or with the reason (`why`) if SLURM has rejected the job permanently.
  * @throws ServiceError if the failure is temporary
  */
 async function submit(

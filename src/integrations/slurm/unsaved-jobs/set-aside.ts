@@ -1,4 +1,4 @@
-// Saves the files of jobs that the previous slurmctld had acknowledged but not saved. Otherwise, the next slurmctld would delete these
+// Sets aside the files of jobs that the previous slurmctld acknowledged but did not save. Otherwise, the next slurmctld would delete these
 // files when it starts. The files stay in the state folder, so every later controller has them. No files are moved if job_state has an
 // unknown format.
 import { textOrEmpty } from '../../file-text.ts';
@@ -34,7 +34,7 @@ export async function requestAside(host: Host, id: number): Promise<JobRequest |
 
 /** The ID after the last saved job ID; 0 when no job ID has been saved yet, undefined when job_state has an unknown format. */
 export async function nextSavedId(host: Host): Promise<number | undefined> {
-  // Like slurmctld, read the previous version when job_state is missing.
+  // If job_state is missing, fall back to job_state.old, as slurmctld does.
   const saved =
     (await host.readFile(`${folders.state}/job_state`)) ??
     (await host.readFile(`${folders.state}/job_state.old`));
@@ -43,7 +43,7 @@ export async function nextSavedId(host: Host): Promise<number | undefined> {
 
 /**
  * Sets aside the job files that slurmctld would delete. Runs every time slurmctld is about to start, even after a crash.
- * @returns the lowest ID that slurmctld may assign to a new job (undefined for no minimum), and whether job_state has a known format
+ * @returns the lowest ID that is safe to assign to a new job (undefined if there is no minimum), and whether job_state has a known format
  */
 export async function setAside(
   host: Host,
@@ -74,7 +74,7 @@ async function jobFolders(host: Host): Promise<ReadonlyMap<number, string>> {
   return found;
 }
 
-/** If a resubmitted job got the ID `next` or higher, it has been lost again and must be resubmitted once more. */
+/** Deletes the results of resubmitted jobs whose new ID is `next` or higher. These jobs were lost again and must be resubmitted. */
 async function forgetLostResults(host: Host, next: number): Promise<void> {
   for (const id of await unrecordedIds(host)) {
     const path = unrecordedFile(id, 'offered');
@@ -95,8 +95,8 @@ async function moveAside(host: Host, lost: ReadonlyMap<number, string>): Promise
     const environment = await host.readFile(`${folder}/environment`);
     const record = environment && environmentFrom(environment)?.get(requestVariable);
     const [path, request] = records.get(record ?? '') ?? [];
-    // If this job is itself the resubmission of a lost job, only resubmit the original. Users could forge the comment that names the
-    // original job, but only for their own jobs.
+    // If this job is itself the resubmission of a lost job, only resubmit the original. The owners must match, because users can forge the
+    // comment that names the original job.
     const formerId = formerIdIn(request?.comment ?? '');
     const former = formerId === undefined ? undefined : await requestAside(host, formerId);
     if (former && former.userId === request?.userId) continue;

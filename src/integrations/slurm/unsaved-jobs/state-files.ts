@@ -3,8 +3,8 @@ import { jobIdMax } from '../limits.ts';
 
 const mark = 'PROTOCOL_VERSION';
 /**
- * The protocol versions of SLURM 22.05 (38 << 8) to 24.11 (42 << 8). Checked with files from 22.05.8 and 24.11.5, which begin with the same
- * fields.
+ * The protocol versions of SLURM 22.05 (38 << 8) to 24.11 (42 << 8). The format was verified with job_state files from 22.05.8 and 24.11.5,
+ * which begin with the same fields.
  */
 const versions = { oldest: 0x2600, newest: 0x2a00 };
 

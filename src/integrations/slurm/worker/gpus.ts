@@ -12,7 +12,7 @@ export interface GpuDevice {
 
 /**
  * The GPUs, sorted by vendor and number. An NVIDIA GPU has /dev/nvidiaN once its driver is loaded. With AMD's compute driver, /dev/kfd
- * exists and each GPU is a render node with the PCI vendor 1002. slurmd 22.05 exits when a configured device file is missing, so a card
+ * exists and each GPU is a render node with PCI vendor ID 0x1002. slurmd 22.05 exits when a configured device file is missing, so a card
  * without a device file is left out.
  */
 export async function gpuDevices(host: Host): Promise<readonly GpuDevice[]> {

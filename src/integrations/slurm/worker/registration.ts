@@ -23,7 +23,7 @@ export interface Resources {
 /** States in which a node runs jobs or accepts new ones (sinfo(1), NODE STATE CODES). */
 const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$/;
 
-/** States that an operator has set, or that a node does not recover from automatically. */
+/** States that need an operator, either because an operator set them or because the node cannot recover automatically. */
 const needsOperator = /^(drain|fail|down|maintenance)/;
 
 /** The next step needed for slurmctld to use this node as intended; undefined if none is needed. Assumes that slurmd is running. */
@@ -45,7 +45,7 @@ export async function missingRegistrationStep(
   const isBusy = node.words.some(word => /^(allocated|mixed|completing)$/.test(word));
   if (!isBusy && hasOtherResources(node, resources))
     return step(`register ${name} again, because its memory or GPUs have changed`, async () => {
-      // SLURM 22.05 cannot change the memory or the generic resources of a known dynamic node, so the node must register again.
+      // SLURM 22.05 cannot change the memory or generic resources of an existing dynamic node, so the node must register again.
       await scontrol(host, ['delete', `nodename=${name}`]);
       await stopDaemon(host, slurmd);
     });
@@ -54,7 +54,8 @@ export async function missingRegistrationStep(
     return step(`update the features of ${name} in slurmctld`, () =>
       update(`availablefeatures=${features}`, `activefeatures=${features}`),
     );
-  // SLURM 22.05 saves a dynamic node only after a change. Set the node's comment, so that the next controller knows about the node.
+  // SLURM 22.05 saves a dynamic node only after the node is modified. Setting the comment forces a save, so that the next controller knows
+  // about the node.
   if (node.member !== id) return step(`save ${name} in slurmctld`, () => update(`comment=${commentOf(id)}`));
   if (isDrained(node) && node.reason === duplicateJobReason && !drains)
     return step(`restart the jobs on ${name} that the controller did not know about`, () =>
@@ -75,7 +76,7 @@ function hasOtherResources(
 ): boolean {
   const state = stateOf(node);
   if (state === 'invalid_reg') return true;
-  // Deleting the node would also delete the operator's drain.
+  // Re-registering deletes the node first, which would discard the operator's drain.
   if (state === 'drain' && !isOurDrain(node)) return false;
   if (isGresOurs && node.gres !== gres) return true;
   if (memoryMib === undefined || node.memoryMib === 0) return false;
@@ -96,8 +97,8 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
   });
   if (isRegistered) return;
-  // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Running job
-  // steps are separate processes and continue.
+  // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Job steps are
+  // separate processes, so they keep running.
   await stopDaemon(host, slurmd);
   const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;
   throw new ServiceError('not-registered', false, detail, true);

@@ -54,7 +54,7 @@ export async function missingWorkerStep(
   const present = (await textOrEmpty(host, files.gresConf)) || gresConfText([]);
   if (isOurs(present) && present !== gresConf)
     return action('slurmd', `write ${files.gresConf} with ${counted(gpus.length, 'GPU')}`, async () => {
-      // Stop slurmd first, because it does not detect new GPUs and exits if a GPU is missing. Job steps continue without slurmd.
+      // Stop slurmd first, because it does not detect new GPUs and exits if a GPU is missing. Job steps keep running without slurmd.
       await stopDaemon(host, slurmd);
       await host.writeFile(files.gresConf, gresConf, { mode: 0o644 });
     });
@@ -69,7 +69,7 @@ export async function missingWorkerStep(
   );
 }
 
-/** Returns a step that explains why slurmd must not start yet; undefined if it may start. */
+/** Returns a step that explains why slurmd must not start yet; undefined if it can start. */
 async function startBlocker(host: Host, view: ClusterView, controller: ViewNode): Promise<Step | undefined> {
   if ((await host.which('slurmd')) === undefined)
     return failure('slurmd', 'slurmd is not installed', missingProgram('slurmd', 'slurmd'));
