@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type PeerAddress, PeerCalls } from '../../src/agent/peers/calls.ts';
 import type { PeerHandlers } from '../../src/agent/peers/handlers.ts';
+import type { PeerGate } from '../../src/agent/peers/known-members.ts';
 import type { GrpcPeerTransport } from '../../src/agent/peers/transport.ts';
 import { StateCopies } from '../../src/agent/replication/state-copies.ts';
 import { StateLink } from '../../src/agent/replication/state-link.ts';
@@ -20,6 +21,7 @@ export function setTimer(delayMs: number, run: () => void): () => void {
 interface PeerOptions {
   readonly port?: number;
   readonly isAdmitted?: (id: string) => boolean;
+  readonly gate?: PeerGate;
 }
 
 /** Starts an agent that serves the copies that `open` returns. */
@@ -27,10 +29,10 @@ export async function startPeer<Served extends Pick<StateCopies, 'partsFor' | 'c
   t: TestContext,
   number: number,
   open: (transport: GrpcPeerTransport) => Promise<Served>,
-  { isAdmitted = () => true, ...options }: PeerOptions = {},
+  { isAdmitted = () => true, gate, ...options }: PeerOptions = {},
 ) {
   const identity = identityOf(`side ${number}`);
-  const members = membersOf(identity, { isAdmitted });
+  const members = membersOf(identity, { isAdmitted }, gate);
   const handlers = Promise.resolve({
     describeCopy: async () => copies.describe(),
   } as unknown as PeerHandlers);

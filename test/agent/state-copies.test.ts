@@ -238,6 +238,17 @@ test('a node that is not admitted receives no state', async t => {
   assert.deepEqual(await standby.copies.newestFrom([holder], 2000), { copy: undefined, missed: [] });
 });
 
+test("a member's identity on another tailnet device receives no state", async t => {
+  const parent = await temporaryFolder(t);
+  const gate = { device: '', refusalOf: async () => '', mismatchOf: () => 'this is another device' };
+  const holder = await startAgent(t, parent, 1, { gate });
+  const standby = await startAgent(t, parent, 2);
+  await dance(holder.folder, 'job_state', 'one');
+  await holder.copies.hold(7, holder.folder);
+  standby.copies.follow(holder);
+  await reports(standby, /PERMISSION_DENIED: this is another device/);
+});
+
 /** A peer that offers a manifest, which the test can replace, and returns arbitrary contents for it. */
 async function peerThatShows(
   t: TestContext,

@@ -1,4 +1,4 @@
-// Serves state copies to peers over gRPC. Only admitted members are allowed to call this service.
+// Serves state copies to peers over gRPC. As for all other requests, the caller must be an admitted member on its own tailnet device.
 import { type ServerWritableStream, status } from '@grpc/grpc-js';
 import type { ContentPiece } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { FetchContentsRequest__Output } from '../../api/gen/clusteros/v1/FetchContentsRequest.ts';
@@ -11,18 +11,17 @@ import type { StateCopies } from './state-copies.ts';
 
 export function stateHandlers(
   copies: Pick<StateCopies, 'partsFor' | 'content'>,
-  members: Pick<KnownMembers, 'isAdmitted'>,
+  members: Pick<KnownMembers, 'refusalOfRequest'>,
 ) {
   const answer =
     <Request, Reply>(reply: (request: Request, caller: string) => AsyncIterable<Reply>) =>
     (call: ServerWritableStream<Request, Reply>): void => {
-      const id = callerOf(call);
-      if (members.isAdmitted(id)) sendAll(call, reply(call.request, id));
-      else
-        call.emit('error', {
-          code: status.PERMISSION_DENIED,
-          details: 'only members of the cluster may read state copies',
-        });
+      async function* checkedReply(): AsyncGenerator<Reply> {
+        const refusal = await members.refusalOfRequest(call);
+        if (refusal !== '') throw { code: status.PERMISSION_DENIED, details: refusal };
+        yield* reply(call.request, callerOf(call));
+      }
+      sendAll(call, checkedReply());
     };
   return {
     FetchManifest: answer((held: FetchManifestRequest__Output, caller) => copies.partsFor(caller, held)),
