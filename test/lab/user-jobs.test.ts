@@ -86,7 +86,7 @@ test('clusterctl top lists the jobs, even if a name contains line breaks and sep
   );
   const state = () => asAda(`squeue --noheader --job ${id.trim()} --format %T`);
   await waitFor(async () => (await state()) === 'RUNNING\n', { what: 'the job to start' });
-  const waiting = await asAda('sbatch --parsable --mem=10 --array=1-9:2%2 --begin=now+1hour --wrap true');
+  const waiting = await asAda('sbatch --parsable --mem=10 --array=1-99:2%2 --begin=now+1hour --wrap true');
   // If SLURM responds too slowly, `top` reports a problem instead of the jobs.
   const top = () => control(a, 'top', '-o', 'json');
   const { jobs, jobsWaiting } = await waitFor(
@@ -100,11 +100,12 @@ test('clusterctl top lists the jobs, even if a name contains line breaks and sep
     jobs.map(each => [each.id, each.user, each.nodes]),
     [
       [id.trim(), 'ada', 'node-a,node-b'],
-      [`${waiting.trim()}_[1-9:2%2]`, 'ada', ''],
+      [`${waiting.trim()}_[1-99:2%2]`, 'ada', ''],
     ],
   );
-  assert.equal(jobsWaiting, 5);
-  // The agent passes the ID to scancel in this form.
-  await asAda(`scancel ${id.trim()} '${waiting.trim()}_[1-9:2]'`);
-  assert.equal(await asAda(`squeue --noheader --states PENDING`), '');
+  assert.equal(jobsWaiting, 50);
+  // The agent uses this command to cancel an array with a step.
+  await asAda(`scancel --state=PENDING ${waiting.trim()}`);
+  assert.equal(await asAda('squeue --noheader --states PENDING'), '');
+  await asAda(`scancel ${id.trim()}`);
 });

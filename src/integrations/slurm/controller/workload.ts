@@ -35,7 +35,7 @@ export async function workloadOn(host: Host): Promise<Workload> {
   };
 }
 
-/** Number of tasks in an ID such as `17`, `17_4`, `17_[1-4,7%2]` or `17_[1-9:2]` (sbatch(1), --array). */
+/** Number of tasks in an ID such as `17`, `17_4`, `17_[1-4,7%2]` or `17_[1-99:2]` (sbatch(1), --array). */
 function tasksIn(id: string): number {
   const ranges = /\[([\d,:-]+)/.exec(id)?.[1]?.split(',') ?? ['1'];
   return ranges.reduce((sum, range) => {
@@ -118,11 +118,12 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
   if (id === undefined) return undefined;
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
   // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.
-  const [user = ''] = (await squeue(host, '--job', id.replace(/_.*/, ''), '--format', '%u'))
-    .trim()
-    .split('\n');
+  const wholeId = id.replace(/_.*/, '');
+  const [user = ''] = (await squeue(host, '--job', wholeId, '--format', '%u')).trim().split('\n');
   if (user === '') throw new Error(`job ${id} has already ended`);
   if (account !== '' && user !== account) throw new Error(`job ${id} belongs to ${user}, not to ${account}`);
-  await outputOf(host, `cancelling job ${id}`, ['scancel', id.replace(/%\d+/, '')]);
+  // squeue prints the pending tasks of some arrays as a range with a step, but scancel rejects such a range.
+  const target = id.includes(':') ? ['--state=PENDING', wholeId] : [id.replace(/%\d+/, '')];
+  await outputOf(host, `cancelling job ${id}`, ['scancel', ...target]);
   return '';
 }
