@@ -41,6 +41,13 @@ async function dumped(bench: Bench, node: Node, job = 'job 1'): Promise<void> {
   await bench.settle(node);
 }
 
+test('accounting starts even if the agent died while it was starting the first slurmctld', async () => {
+  const { a, report } = await accountingCluster(({ host }) =>
+    host.files.delete('/var/lib/clusteros/slurm-taken'),
+  );
+  assert.deepEqual([report().state, runsOn(a)], ['ready', both]);
+});
+
 test("accounting runs on the controller's machine, and all nodes use it there", async () => {
   const { a, b, c, report } = await accountingCluster();
   assert.deepEqual([a, b, c].map(runsOn), [both, [], []]);

@@ -77,6 +77,7 @@ export async function missingControllerStep(
       fallback,
       saved,
     });
+  const claimState = () => host.writeFile(takenFile, `${assignment.token}\n`, { mode: 0o600 });
   const usable = refusal.text === wanted ? plain : wanted;
   const pid = await pidOf(host, slurmctld);
   if (pid !== undefined && !(await hasKey(host, key)))
@@ -97,9 +98,12 @@ export async function missingControllerStep(
   if (pid === undefined)
     return action('slurmctld', 'start slurmctld', async () => {
       await start(usable, plain);
-      await host.writeFile(takenFile, `${assignment.token}\n`, { mode: 0o600 });
+      await claimState();
       await pauseScheduling(host, view.wallMs);
     });
+  // The step above ends early if slurmctld starts slowly or the agent dies. Without this record, accounting would never start.
+  if ((await takenBy(host, takenFile)) < assignment.token)
+    return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
   if (await isSuspended(host, pid))
     return action('answering', 'resume slurmctld, which was suspended by a signal', () => resume(host, pid));
   if (!(await answers(host)))
