@@ -82,7 +82,7 @@ async function printChanges(session: Session, reply: SettingsReply__Output): Pro
 }
 
 function linesOf({ changes, harms }: SettingsReply__Output): string[] {
-  return [...changes, ...harms.map(harm => `this terminates ${harm}`)];
+  return [...changes, ...harms.map(harm => `this will terminate ${harm}`)];
 }
 
 /** If the service is not using the settings yet, prints a note and returns exit code 6. Otherwise, returns 0. */

@@ -48,7 +48,7 @@ export class Leader {
     this.#advanceCommit(nowMs);
   }
 
-  /** True once an entry of this term is committed. Until then, the leader's commit index might be out of date. */
+  /** True once an entry from the current term is committed. Until then, the leader's commit index might be out of date. */
   get ready(): boolean {
     return this.#replica.commitIndex >= this.#termStartIndex;
   }

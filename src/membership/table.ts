@@ -38,7 +38,7 @@ export interface Change {
 }
 
 /** Result of processing a record from a peer or from disk. */
-export interface Hearing {
+export interface MergeResult {
   readonly rejections: readonly { readonly subject: string; readonly reason: Rejection }[];
   readonly changes: readonly Change[];
   /** ID of the member that the record describes; empty if the record was rejected. */
@@ -56,7 +56,7 @@ function isAccused({ state, accusations }: MemberRecord): boolean {
   return !isEnded(state) && accusedState('alive', accusations) === 'suspect';
 }
 
-const nothing: Hearing = { rejections: [], changes: [], subject: '', same: false };
+const nothing: MergeResult = { rejections: [], changes: [], subject: '', same: false };
 
 export class Table {
   readonly id: string;
@@ -118,13 +118,13 @@ export class Table {
   }
 
   /** Validates a record from a peer or from disk and merges it. */
-  hear(carried: CarriedRecord, nowMs: number): Hearing {
+  hear(carried: CarriedRecord, nowMs: number): MergeResult {
     const { signed } = carried;
     const holder = this.#holders.get(signed.signature);
     const known = holder === undefined ? undefined : this.#records.get(holder);
     if (known?.signed.body === signed.body && known.signed.publicKey === signed.publicKey)
       return this.#hearAccusations(known, known, carried.accusations, nowMs);
-    const reject = (reason: Rejection, subject: string): Hearing => ({
+    const reject = (reason: Rejection, subject: string): MergeResult => ({
       ...nothing,
       rejections: [{ subject, reason }],
     });
@@ -135,8 +135,8 @@ export class Table {
     const before = this.#records.get(id);
     const isDuplicate = before?.epoch === epoch && before.boot !== claim.boot;
     if (before && compareClaims({ ...claim, signed }, before) < 0) {
-      const believed = isDuplicate && this.#seal.verify(signed.publicKey, signed.body, signed.signature);
-      return believed ? { ...nothing, subject: id, duplicate: claim } : { ...nothing, subject: id };
+      const verified = isDuplicate && this.#seal.verify(signed.publicKey, signed.body, signed.signature);
+      return verified ? { ...nothing, subject: id, duplicate: claim } : { ...nothing, subject: id };
     }
     if (!before && epoch <= (this.#tombstones.get(id) ?? -1)) return reject('forgotten', id);
     if (incarnation - (before?.epoch === epoch ? before.incarnation : 0) > incarnationJumpMax)
@@ -149,8 +149,8 @@ export class Table {
       return { ...nothing, subject: id, ofSelf: { claim, accusers } };
     }
     const record: MemberRecord = { ...claim, signed, accusations: [] };
-    const hearing = this.#hearAccusations(before, record, carried.accusations, nowMs);
-    return isDuplicate ? { ...hearing, duplicate: claim } : hearing;
+    const result = this.#hearAccusations(before, record, carried.accusations, nowMs);
+    return isDuplicate ? { ...result, duplicate: claim } : result;
   }
 
   /** Adds this node's own evidence about a member, unless this node has already reported the same or stronger evidence. */
@@ -264,9 +264,9 @@ export class Table {
     record: MemberRecord,
     heard: readonly Accusation[],
     nowMs: number,
-  ): Hearing {
+  ): MergeResult {
     const rejections: { subject: string; reason: Rejection }[] = [];
-    const believed = heard.filter(accusation => {
+    const verified = heard.filter(accusation => {
       const known = record.accusations.find(({ observer }) => observer === accusation.observer);
       if (known && strength(known) >= strength(accusation)) return false;
       const { observer, evidence, publicKey, signature } = accusation;
@@ -279,11 +279,11 @@ export class Table {
     });
     const { id } = record;
     if (id === this.id) {
-      const hearing = { ...nothing, rejections, subject: id, same: heard.length === 0 };
-      const accusers = accusersOf(believed);
-      return accusers.length === 0 ? hearing : { ...hearing, ofSelf: { claim: record, accusers } };
+      const result = { ...nothing, rejections, subject: id, same: heard.length === 0 };
+      const accusers = accusersOf(verified);
+      return accusers.length === 0 ? result : { ...result, ofSelf: { claim: record, accusers } };
     }
-    const accusations = joinAccusations(record.accusations, believed);
+    const accusations = joinAccusations(record.accusations, verified);
     const left = record.state === 'left';
     const after = left ? record : { ...record, state: accusedState(record.state, accusations), accusations };
     const merged = before ? this.#settled(mergeRecords(before, after)) : after;

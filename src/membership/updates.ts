@@ -2,7 +2,7 @@
 import { duplicatesRememberedMax } from './limits.ts';
 import type { LocalNode } from './local-node.ts';
 import type { CarriedRecord, Claim, Evidence, MemberDescription } from './member.ts';
-import type { Change, Hearing } from './table.ts';
+import type { Change, MergeResult } from './table.ts';
 
 /** Merges the records received from member `from`. */
 export function hearRecords(
@@ -33,7 +33,7 @@ export function hearRecords(
  */
 function hearOfSelf(
   node: LocalNode,
-  { claim, accusers }: NonNullable<Hearing['ofSelf']>,
+  { claim, accusers }: NonNullable<MergeResult['ofSelf']>,
   nowMs: number,
 ): void {
   const self = node.table.self();

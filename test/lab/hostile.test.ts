@@ -99,7 +99,7 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   );
   assert.ok(Math.max(...elected) <= 1, `number of elections on each host: ${elected}`);
   assert.ok(
-    cluster.eventsOf(first.name, 'member.disbelieved').length > 0,
+    cluster.eventsOf(first.name, 'member.message-rejected').length > 0,
     'the events do not show the attack',
   );
   await untilCluster(first, 60, 'leader');

@@ -153,7 +153,7 @@ test('a partition with a running job is only removed with --force', async () => 
   const dry = await configure({ partitions: [main] }, '--dry-run');
   assert.equal(
     dry.stdout,
-    'partition fast is removed\nthis terminates 1 job in partition fast, which is being removed\n',
+    'partition fast is removed\nthis will terminate 1 job in partition fast, which is being removed\n',
   );
   await must(holder, ['scancel', job]);
   await waitFor(async () => !/JobState=(RUNNING|COMPLETING)/.test(await jobText(holder, job)), {

@@ -309,7 +309,10 @@ inCluster('S56: forged, invalid and outdated records change no table', 4, 20, as
     for (const reason of reasons)
       assert.ok((rejected?.get(reason) ?? 0) >= 5, `${machine.name} has counted ${reason} records`);
   }
-  assert.ok(reportedEvents(world, 'member.disbelieved').length > 0, 'an event reports the rejected records');
+  assert.ok(
+    reportedEvents(world, 'member.message-rejected').length > 0,
+    'an event reports the rejected records',
+  );
   liar.crash();
   await world.settleDown();
 });

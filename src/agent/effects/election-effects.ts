@@ -10,7 +10,7 @@ import type { ServiceReconciler } from '../reconcile/service-reconciler.ts';
 import { reportDecisions } from '../runtime/change-events.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import type { EventName } from '../runtime/event-log.ts';
-import type { Performer } from '../runtime/work-queue.ts';
+import type { EffectHandler } from '../runtime/work-queue.ts';
 import { exitCode, StartError } from '../start-error.ts';
 import { type DiskProblem, type DiskWatch, watchDisk } from './disk-watch.ts';
 
@@ -27,10 +27,10 @@ const noticeEvents = {
   'log-lost': 'member.log-lost',
   'too-old': 'member.too-old',
   unapproved: 'node.unapproved',
-  'false-message': 'member.disbelieved',
+  'false-message': 'member.message-rejected',
 } as const satisfies Record<Extract<ElectionEffect, { kind: 'notice' }>['reason'], EventName>;
 
-export class ElectionEffects implements Performer<ElectionEffect> {
+export class ElectionEffects implements EffectHandler<ElectionEffect> {
   readonly #context: AgentContext;
   readonly #reconciler: ServiceReconciler;
   readonly #diskWatch: DiskWatch;

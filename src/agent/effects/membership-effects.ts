@@ -8,10 +8,10 @@ import type { ServiceReconciler } from '../reconcile/service-reconciler.ts';
 import { reportMember } from '../runtime/change-events.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import type { PeerProblems } from '../runtime/peer-problems.ts';
-import type { Performer } from '../runtime/work-queue.ts';
+import type { EffectHandler } from '../runtime/work-queue.ts';
 import { type TableWriter, tableWriter } from './table-writer.ts';
 
-export class MembershipEffects implements Performer<MembershipEffect> {
+export class MembershipEffects implements EffectHandler<MembershipEffect> {
   readonly #context: AgentContext;
   readonly #reconciler: ServiceReconciler;
   readonly #problems: PeerProblems;
@@ -105,7 +105,7 @@ export class MembershipEffects implements Performer<MembershipEffect> {
         break;
       }
       case 'rejected':
-        this.#problems.disbelieved(effect.from, effect.subject, effect.reason);
+        this.#problems.rejectedRecord(effect.from, effect.subject, effect.reason);
         break;
       case 'duplicate-identity':
         this.#problems.duplicate(effect.id, effect.epoch, effect.address, effect.yields);

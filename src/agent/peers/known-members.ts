@@ -85,7 +85,7 @@ export class KnownMembers {
 
   /** Returns the boot epoch from a signed record, or 0 if the record was not signed by the node `id`. */
   provenEpoch(id: string, signed: SignedClaim): number {
-    return this.#believed(id, signed)?.epoch ?? 0;
+    return this.#verified(id, signed)?.epoch ?? 0;
   }
 
   /**
@@ -96,7 +96,7 @@ export class KnownMembers {
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
     const known = this.#directory.record(id);
-    const sent = record && this.#believed(id, record);
+    const sent = record && this.#verified(id, record);
     const isNewer = sent && !(known && compareClaims(sent, known) < 0);
     return deviceIn(isNewer ? sent : known) || device || deviceIn(known);
   }
@@ -134,7 +134,7 @@ export class KnownMembers {
     return this.gate.mismatchOf(hostOf(address), this.deviceOf(id, hello));
   }
 
-  #believed(id: string, signed: SignedClaim): (Claim & { readonly signed: SignedClaim }) | undefined {
+  #verified(id: string, signed: SignedClaim): (Claim & { readonly signed: SignedClaim }) | undefined {
     const { publicKey, body, signature } = signed;
     const claim = claimFrom(body);
     if (typeof claim === 'string' || claim.id !== id || this.#seal.idOf(publicKey) !== id) return undefined;

@@ -22,7 +22,7 @@ export const events = {
   'members.failed-together': ['error', 'Several members failed at the same time.'],
   'member.left': ['info', "A member's agent was stopped."],
   'member.refuted': ['warn', 'This node was suspected of having failed, and refuted the suspicion.'],
-  'member.disbelieved': ['warn', 'This node rejected a member record.'],
+  'member.message-rejected': ['warn', 'This node rejected a member record or a Raft message.'],
   'member.too-old': ['warn', 'A member is running an agent that is too old for the cluster.'],
   'member.log-lost': ['error', 'A member lost log entries that it had acknowledged.'],
   'node.admitted': ['info', 'A node became a member.'],

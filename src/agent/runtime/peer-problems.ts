@@ -74,11 +74,11 @@ export class PeerProblems {
     if (isOwn && yields) onFatal(new IdentityConflict(message, address));
   }
 
-  disbelieved(from: string, subject: string, reason: string): void {
+  rejectedRecord(from: string, subject: string, reason: string): void {
     const { nameOf } = this.#context;
     const about = subject === '' ? 'a member' : nameOf(subject);
     const message = `rejected data about ${about} from ${nameOf(from)}: ${reason}`;
-    this.#report('member.disbelieved', message, { from, subject, reason });
+    this.#report('member.message-rejected', message, { from, subject, reason });
   }
 
   #otherDevice(id: string, address: string, detail: string): void {

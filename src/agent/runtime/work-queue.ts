@@ -15,7 +15,7 @@ export interface Core<Input, Effect> {
 }
 
 /** Implemented by `MembershipEffects` and `ElectionEffects`. The comment on `Agent.#onTransport` links to both. */
-export interface Performer<Effect> {
+export interface EffectHandler<Effect> {
   /** Performs one effect. A returned promise is awaited before the next effect. */
   perform(effect: Effect): void | Promise<void>;
   /** Called when the queue is empty. */
@@ -27,7 +27,7 @@ export class WorkQueue<Input, Effect = unknown> {
   readonly #environment: Pick<Environment, 'nowMs' | 'setTimer'>;
   readonly #onFatal: (error: unknown) => void;
   readonly #queue: (Input | Tick)[] = [];
-  #performer: Performer<Effect> | undefined;
+  #handler: EffectHandler<Effect> | undefined;
   #isRunning = false;
   #isClosed = false;
   #wakesAtMs = Number.POSITIVE_INFINITY;
@@ -47,11 +47,11 @@ export class WorkQueue<Input, Effect = unknown> {
   }
 
   /**
-   * Sets the performer. Call this before the first input. The performer is not a constructor argument, because the performers of the two
-   * cores need both queues.
+   * Sets the handler that performs the core's effects. Call this before the first input. The handler is not a constructor argument,
+   * because the handlers of the two cores need both queues.
    */
-  start(performer: Performer<Effect>): void {
-    this.#performer = performer;
+  start(handler: EffectHandler<Effect>): void {
+    this.#handler = handler;
   }
 
   /** Queues an input. If the queue is full, a `droppable` input is dropped. */
@@ -62,7 +62,7 @@ export class WorkQueue<Input, Effect = unknown> {
       return;
     }
     this.#queue.push(input);
-    if (this.#performer && !this.#isRunning) void this.#run(this.#performer);
+    if (this.#handler && !this.#isRunning) void this.#run(this.#handler);
   }
 
   /** Stops accepting inputs. The effect in progress still completes. */
@@ -72,12 +72,12 @@ export class WorkQueue<Input, Effect = unknown> {
     this.#cancelTimer();
   }
 
-  async #run(performer: Performer<Effect>): Promise<void> {
+  async #run(handler: EffectHandler<Effect>): Promise<void> {
     this.#isRunning = true;
     try {
       for (let input = this.#queue.shift(); input !== undefined; input = this.#queue.shift()) {
         for (const effect of this.#core.step(input, this.#environment.nowMs())) {
-          const done = performer.perform(effect);
+          const done = handler.perform(effect);
           if (done !== undefined) await done;
         }
         // Set the timer inside the loop too, because under load the queue might never become empty and the core still needs its ticks.
@@ -91,7 +91,7 @@ export class WorkQueue<Input, Effect = unknown> {
       this.#isRunning = false;
     }
     if (this.#isClosed) return;
-    performer.idle?.();
+    handler.idle?.();
     this.#setTimer();
   }
 

@@ -347,7 +347,7 @@ export class SignIn {
     if (missing.length > 0)
       throw BootError.refused(
         `this machine is on the tailnet, but is missing the tags ${missing.join(', ')}`,
-        'use a key that was created for these tags, or add the user who created the key to tagOwners for these tags in the tailnet policy. If the node had other tags before, first remove it in the admin console',
+        'use a key that has these tags, or make the user who created the key an owner of the tags (tagOwners in the tailnet policy). If this machine had other tags before, remove the machine in the admin console first',
       );
     const machine = await machineIdentity(host);
     const isRecorded =

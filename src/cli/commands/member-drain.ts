@@ -79,7 +79,7 @@ async function drain(
     if (work !== undefined)
       throw new CliError(
         exitCode.timedOut,
-        `${name} still has work after ${spanText(limitMs)}: ${work}`,
+        `${name} did not finish draining within ${spanText(limitMs)}: ${work}`,
         `to restart the work on other members, run "clusterctl member drain ${name} --requeue". To cancel the drain, run "clusterctl member resume ${name}"`,
       );
   }

@@ -75,7 +75,7 @@ async function members(session: Session, { state, role, watch }: Flags, names: s
     note(shell, summaryOf(reply, rows));
     const namesOf = (...states: string[]) =>
       rows.filter(each => states.includes(each.state)).map(({ name }) => name);
-    const checkMachine = '"clusterctl events --member NAME", and "systemctl status node-agent" on NAME';
+    const checkMachine = '"clusterctl events --member NAME", then run "systemctl status node-agent" on NAME';
     advise(shell, 'not responding', namesOf('suspect', 'dead'), checkMachine);
     advise(shell, 'high message loss', namesOf('degraded'), '"clusterctl member show NAME"');
   }

@@ -79,7 +79,7 @@ const refusals: readonly [RegExp, Refusal][] = [
     /requested tags.*(invalid|not permitted|not owned)|tags? .*(not permitted|invalid)|invalid or not permitted/i,
     {
       reason: 'tag-not-owned',
-      fix: 'use a key that was created for these tags, or add the user who created the key to tagOwners for these tags in the tailnet policy',
+      fix: 'use a key that has these tags, or make the user who created the key an owner of the tags (tagOwners in the tailnet policy)',
     },
   ],
   [

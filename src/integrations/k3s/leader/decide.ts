@@ -33,7 +33,7 @@ import {
   serversWanted,
   wantedRole,
 } from '../view.ts';
-import { hasFailedBefore, hopelessServers, mayLose, replaceable } from './failed-joins.ts';
+import { hasFailedBefore, mayLose, replaceable, unjoinableServers } from './failed-joins.ts';
 import { advanced } from './progress.ts';
 import { recoveryDecisions } from './recovery.ts';
 
@@ -131,11 +131,11 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
   const others = servers.filter(({ node }) => node !== coordinator);
   const unwanted = others.filter(({ member }) => !mayStay(view, member));
   if (unwanted.length > 0) return unwanted;
-  const hopeless = hopelessServers(view);
+  const unjoinable = unjoinableServers(view);
   const leaver =
     servers.length > serversWanted(view)
-      ? (hopeless[0] ?? others.find(({ member }) => !isHere(member)) ?? others.at(-1))
-      : replaceable(view, hopeless);
+      ? (unjoinable[0] ?? others.find(({ member }) => !isHere(member)) ?? others.at(-1))
+      : replaceable(view, unjoinable);
   return leaver ? [leaver] : [];
 }
 
@@ -146,9 +146,9 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);
   const agents = new Set(holdersOf(view, roles.agent).map(({ node }) => node));
-  const hopeless = hopelessServers(view);
-  const replaced = replaceable(view, hopeless);
-  if (hopeless.length > 0 && !replaced) return [];
+  const unjoinable = unjoinableServers(view);
+  const replaced = replaceable(view, unjoinable);
+  if (unjoinable.length > 0 && !replaced) return [];
   const staying = servers.filter(({ node }) => node !== replaced?.node && !leaveOf(view, node));
   const rank = (member: ViewNode) =>
     (hasFailedBefore(view, member.id) ? 2 : 0) +

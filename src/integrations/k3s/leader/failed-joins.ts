@@ -33,7 +33,7 @@ export function hasNeverJoined(view: ClusterView, { token, report }: Holder): bo
  * the coordinator reports that the server has been unreachable for a long time. Never includes the coordinator's own server, which creates
  * the cluster or already belongs to it.
  */
-export function hopelessServers(view: ClusterView): readonly Holder[] {
+export function unjoinableServers(view: ClusterView): readonly Holder[] {
   const coordinator = coordinatorOf(view);
   return holdersOf(view, roles.server).filter(server => {
     if (server.node === coordinator?.node || !hasNeverJoined(view, server)) return false;
@@ -60,12 +60,12 @@ export function hasFailedBefore(view: ClusterView, id: string): boolean {
  * Returns a server to replace, but only if there are enough server candidates that have not failed before. Otherwise, two failing members
  * could replace each other forever, or the cluster could grow from one server to two, which is less reliable.
  */
-export function replaceable(view: ClusterView, hopeless: readonly Holder[]): Holder | undefined {
+export function replaceable(view: ClusterView, unjoinable: readonly Holder[]): Holder | undefined {
   const servers = holdersOf(view, roles.server);
   const fresh = serverCandidates(view).filter(
     ({ id }) => !servers.some(({ node }) => node === id) && !hasFailedBefore(view, id),
   );
-  return servers.length - hopeless.length + fresh.length >= serversWanted(view) ? hopeless[0] : undefined;
+  return servers.length - unjoinable.length + fresh.length >= serversWanted(view) ? unjoinable[0] : undefined;
 }
 
 /**

@@ -101,7 +101,7 @@ export async function missingControllerStep(
       await claimState();
       await pauseScheduling(host, view.wallMs);
     });
-  // The step above ends early if slurmctld starts slowly or the agent dies. Without this record, accounting would never start.
+  // The step above ends early if slurmctld starts slowly or the agent dies. Finish its work here, or accounting will never start.
   if ((await takenBy(host, takenFile)) < assignment.token)
     return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
   if (await isSuspended(host, pid))
