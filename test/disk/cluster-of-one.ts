@@ -14,7 +14,7 @@ export async function makeClusterOfOne(machine: DiskMachine): Promise<void> {
   await machine.must('cat > /etc/clusteros/node.yaml', { input: settings });
   // These units no longer wait for a tailnet, because node.yaml disables Tailscale.
   await machine.must('systemctl restart tailscale-auth wait-for-tailscale node-agent', long);
-  await machine.must('clusterctl wait --for healthy --timeout 290s', long);
+  await machine.must('clusterctl wait --for healthy --timeout 850s', long);
   const name = await machine.must('hostname');
   const job = async () => (await machine.must('srun hostname', { timeoutMs: jobTimeoutMs })) === name;
   await waitFor(job, { what: 'a job', ...long });

@@ -75,7 +75,7 @@ test('each machine has its own identity, and no systemd unit has failed', async 
     // The munge key is the same on all machines.
     assert.equal(new Set(reported).size, command.includes('munge') ? 1 : 3, command);
   }
-  await machines[0]?.must('clusterctl wait --for healthy --timeout 290s', { timeoutMs: clusterTimeoutMs });
+  await machines[0]?.must('clusterctl wait --for healthy --timeout 850s', { timeoutMs: clusterTimeoutMs });
   for (const each of machines) assert.equal(await each.must('systemctl --failed --no-legend'), '');
   const members = JSON.parse((await machines[0]?.must('clusterctl members -o json')) ?? '');
   assert.deepEqual(

@@ -22,8 +22,11 @@ export const buildTimeoutMs = 30 * 60_000;
  * Timeout of an installation in milliseconds. It has taken up to 800 s on two processors that were shared with two other emulated machines.
  */
 export const installTimeoutMs = 1_800_000;
-/** Timeout in milliseconds from the start of an agent until SLURM is healthy on its machine. */
-export const clusterTimeoutMs = 300_000;
+/**
+ * Timeout in milliseconds from the start of an agent until SLURM is healthy on its machine. On a slow computer, creating the accounting
+ * database alone has taken four minutes.
+ */
+export const clusterTimeoutMs = 900_000;
 /** Timeout in milliseconds from the end of the boot until three machines run a job together. This took up to 650 s on two processors. */
 export const threeTimeoutMs = 900_000;
 /** Size of a cloud-init seed disk in MiB. It holds two small files. */

@@ -61,7 +61,7 @@ test('an upgrade restarts only the agent, and the running job continues', async 
   const [before, agent] = [await running(), await machine.must('systemctl show -P MainPID node-agent')];
   await machine.must('mount -o ro /dev/vda /mnt');
   await machine.must(`apt-get install --yes /mnt/clusteros_${newer}_amd64.deb`, long);
-  await machine.must('clusterctl wait --for leader --timeout 290s', long);
+  await machine.must('clusterctl wait --for leader --timeout 850s', long);
   const { agent: now } = JSON.parse(await machine.must('clusterctl version -o json'));
   assert.equal(now.version, newer);
   assert.notEqual(await machine.must('systemctl show -P MainPID node-agent'), agent);

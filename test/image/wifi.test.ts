@@ -40,7 +40,11 @@ const units = ['wifi-setup', 'netplan-wpa-wlan0', 'systemd-networkd', 'access-po
 const journal = () => journalOf(machine, units);
 
 async function untilSeatedIn(ssid: string): Promise<void> {
-  const wait = { what: `the WiFi card to get an address in "${ssid}"`, explain: journal };
+  const wait = {
+    what: `the WiFi card to get an address in "${ssid}"`,
+    timeoutMs: chainTimeoutMs,
+    explain: journal,
+  };
   await until(machine, wait, async () => (await seatOf(machine))?.ssid === ssid);
 }
 
