@@ -8,6 +8,7 @@ import { accountsOf, giveAccounting, record } from './memory-accounting.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './slurm-bench.ts';
 
 const dump = '/var/lib/slurm/slurmctld/accounting.sql.gz';
+const takenFile = '/var/lib/clusteros/slurm-taken';
 const folder = '/var/lib/slurm/accounting';
 const controllerConf = '/etc/slurm/clusteros-slurmctld.conf';
 const withAccounting = (enabled: boolean) => ({
@@ -42,10 +43,25 @@ async function dumped(bench: Bench, node: Node, job = 'job 1'): Promise<void> {
 }
 
 test('accounting starts even if the agent died while it was starting the first slurmctld', async () => {
-  const { a, report } = await accountingCluster(({ host }) =>
-    host.files.delete('/var/lib/clusteros/slurm-taken'),
-  );
+  const { a, report } = await accountingCluster(({ host }) => host.files.delete(takenFile));
   assert.deepEqual([report().state, runsOn(a)], ['ready', both]);
+});
+
+test('the report stops saying that accounting is waiting once the database is being created', async () => {
+  const { bench, a } = await readyCluster();
+  giveAccounting(a.host);
+  bench.settings = withAccounting(true);
+  const view = bench.view(a);
+  const { slurm, host } = a;
+  const accounting = slurm.roleGroups.find(({ name }) => name === 'accounting');
+  assert.ok(accounting);
+  const taken = host.text(takenFile);
+  host.files.delete(takenFile);
+  assert.match((await accounting.pass(host, view, () => {}))[0]?.detail ?? '', /^waiting for the controller/);
+  host.put(takenFile, taken);
+  const reported: string[] = [];
+  await accounting.pass(host, view, ({ detail }) => reported.push(detail));
+  assert.equal(reported[0], 'start the database');
 });
 
 test("accounting runs on the controller's machine, and all nodes use it there", async () => {

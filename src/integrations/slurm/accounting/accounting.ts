@@ -55,9 +55,10 @@ export async function missingAccountingStep(
   for (const [program, packageName] of programs)
     if ((await host.which(program)) === undefined)
       return failure('database', `${program} is not installed`, missingProgram(program, packageName));
+  // A step in the same part would not replace this report, so the report would be outdated while the database is being created.
   if (stateToken < token)
     return waiting(
-      'database',
+      'slurmctld',
       'waiting for the controller to take over the state folder, which contains the accounting data',
     );
   const step = (part: string, summary: string, run: () => Promise<unknown>) =>
