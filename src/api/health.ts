@@ -157,9 +157,9 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
   return [...Map.groupBy(reports, ({ service }) => service)].map(([name, all]) => {
     const worst = ['failing', 'starting', 'warning'].find(state => all.some(each => levelOf(each) === state));
     if (worst === undefined) {
-      const ready = all.filter(({ state }) => state === 'ready').length;
-      const drained = ready < all.length ? `, ${all.length - ready} drained` : '';
-      return check(name, 'ok', `${countText(ready, 'node')} ready${drained}`);
+      const count = (state: string) => all.filter(each => each.state === state).length;
+      const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
+      return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);
     }
     const texts = all
       .filter(each => levelOf(each) === worst)

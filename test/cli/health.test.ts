@@ -164,9 +164,13 @@ test('a drained node does not count as ready', async () => {
   const states = [
     runs('atlas', report('slurm', 'worker', 'ready')),
     runs('borea', report('slurm', 'worker', 'drained')),
+    runs('ceres', report('slurm', 'worker', 'draining')),
   ];
   members(...states)(cluster);
-  assert.match((await clusterctlWith(cluster, 'status')).stdout, /^slurm +ok +1 node ready, 1 drained$/m);
+  assert.match(
+    (await clusterctlWith(cluster, 'status')).stdout,
+    /^slurm +ok +1 node ready, 1 draining, 1 drained$/m,
+  );
 });
 
 test('top does not pass control characters from other members to the terminal', async () => {
