@@ -8,7 +8,7 @@ export const mungeKey: SecretKey = { name: 'slurm/munge.key', bytes: 1024 };
 const parts: Readonly<Record<string, readonly string[]>> = {
   controller: ['munge', 'slurmctld', 'answering'],
   worker: ['munge', 'slurmd', 'registered'],
-  accounting: ['database', 'slurmdbd'],
+  accounting: ['slurmctld', 'database', 'slurmdbd'],
 };
 export const partsOf = (role: string): readonly string[] => parts[role] ?? [];
 export const controllerPort = 6817;
