@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
+import { idForScancel } from '../../src/integrations/slurm/controller/workload.ts';
 import { done } from '../image/agent-service.ts';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
@@ -104,8 +105,7 @@ test('clusterctl top lists the jobs, even if a name contains line breaks and sep
     ],
   );
   assert.equal(jobsWaiting, 50);
-  // The agent uses this command to cancel an array with a step.
-  await asAda(`scancel --state=PENDING ${waiting.trim()}`);
+  await asAda(`scancel '${idForScancel(jobs[1]?.id ?? '')}'`);
   assert.equal(await asAda('squeue --noheader --states PENDING'), '');
   await asAda(`scancel ${id.trim()}`);
 });

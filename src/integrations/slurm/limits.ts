@@ -96,6 +96,8 @@ export const stepsEndTimeoutMs = 20_000;
 export const stepsEndPollMs = 200;
 /** Maximum number of jobs on a node that one pass handles. The next pass handles the rest. */
 export const nodeJobsMax = 256;
+/** Maximum number of tasks that the agent cancels in an array with a step. They are listed in one argument, which Linux limits to 128 KiB. */
+export const cancelledTasksMax = 5000;
 /** Maximum number of jobs to list in a report. */
 export const jobsShownMax = 8;
 /** Maximum number of nodes in SLURM. slurmctld must reserve space for dynamic nodes in advance (slurm.conf, MaxNodeCount). */

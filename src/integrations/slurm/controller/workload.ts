@@ -4,7 +4,7 @@ import type { Host } from '../../host.ts';
 import { outputBytesMax } from '../../limits.ts';
 import type { Allocation, Job, Workload } from '../../workload.ts';
 import { outputOf, scontrol, squeue, wordIn } from '../commands.ts';
-import { jobNameLengthMax, jobsListedMax } from '../limits.ts';
+import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
 
 /** Field separator for job records. The name comes last, because it can contain any character. */
 const separator = '\x1f';
@@ -104,7 +104,7 @@ export function allocationsFrom(text: string): Allocation[] {
 }
 
 /** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which can run at once). */
-const jobId = /^\d+(_(\d+|\[[\d,:-]+(%\d+)?\]))?$/;
+const jobId = /^\d+(_(\d+|\[([\d,-]+|\d+-\d+:\d+)(%\d+)?\]))?$/;
 
 export const cancelQuestion = (id: string, account: string) => `cancel-job ${id} ${account}`;
 
@@ -118,12 +118,28 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
   if (id === undefined) return undefined;
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
   // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.
-  const wholeId = id.replace(/_.*/, '');
-  const [user = ''] = (await squeue(host, '--job', wholeId, '--format', '%u')).trim().split('\n');
+  const [user = ''] = (await squeue(host, '--job', id.replace(/_.*/, ''), '--format', '%u'))
+    .trim()
+    .split('\n');
   if (user === '') throw new Error(`job ${id} has already ended`);
   if (account !== '' && user !== account) throw new Error(`job ${id} belongs to ${user}, not to ${account}`);
-  // squeue prints the pending tasks of some arrays as a range with a step, but scancel rejects such a range.
-  const target = id.includes(':') ? ['--state=PENDING', wholeId] : [id.replace(/%\d+/, '')];
-  await outputOf(host, `cancelling job ${id}`, ['scancel', ...target]);
+  await outputOf(host, `cancelling job ${id}`, ['scancel', idForScancel(id)]);
   return '';
+}
+
+/**
+ * squeue prints a limit (`%2`) and ranges with a step (`1-99:2`), but scancel accepts neither. Returns the ID without the limit, and with
+ * such a range written as a list.
+ * @throws Error if the list would be empty or too long
+ */
+export function idForScancel(id: string): string {
+  const tasks = tasksIn(id);
+  if (id.includes(':') && !(tasks >= 1 && tasks <= cancelledTasksMax))
+    throw new Error(
+      `cannot cancel job ${id}, because its range is invalid or too long: run scancel on a member`,
+    );
+  return id.replace(/%\d+/, '').replace(/(\d+)-\d+:(\d+)/, (range, first: string, step: string) => {
+    const length = tasksIn(`[${range}]`);
+    return Array.from({ length }, (_, at) => Number(first) + at * Number(step)).join(',');
+  });
 }
