@@ -108,8 +108,9 @@ export class LeaderTasks {
   reasons(raft: Raft, state: ClusterState, nowMs: number): ReadonlyMap<string, string> {
     const candidates = this.#candidates(raft, state, nowMs);
     const { wanted } = state.voting;
+    const isLeader = raft.leading !== undefined;
     return new Map(
-      candidates.map(({ id }) => [id, explainVoter(id, raft.configuration, candidates, wanted)]),
+      candidates.map(({ id }) => [id, explainVoter(id, raft.configuration, candidates, wanted, isLeader)]),
     );
   }
 

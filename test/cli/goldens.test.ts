@@ -245,6 +245,10 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['member drain borea --no-wait', { ...drained, ...drain }],
     ['member drain borea', { ...died, ...drain }],
     ['member resume atlas', { resumeMember: { name: 'atlas' } }],
+    [
+      'member resume borea',
+      { ...withMembers(member('borea', { drain: 'new fans' })), resumeMember: { name: 'borea' } },
+    ],
   ],
   'commands about services': [
     ['service show slurm', { showService: slurm }],

@@ -191,3 +191,9 @@ test('each choice is explained', () => {
   assert.match(why('g'), /^most messages are late or lost/);
   assert.equal(why('z'), 'not admitted to the cluster');
 });
+
+test('only the leader says that a learner is catching up, because other nodes cannot know', () => {
+  const nodes = [node('a'), node('b', { caughtUp: false })];
+  assert.equal(explainVoter('b', voting('a', 'b'), nodes, 3, true), 'catching up');
+  assert.match(explainVoter('b', voting('a', 'b'), nodes, 3, false), /^receives the log/);
+});

@@ -48,8 +48,11 @@ export function addDrain(member: Verb): void {
     .verb('resume', 'Let a drained member accept new work again.', detailFormats)
     .argument('<NAME>', 'name or ID of the member')
     .run(async (session, _flags, name: string) => {
+      const { drain } = memberNamed((await session.client.members()).members, name);
       const reply = await session.client.resumeMember({ member: name });
-      await print(session, reply, `${reply.name} is accepting new work again.\n`);
+      const text =
+        drain === '' ? 'was not drained' : 'is no longer drained, and will accept new work shortly';
+      await print(session, reply, `${reply.name} ${text}.\n`);
     });
 }
 

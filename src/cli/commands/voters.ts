@@ -17,7 +17,7 @@ const votingNoun: Noun<VotingNode__Output> = {
 
 export function addVoters(program: Verb): void {
   program
-    .verb('voters', 'Show which members vote, and why.', formats)
+    .verb('voters', 'Show which members vote and why, or set the number of voters.', formats)
     .option('--count <N>', 'set the number of voters: 1, 3 or 5')
     .run(async (session, { count }) => {
       const { client } = session;
@@ -46,7 +46,8 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   await printList(session, votingNoun, nodes);
   const voting = nodes.filter(({ role }) => role === 'leader' || role === 'voter').length;
   if (!isTable(session)) return;
-  const next = voting < wanted ? 'add voters once enough nodes are ready' : 'demote the extra voters';
+  const when = nodes.length < wanted ? `the cluster has ${wanted} members` : 'enough nodes are ready';
+  const next = voting < wanted ? `reach the target once ${when}` : 'demote the extra voters';
   if (voting !== wanted)
     note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
   if (wanted === 1 && nodes.length >= 3)
