@@ -110,7 +110,10 @@ export class LeaderTasks {
     const { wanted } = state.voting;
     const isLeader = raft.leading !== undefined;
     return new Map(
-      candidates.map(({ id }) => [id, explainVoter(id, raft.configuration, candidates, wanted, isLeader)]),
+      candidates.map(({ id }) => [
+        id,
+        explainVoter(id, raft.configuration, candidates, wanted, isLeader || id === this.#own),
+      ]),
     );
   }
 

@@ -177,13 +177,13 @@ function preference(id: string, voters: readonly string[], known: Known): number
   );
 }
 
-/** Explains why a node is or is not a voter. @param isLeader whether this node leads; other nodes do not know how far a learner lags */
+/** Explains why a node is or is not a voter. @param isLagKnown false on a follower, which cannot know how far another node lags */
 export function explainVoter(
   id: string,
   present: Configuration,
   admitted: readonly VoterCandidate[],
   wanted: number,
-  isLeader = true,
+  isLagKnown = true,
 ): string {
   const node = admitted.find(each => each.id === id);
   if (!node) return 'not admitted to the cluster';
@@ -202,7 +202,7 @@ export function explainVoter(
   }
   if (present.outgoing.includes(id)) return 'being replaced';
   if (present.learners.includes(id)) {
-    if (!isLeader) parts.push('receives the log, so that it can replace a voter');
+    if (!isLagKnown) parts.push('receives the log, so that it can replace a voter');
     else parts.push(node.caughtUp ? 'up to date, can replace a voter' : 'catching up');
     return parts.join('; ');
   }
