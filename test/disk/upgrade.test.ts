@@ -77,5 +77,6 @@ test('removing the package stops the agent, and the running job continues', asyn
   );
   assert.equal(programs, '0');
   assert.equal(await running(), before);
-  assert.equal((await machine.run(['systemctl', 'is-active', 'node-agent'])).stdout, 'inactive\n');
+  const log = await machine.must('journalctl -u node-agent -n 30 --no-pager');
+  assert.equal((await machine.run(['systemctl', 'is-active', 'node-agent'])).stdout, 'inactive\n', log);
 });
