@@ -154,7 +154,9 @@ export function go(
   report: (line: string) => void,
   environment: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  return runGo(args, { what: 'k3s', cwd, report, env: { GOFLAGS: '-buildvcs=false', ...environment } });
+  // The linker removes the debugging information, so the compiler need not create it.
+  const env = { GOFLAGS: '-buildvcs=false -gcflags=all=-dwarf=false', ...environment };
+  return runGo(args, { what: 'k3s', cwd, report, env });
 }
 
 if (import.meta.main) {
