@@ -62,8 +62,8 @@ export const diskRecoveredBytes = 64 * 1024 * 1024;
 export const diskNeededBytes = 8 * 1024 * 1024;
 /** Time limit for requests that need a majority of the voters. */
 export const readTimeoutMs = 3000;
-/** Time limit for a clean shutdown. When it expires, the process exits even if the shutdown is incomplete. */
-export const stopTimeoutMs = 5000;
+/** Time limit for a clean shutdown. It is shorter than the 30 s after which systemd kills the agent, so that the agent can log the error. */
+export const stopTimeoutMs = 25_000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */
 export const handshakesPerSecond = 20;
 /** Number of handshakes allowed in a burst before `handshakesPerSecond` applies. */

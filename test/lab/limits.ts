@@ -41,8 +41,8 @@ export const waitPollMs = 50;
 export const agentReadyTimeoutMs = 20_000;
 /** Timeout of a clusterctl command that sends a single request to the local agent. */
 export const clusterctlTimeoutMs = 15_000;
-/** Time that an agent has after SIGTERM to notify its peers and save its data, before it is killed. */
-export const agentStopTimeoutMs = 8_000;
+/** Time that an agent has after SIGTERM to notify its peers and save its data, before it is killed, as in its systemd unit. */
+export const agentStopTimeoutMs = 30_000;
 
 /**
  * Timeout of one write. It is longer than the agent's own retries, so that the client usually gets a response. After the timeout, the

@@ -110,7 +110,11 @@ export async function start(config: Config): Promise<number> {
   });
   tailnet?.close();
   systemd.close();
-  const limit = setTimeout(() => process.exit(exitCode.failed), stopTimeoutMs);
+  const limit = setTimeout(() => {
+    const problem = `could not stop within ${stopTimeoutMs / 1000} s; exiting now, which the other members may treat as a crash`;
+    log.error({ event: 'agent.stop-timeout' }, problem);
+    process.exit(exitCode.failed);
+  }, stopTimeoutMs);
   await agent.stop();
   await copies.close();
   admin.peers.close();

@@ -68,6 +68,7 @@ export const events = {
 /** Events that the agent only writes to its log, with their descriptions. docs/reference.md lists them too. */
 export const logOnlyEvents: Readonly<Record<string, string>> = {
   'agent.started': 'The agent has started and is listening for peers.',
+  'agent.stop-timeout': 'The agent took too long to stop, and exited before it had finished.',
   'supervisor.silent': 'The agent could not send its status to systemd.',
   'http.failed':
     'The agent could not listen on `http.bind`, and is running without the local web page and metrics.',
