@@ -83,7 +83,7 @@ export class Installation {
       'label: gpt',
       `size=${biosBootMib}MiB, type=${partitionTypes.biosBoot}, name=bios-boot`,
       `size=${espMib}MiB, type=${partitionTypes.esp}, name=esp`,
-      `type=${partitionTypes.root}, name=${unfinishedName}`,
+      `type=${partitionTypes.root[this.#machine.architecture]}, name=${unfinishedName}`,
     ];
     // Wipe explicitly, because a new partition table does not erase all old file system, volume and pool signatures.
     const args = ['--wipe=always', '--wipe-partitions=always', this.#path];

@@ -10,7 +10,7 @@ export const hostArchitecture: Architecture = process.arch === 'arm64' ? 'arm64'
 export const partitionTypes = {
   biosBoot: '21686148-6449-6e6f-744e-656564454649',
   esp: 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b',
-  root: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709',
+  root: { x64: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709', arm64: 'b921b045-1df0-41c3-af44-4c6f280d3fae' },
 };
 
 /** GRUB's names for the EFI platforms. */
