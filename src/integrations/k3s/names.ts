@@ -70,6 +70,8 @@ export const files = {
 export const memberLabel = 'clusteros.io/member';
 /** Prefix of the labels that hold a member's tags. */
 export const tagPrefix = 'tag.clusteros.io/';
+/** Kubernetes' standard label for a node's zone. It holds the member's `site` tag. */
+export const zoneLabel = 'topology.kubernetes.io/zone';
 /** Node annotation that records why ClusterOS cordoned the node. */
 export const drainAnnotation = 'clusteros.io/drain';
 /** Node annotation that lists the taints set by ClusterOS, as JSON. */

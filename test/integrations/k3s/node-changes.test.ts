@@ -34,6 +34,15 @@ test('ClusterOS updates its labels when the tags or hardware of a member change,
   });
 });
 
+test('the zone label is removed with the site tag, unless an operator has set it', () => {
+  const labels = { 'clusteros.io/member': 'id-1', 'topology.kubernetes.io/zone': 'basel' };
+  assert.deepEqual(due({}, node({ labels: { ...labels, 'tag.clusteros.io/site': 'basel' } }))?.labels, {
+    'topology.kubernetes.io/zone': null,
+    'tag.clusteros.io/site': null,
+  });
+  assert.equal(due({}, node({ labels })), undefined);
+});
+
 test('a taint is set on the nodes that have the tags of its rule, and other taints are kept', () => {
   const ours = { key: 'site.example/gpu', value: '1', effect: 'NoSchedule' };
   const theirs = { key: 'theirs', value: '', effect: 'NoExecute' };

@@ -5,7 +5,7 @@ import { oneLine } from '../../service-error.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
 import { settingsIn } from '../config/settings.ts';
 import { heldPodsShownMax, leaseGoneMs } from '../limits.ts';
-import { drainAnnotation, memberLabel, tagPrefix, taintsAnnotation } from '../names.ts';
+import { drainAnnotation, memberLabel, tagPrefix, taintsAnnotation, zoneLabel } from '../names.ts';
 import { labelsOf, taintsOf } from '../node/config-file.ts';
 import { leaveOf } from '../view.ts';
 
@@ -53,7 +53,10 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
 /** Keeps the labels for a member's tags and hardware up to date, because a kubelet sets them only when it first registers. */
 function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   const wanted: Readonly<Record<string, string | null>> = labelsOf(member);
-  const isOurs = (key: string) => key.startsWith(tagPrefix) || key.startsWith('clusteros.io/');
+  // An operator may have set the zone label. It belongs to ClusterOS only if it matches the label of the site tag.
+  const isOurZone = node.labels[zoneLabel] === node.labels[`${tagPrefix}site`];
+  const isOurs = (key: string) =>
+    key === zoneLabel ? isOurZone : key.startsWith(tagPrefix) || key.startsWith('clusteros.io/');
   const former = Object.keys(node.labels).filter(isOurs);
   const labels = { ...Object.fromEntries(former.map(key => [key, null])), ...wanted };
   const changed = Object.entries(labels).filter(([key, value]) => node.labels[key] !== value);

@@ -3,7 +3,7 @@
 import { stringify } from 'yaml';
 import type { ViewNode } from '../../cluster-view.ts';
 import type { K3sSettings, TaintRule } from '../config/settings.ts';
-import { apiPort, files, folders, memberLabel, tagPrefix } from '../names.ts';
+import { apiPort, files, folders, memberLabel, tagPrefix, zoneLabel } from '../names.ts';
 
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
@@ -89,7 +89,7 @@ export function labelsOf({
   const vendors = valuesOf('gpu=').map(gpu => gpu.replace(/:.*/, '').toLowerCase());
   const labels = [
     [memberLabel, id],
-    ['topology.kubernetes.io/zone', tags.site],
+    [zoneLabel, tags.site],
     ['clusteros.io/gpus', valuesOf('gpus=')[0]],
     ...vendors.map(vendor => [`clusteros.io/gpu-${vendor}`, 'true']),
     ...Object.entries(tags).map(([key, value]) => [`${tagPrefix}${key}`, value]),
