@@ -111,8 +111,5 @@ export function timeoutMsFrom(text: string): number {
   const [, count, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
   const ms = Number(count) * unitMs[unit as keyof typeof unitMs];
   if (ms > 0) return ms;
-  throw BootError.usage(
-    `invalid value "${text}" for --timeout`,
-    'use a duration such as 90s, 2m or 1h, or infinity',
-  );
+  throw BootError.usage(`invalid value "${text}" for --timeout`, 'use a duration such as 90s, 2m or 1h');
 }
