@@ -183,7 +183,7 @@ export function explainVoter(
   present: Configuration,
   admitted: readonly VoterCandidate[],
   wanted: number,
-  isLagKnown = true,
+  isLagKnown: boolean,
 ): string {
   const node = admitted.find(each => each.id === id);
   if (!node) return 'not admitted to the cluster';

@@ -79,7 +79,10 @@ test('wireless, relayed or unstable nodes are the last choice, and are eventuall
   const apart = [...'abc'].map(id => node(id, { site: 'n' }));
   apart.push(node('d', { site: 's', handicap: 'relayed' }));
   assert.equal(chosen(present, apart), 'abc d', 'another site does not outweigh a bad connection');
-  assert.match(explainVoter('b', present, young, 3), /^wireless connection, so other nodes are preferred/);
+  assert.match(
+    explainVoter('b', present, young, 3, true),
+    /^wireless connection, so other nodes are preferred/,
+  );
 });
 
 test('removed voters are replaced by standbys; without a standby, the number of voters decreases, but never to two', () => {
@@ -181,7 +184,7 @@ test('each choice is explained', () => {
     node('g', { problem: 'degraded' }),
   ];
   const present = voting('abc', 'de');
-  const why = (id: string) => explainVoter(id, present, nodes, 3);
+  const why = (id: string) => explainVoter(id, present, nodes, 3, true);
   assert.equal(why('a'), 'one of the 3 voters');
   assert.match(why('b'), /^silent for 41 s; will be replaced/);
   assert.match(why('c'), /^an operator set this node to never vote; will be replaced/);
