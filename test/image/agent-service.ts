@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { Machine } from '../lab/machine.ts';
 import { type WaitOptions, waitFor } from '../lab/wait-for.ts';
-import { checkoutPath } from './checkout-disk.ts';
 import { answerTimeoutMs, clusterTimeoutMs, runTimeoutMs } from './limits.ts';
+import { programsPath } from './programs-disk.ts';
 
-/** A machine with systemd and this checkout at /opt/clusteros: a virtual machine or a host of a lab. */
+/** A machine with systemd and the programs in /opt/clusteros/bin: a virtual machine or a host of a lab. */
 export interface ServiceMachine extends Pick<Machine, 'name' | 'ip' | 'run'> {
   writeFile(path: string, content: string, options?: { readonly mode?: number }): void | Promise<void>;
 }
@@ -24,13 +24,13 @@ const files = {
 
 const unitText = readFileSync(new URL('../../deploy/systemd/node-agent.service', import.meta.url), 'utf8');
 
-/** Drop-in that starts the agent from the checkout, because the package is not installed. */
+/** Drop-in that starts the agent from /opt/clusteros, because the package is not installed. */
 const programText = `[Unit]
-RequiresMountsFor=${checkoutPath}
+RequiresMountsFor=${programsPath}
 
 [Service]
 ExecStart=
-ExecStart=${checkoutPath}/bin/node-agent start --foreground
+ExecStart=${programsPath}/bin/node-agent start --foreground
 `;
 
 const clusterKey = `${randomBytes(32).toString('base64')}\n`;
@@ -99,8 +99,8 @@ export async function until(
 }
 
 export async function clusterctl(machine: ServiceMachine, args: readonly string[], timeoutMs = runTimeoutMs) {
-  const argv = [`${checkoutPath}/bin/clusterctl`, ...args];
-  // Without the compile cache, every call spends ten seconds compiling on an emulated processor.
+  const argv = [`${programsPath}/bin/clusterctl`, ...args];
+  // Lab hosts run the sources, and need a compile cache that they can write to.
   return await machine.run(argv, { timeoutMs, env: { NODE_COMPILE_CACHE: '/var/tmp/compile' } });
 }
 

@@ -1,5 +1,5 @@
 // Installs ClusterOS and Tailscale on a root disk before its first boot, as their packages would. The programs of ClusterOS are links to
-// the checkout disk.
+// the disk at /opt/clusteros.
 import {
   chmodSync,
   copyFileSync,
@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { clusterosMachine } from '../../deploy/package/clusteros-machine.ts';
 import { put } from '../../deploy/package/deb.ts';
 import { toolsFolder } from '../tailnet/tools.ts';
-import { checkoutPath } from './checkout-disk.ts';
+import { programsPath } from './programs-disk.ts';
 
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
 const unitFolder = 'usr/lib/systemd/system';
@@ -39,7 +39,7 @@ export function installClusterOs(tree: string): void {
   mkdirSync(`${tree}/etc/clusteros`, { mode: 0o750 });
   const deploy = (path: string) => readFileSync(`${checkout}/deploy/${path}`, 'utf8');
   for (const name of readdirSync(`${checkout}/bin`))
-    symlinkSync(`${checkoutPath}/bin/${name}`, `${tree}/usr/bin/${name}`);
+    symlinkSync(`${programsPath}/bin/${name}`, `${tree}/usr/bin/${name}`);
   for (const name of readdirSync(`${checkout}/deploy/systemd`)) {
     if (name.endsWith('.service')) {
       writeInto(tree, `${unitFolder}/${name}`, deploy(`systemd/${name}`));

@@ -7,8 +7,8 @@ export const memoryMib = 1536;
 export const processors = 2;
 /** Size of the root file system in MiB. The files take about 330 MiB, and the rest takes no space on the host. */
 export const rootDiskMib = 4096;
-/** Size in MiB of the disk with the checkout. Node alone takes 150 MiB. */
-export const checkoutDiskMib = 512;
+/** Size in MiB of the disk with the programs of ClusterOS. */
+export const programsDiskMib = 512;
 /** MTU of a tailnet interface in bytes, as in the lab. */
 export const mtuBytes = 1280;
 

@@ -4,9 +4,9 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from './build.ts';
-import { checkoutLabel, checkoutPath } from './checkout-disk.ts';
 import { makeDisk } from './ext4-disk.ts';
 import { rootBuildTimeoutMs, rootDiskMib } from './limits.ts';
+import { programsLabel, programsPath } from './programs-disk.ts';
 
 export interface RootRecipe {
   /** First part of the folder name. A new disk replaces older disks with the same name. */
@@ -41,8 +41,8 @@ export const commonCustomizations = [
   ': > "$1/etc/machine-id"',
   // mmdebstrap copies these files from the host.
   'rm -f "$1/etc/hostname" "$1/etc/resolv.conf"',
-  `mkdir "$1${checkoutPath}"`,
-  `printf '/dev/vda / ext4 errors=remount-ro 0 1\\nLABEL=${checkoutLabel} ${checkoutPath} ext4 noatime 0 0\\n' > "$1/etc/fstab"`,
+  `mkdir "$1${programsPath}"`,
+  `printf '/dev/vda / ext4 errors=remount-ro 0 1\\nLABEL=${programsLabel} ${programsPath} ext4 noatime 0 0\\n' > "$1/etc/fstab"`,
   // These timers would slow down an emulated processor at random times.
   'chroot "$1" systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer fstrim.timer',
 ];

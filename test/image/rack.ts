@@ -2,9 +2,9 @@
 // and ssh, and a janitor removes the folder.
 import { readFileSync } from 'node:fs';
 import { must } from '../command.ts';
-import { makeCheckoutDisk } from './checkout-disk.ts';
 import { type WatchedFolder, watchedFolder } from './janitor.ts';
 import { type MachineRoot, machineRoot } from './machine-root.ts';
+import { makeProgramsDisk } from './programs-disk.ts';
 import { type BareMake, VirtualMachine } from './virtual-machine.ts';
 import { randomWire } from './wire.ts';
 
@@ -27,7 +27,7 @@ export class Rack {
   }
 
   /**
-   * Creates the machines node-a (100.64.0.1), node-b and so on, but does not switch them on. Each has a new root disk, and this checkout at
+   * Creates the machines node-a (100.64.0.1), node-b and so on, but does not switch them on. Each has a new root disk, and the programs in
    * /opt/clusteros. Call `missingForImage` first.
    */
   static async build(count: number): Promise<Rack> {
@@ -41,10 +41,10 @@ export class Rack {
   ): Promise<Rack> {
     const folder = watchedFolder('clusteros-rack-');
     try {
-      const checkout = `${folder.path}/checkout.img`;
-      await makeCheckoutDisk(checkout);
+      const programs = `${folder.path}/programs.img`;
+      await makeProgramsDisk(programs);
       const root = await rootIn(folder.path);
-      const machines = Array.from({ length: count }, machineMaker(root, folder.path, checkout, bare));
+      const machines = Array.from({ length: count }, machineMaker(root, folder.path, programs, bare));
       return new Rack(machines, folder);
     } catch (error) {
       folder.remove();
@@ -69,7 +69,7 @@ export class Rack {
   }
 }
 
-function machineMaker(root: MachineRoot, folder: string, checkout: string, bare?: BareMake) {
+function machineMaker(root: MachineRoot, folder: string, programs: string, bare?: BareMake) {
   const key = `${folder}/key`;
   must('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'test', '-f', key]);
   const publicKey = readFileSync(`${key}.pub`, 'utf8').trim();
@@ -80,7 +80,7 @@ function machineMaker(root: MachineRoot, folder: string, checkout: string, bare?
       index,
       folder,
       root,
-      checkout,
+      programs,
       network,
       key,
       publicKey,

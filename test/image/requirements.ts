@@ -6,6 +6,8 @@ const programs: Readonly<Record<string, string>> = {
   'qemu-system-x86_64': 'qemu-system-x86',
   'qemu-img': 'qemu-utils',
   mmdebstrap: 'mmdebstrap',
+  'dpkg-deb': 'dpkg',
+  'x86_64-linux-gnu-strip': 'binutils',
   mke2fs: 'e2fsprogs',
   ssh: 'openssh-client',
   'ssh-keygen': 'openssh-client',
@@ -26,10 +28,15 @@ export function acceleration(): readonly string[] {
   const wish = process.env.CLUSTEROS_TEST_ACCEL;
   const isReal = wish === undefined ? hasRealKvm() : wish === 'kvm';
   if (isReal) return ['-accel', 'kvm', '-cpu', 'host'];
-  // If an emulated machine gets no CPU time for a while, Linux stops trusting the TSC and switches to a much slower clock. To prevent this,
-  // pretend to be VMware, where Linux always trusts the TSC. Linux recognises VMware by the serial number and by an I/O port that QEMU also
-  // has (vmware_platform).
-  return '-accel tcg,thread=multi -cpu qemu64,-hypervisor -smbios type=1,serial=VMware-emulated'.split(' ');
+  return [
+    ['-accel', 'tcg,thread=multi'],
+    // If an emulated machine gets no CPU time for a while, Linux stops trusting the TSC and switches to a much slower clock. To prevent
+    // this, pretend to be VMware, where Linux always trusts the TSC. Linux recognises VMware by the serial number and by an I/O port that
+    // QEMU also has (vmware_platform).
+    ['-cpu', 'qemu64,-hypervisor', '-smbios', 'type=1,serial=VMware-emulated'],
+    // QEMU 7.2 translates a library again for every address at which it is loaded, so turn off address randomisation.
+    ['-smbios', 'type=11,value=io.systemd.credential:sysctl.extra=kernel.randomize_va_space=0'],
+  ].flat();
 }
 
 function hasRealKvm(): boolean {

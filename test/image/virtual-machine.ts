@@ -27,8 +27,8 @@ export interface MachineMake {
   /** Folder for the overlay, the console output and the control socket of ssh. */
   readonly folder: string;
   readonly root: MachineRoot;
-  /** Disk with the checkout. Changes to it are lost at power-off. */
-  readonly checkout: string;
+  /** Disk with the programs. Changes to it are lost at power-off. */
+  readonly programs: string;
   /** ADDRESS:PORT of the multicast group that connects the machines. */
   readonly network: string;
   /** File with the private SSH key that matches `publicKey`. */
@@ -140,7 +140,7 @@ export class VirtualMachine {
   }
 
   #command(sshPort: number): readonly string[] {
-    const { root, checkout, index, network, bare } = this.#make;
+    const { root, programs, index, network, bare } = this.#make;
     const mac = `52:54:00:64:00:${(index + 1).toString(16).padStart(2, '0')}`;
     return [
       'qemu-system-x86_64',
@@ -157,7 +157,7 @@ export class VirtualMachine {
       ['-append', this.#kernelArguments()],
       // With cache=writeback, data that the machine has synced is kept even if QEMU is killed.
       ['-drive', `file=${this.#rootDisk()},if=virtio,format=qcow2,cache=writeback`],
-      ['-drive', `file=${checkout},if=virtio,format=raw,snapshot=on`],
+      ['-drive', `file=${programs},if=virtio,format=raw,snapshot=on`],
       // Forwards a port for SSH. restrict=on prevents internet access.
       ['-netdev', `user,id=way-in,restrict=on,hostfwd=tcp:127.0.0.1:${sshPort}-:22`],
       ['-device', 'virtio-net-pci,netdev=way-in,addr=0x10'],

@@ -4,7 +4,7 @@ import { after } from 'node:test';
 import { must } from '../command.ts';
 import { Guide, shellOn } from '../guide.ts';
 import { clusterctl, done, until } from '../image/agent-service.ts';
-import { checkoutPath } from '../image/checkout-disk.ts';
+import { programsPath } from '../image/programs-disk.ts';
 import { buildFolder, labFolder } from '../k3s/build.ts';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
@@ -32,7 +32,7 @@ mount -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
 exec /opt/k3s/lab/k3s "$@"' k3s "$@"
 `;
 
-const on = (host: Host) => shellOn(host, '/root', `${checkoutPath}/bin`);
+const on = (host: Host) => shellOn(host, '/root', `${programsPath}/bin`);
 
 /** Waits until one member is a ready server and the other is a ready agent, and notes which is which. */
 async function untilReady(): Promise<void> {
@@ -71,7 +71,7 @@ test('add Kubernetes', async () => {
 test('get a kubeconfig over SSH', async () => {
   await guide.follow('(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)', on(laptop), {
     // The package is not installed, so clusterctl is not in the PATH of an SSH session.
-    values: { atlas: server.ip, clusterctl: `${checkoutPath}/bin/clusterctl` },
+    values: { atlas: server.ip, clusterctl: `${programsPath}/bin/clusterctl` },
   });
   agent.writeFile('/root/kubeconfig', laptop.readFile('/root/kubeconfig'), { mode: 0o600 });
   await done(agent, ['k3s', 'kubectl', '--kubeconfig=/root/kubeconfig', 'get', 'nodes']);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { type FollowOptions, Guide, replaced, shellOn } from '../guide.ts';
 import { agentUnit, done, installAgents, until as untilOn } from '../image/agent-service.ts';
-import { checkoutPath } from '../image/checkout-disk.ts';
+import { programsPath } from '../image/programs-disk.ts';
 import { testUnless } from '../test-unless.ts';
 import { exampleOf, type runBy } from '../tidy/documented-commands.ts';
 import type { MemberRow } from './agent-host.ts';
@@ -32,7 +32,7 @@ interface Options extends FollowOptions {
 
 /** By default, `atlas` is node-b. */
 function follow(entry: Entry, { on = () => a, values, ...options }: Options = {}): Promise<string> {
-  const shell = (line: string) => shellOn(on(line), '/root', `${checkoutPath}/bin`)(line);
+  const shell = (line: string) => shellOn(on(line), '/root', `${programsPath}/bin`)(line);
   return guide.follow(entry, shell, { ...options, values: { atlas: b.name, ...values } });
 }
 

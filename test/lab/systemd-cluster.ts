@@ -2,7 +2,7 @@
 // checks that each job has run exactly once. A fourth host checks that there are never two controllers at the same time.
 import assert from 'node:assert/strict';
 import { agentUnit, clusterctl, done, installAgents, until, untilHealthy } from '../image/agent-service.ts';
-import { checkoutPath } from '../image/checkout-disk.ts';
+import { programsPath } from '../image/programs-disk.ts';
 import type { MemberRow } from './agent-host.ts';
 import { debianTree } from './debian-tree.ts';
 import type { Host } from './host.ts';
@@ -64,7 +64,7 @@ export class SystemdCluster {
   async beginLoad(): Promise<void> {
     for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
     const ips = this.#members.map(({ ip }) => ip).join(' ');
-    const asker = `${checkoutPath}/node_modules/.bin/node ${checkoutPath}/test/lab/fixtures/port-asker.ts`;
+    const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/lab/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;
     await done(this.#bystander, ['systemd-run', '--unit=watch', 'sh', '-c', watch]);
     await done(this.#first, ['install', '-m', '666', '/dev/null', files.acknowledged]);
