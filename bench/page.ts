@@ -33,8 +33,16 @@ async function usageOf(host: Host): Promise<Usage> {
 async function watch(host: Host): Promise<void> {
   const { stdout } = await host.run(
     [
-      ...['curl', '--silent', '--no-buffer', '--output', '/dev/null', '--write-out', '%{size_download}'],
-      ...['--max-time', String(roundMs / 1000 + 1), 'http://127.0.0.1:7480/api/overview'],
+      'curl',
+      '--silent',
+      '--no-buffer',
+      '--output',
+      '/dev/null',
+      '--write-out',
+      '%{size_download}',
+      '--max-time',
+      String(roundMs / 1000 + 1),
+      'http://127.0.0.1:7480/api/overview',
     ],
     { timeoutMs: 2 * roundMs },
   );

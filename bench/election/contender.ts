@@ -1,13 +1,13 @@
 // Interface to a program that the benchmark can measure: how to start it, how to read the leader from its log, and how to send requests to
 // it.
-import type { Seat } from '../testbed/crew.ts';
+import type { AgentSpec } from '../testbed/agent-group.ts';
 
 /** An event in a member's log. */
 export type Observation =
   /** The name by which the logs refer to this member. */
   | { readonly kind: 'known-as'; readonly name: string }
   /** The member has logged the leader of a term. */
-  | { readonly kind: 'led'; readonly leader: string; readonly term: number };
+  | { readonly kind: 'leader'; readonly leader: string; readonly term: number };
 
 /** A member's answer to a status request. */
 export interface Status {
@@ -33,11 +33,11 @@ export interface Contender {
   /** Writes the files that all members share. */
   prepare(shared: string): void;
   /** The command that starts or restarts a member in the foreground. */
-  argv(seat: Seat, seats: readonly Seat[]): string[];
+  argv(spec: AgentSpec, specs: readonly AgentSpec[]): string[];
   /** Parses a log line; undefined if the line is irrelevant. */
   observation(line: string): Observation | undefined;
   /** @param timeoutMs timeout for each request */
-  connect(seat: Seat, timeoutMs: number): Promise<Connection>;
+  connect(spec: AgentSpec, timeoutMs: number): Promise<Connection>;
   /** Name and version of the program, for the report. */
   version(): string;
 }

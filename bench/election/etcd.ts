@@ -9,8 +9,8 @@ import {
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import type { Seat } from '../testbed/crew.ts';
-import { packageVersion, reported } from '../testbed/debian-package.ts';
+import type { AgentSpec } from '../testbed/agent-group.ts';
+import { outputOf, packageVersion } from '../testbed/debian-package.ts';
 import type { Connection, Contender } from './contender.ts';
 
 const [peerPort, clientPort] = [2380, 2379];
@@ -26,46 +26,49 @@ const protocol = fileURLToPath(new URL('etcd.proto', import.meta.url));
 export const etcd: Contender = {
   name: 'etcd',
   prepare() {},
-  argv(seat, seats) {
-    const clients = `http://${seat.ip}:${clientPort}`;
+  argv(spec, specs) {
+    const clients = `http://${spec.ip}:${clientPort}`;
     return [
       'sh',
       '-c',
       startInFolder,
-      seat.folder,
+      spec.folder,
       'etcd',
       '--name',
-      seat.name,
+      spec.name,
       '--data-dir',
-      join(seat.folder, 'data'),
+      join(spec.folder, 'data'),
       '--listen-peer-urls',
-      peerUrl(seat),
+      peerUrl(spec),
       '--initial-advertise-peer-urls',
-      peerUrl(seat),
-      ...['--listen-client-urls', `${clients},unix://${socket}`, '--advertise-client-urls', clients],
+      peerUrl(spec),
+      '--listen-client-urls',
+      `${clients},unix://${socket}`,
+      '--advertise-client-urls',
+      clients,
       '--initial-cluster',
-      seats.map(each => `${each.name}=${peerUrl(each)}`).join(','),
+      specs.map(each => `${each.name}=${peerUrl(each)}`).join(','),
     ];
   },
   observation(line) {
     const own = / etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster/.exec(line);
     if (own !== null) return { kind: 'known-as', name: own[1] ?? '' };
-    const led =
+    const elected =
       /raft\.node: [0-9a-f]+ (?:elected leader|changed leader from [0-9a-f]+ to) ([0-9a-f]+) at term (\d+)/.exec(
         line,
       );
-    if (led === null) return undefined;
-    return { kind: 'led', leader: led[1] ?? '', term: Number(led[2]) };
+    if (elected === null) return undefined;
+    return { kind: 'leader', leader: elected[1] ?? '', term: Number(elected[2]) };
   },
-  connect: async (seat, timeoutMs) => connect(seat, timeoutMs),
+  connect: async (spec, timeoutMs) => connect(spec, timeoutMs),
   version() {
     const version = packageVersion('etcd-server');
     if (version !== undefined) return `etcd, Debian package ${version}`;
-    return `${reported('etcd', '--version').split('\n')[0]}, not from a Debian package`;
+    return `${outputOf('etcd', '--version').split('\n')[0]}, not from a Debian package`;
   },
 };
 
-function peerUrl({ ip }: Seat): string {
+function peerUrl({ ip }: AgentSpec): string {
   return `http://${ip}:${peerPort}`;
 }
 
@@ -75,11 +78,11 @@ type Call = (
   answer: (error: Error | null, reply?: unknown) => void,
 ) => void;
 
-function connect(seat: Seat, timeoutMs: number): Connection {
+function connect(spec: AgentSpec, timeoutMs: number): Connection {
   const services = loadPackageDefinition(loadSync(protocol, { keepCase: true, longs: String }));
   const open = (name: string) => {
     const Service = (services.etcdserverpb as GrpcObject)[name] as ServiceClientConstructor;
-    return new Service(`unix:${join(seat.folder, socket)}`, credentials.createInsecure(), {
+    return new Service(`unix:${join(spec.folder, socket)}`, credentials.createInsecure(), {
       'grpc.initial_reconnect_backoff_ms': 250,
       'grpc.max_reconnect_backoff_ms': 250,
     });
@@ -97,8 +100,12 @@ function connect(seat: Seat, timeoutMs: number): Connection {
   return {
     async status() {
       const { header, leader, raftIndex } = await ask<StatusReply>(maintenance, 'Status', {});
-      const isLed = leader !== undefined && leader !== '0';
-      return { leads: isLed && leader === header.member_id, isSettled: isLed, lastIndex: Number(raftIndex) };
+      const hasLeader = leader !== undefined && leader !== '0';
+      return {
+        leads: hasLeader && leader === header.member_id,
+        isSettled: hasLeader,
+        lastIndex: Number(raftIndex),
+      };
     },
     async write() {
       written += 1;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../../test/lab/child.ts';
 import { waitFor } from '../../test/lab/wait-for.ts';
-import type { Leavings } from '../testbed/leavings.ts';
+import type { Resources } from '../testbed/resources.ts';
 import { traceTimeoutMs, traceWindowMs } from './limits.ts';
 import type { Member } from './member.ts';
 
@@ -14,14 +14,14 @@ const calls = ['fsync', 'fdatasync', 'sync_file_range', 'syncfs', 'sync', 'msync
  */
 export async function traceFlushes(
   members: readonly Member[],
-  leavings: Leavings,
+  resources: Resources,
   write: () => Promise<void>,
 ): Promise<ReadonlyMap<Member, number>> {
-  const namespace = await leavings.namespace('trace');
+  const namespace = await resources.namespace('trace');
   const traces: [Member, Child][] = [];
   for (const member of members) {
     const { pid } = member.child;
-    const trace = await leavings.spawn(namespace, [
+    const trace = await resources.spawn(namespace, [
       'strace',
       '-f',
       '-e',
@@ -31,7 +31,7 @@ export async function traceFlushes(
     ]);
     await waitFor(() => trace.stderr.some(line => line.includes('attached')), {
       timeoutMs: traceTimeoutMs,
-      what: `strace to be attached to ${member.seat.name}`,
+      what: `strace to be attached to ${member.spec.name}`,
       explain: () => trace.stderr.join('\n'),
     });
     traces.push([member, trace]);

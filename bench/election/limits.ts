@@ -19,9 +19,9 @@ export const checkMs = 1;
 /** Maximum random delay before a failure, so that failures occur in all phases of the heartbeat interval and of check-quorum. */
 export const phaseMaxMs = 1_000;
 /** Timeout for a new leader and a successful write after a failure. It is about ten election timeouts. */
-export const takeoverTimeoutMs = 20_000;
+export const leaderChangeTimeoutMs = 20_000;
 /** Pause between two failures, after all members are running again. */
-export const restMs = 3_000;
+export const cooldownMs = 3_000;
 
 /** Timeout for a request, except for the client's writes during a leader change. */
 export const callTimeoutMs = 5_000;

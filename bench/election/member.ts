@@ -1,29 +1,29 @@
 // Reads the log of a running member: its name, and the latest leader that it knows. The time of an event is the time at which its log line
 // arrives here.
 import type { Child } from '../../test/lab/child.ts';
-import type { Seat } from '../testbed/crew.ts';
+import type { AgentSpec } from '../testbed/agent-group.ts';
 import type { Contender } from './contender.ts';
 
-export interface Led {
+export interface LeaderEvent {
   readonly leader: string;
   readonly term: number;
   readonly atMs: number;
 }
 
 export class Member {
-  readonly seat: Seat;
+  readonly spec: AgentSpec;
   readonly child: Child;
   #knownAs: string | undefined;
-  #led: Led | undefined;
+  #leaderEvent: LeaderEvent | undefined;
 
-  constructor(seat: Seat, child: Child, contender: Contender) {
-    this.seat = seat;
+  constructor(spec: AgentSpec, child: Child, contender: Contender) {
+    this.spec = spec;
     this.child = child;
     const take = (line: string) => {
       const observation = contender.observation(line);
       if (observation?.kind === 'known-as') this.#knownAs = observation.name;
-      else if (observation?.kind === 'led')
-        this.#led = { leader: observation.leader, term: observation.term, atMs: performance.now() };
+      else if (observation?.kind === 'leader')
+        this.#leaderEvent = { leader: observation.leader, term: observation.term, atMs: performance.now() };
     };
     for (const line of [...child.stdout, ...child.stderr]) take(line);
     child.onLine(take);
@@ -35,7 +35,7 @@ export class Member {
   }
 
   /** The latest leader that the member has logged; undefined if it has logged none. */
-  get led(): Led | undefined {
-    return this.#led;
+  get leaderEvent(): LeaderEvent | undefined {
+    return this.#leaderEvent;
   }
 }

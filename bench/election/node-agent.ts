@@ -8,19 +8,19 @@ import { memberCount } from './limits.ts';
 export const nodeAgent: Contender = {
   name: 'node-agent',
   prepare: prepareAgents,
-  argv: (seat, seats) =>
+  argv: (spec, specs) =>
     agentArgv(
-      seat,
-      seats.filter(other => other !== seat).map(({ ip }) => ip),
+      spec,
+      specs.filter(other => other !== spec).map(({ ip }) => ip),
     ),
   observation(line) {
     const { event, member, term, node } = fieldsOf(line);
     if (event === 'agent.started') return { kind: 'known-as', name: String(node) };
     if (event !== 'leader.elected') return undefined;
-    return { kind: 'led', leader: String(member), term: Number(term) };
+    return { kind: 'leader', leader: String(member), term: Number(term) };
   },
-  async connect(seat, timeoutMs) {
-    return connectionOf(openAdminClient(`unix:${adminSocketOf(seat)}`, timeoutMs));
+  async connect(spec, timeoutMs) {
+    return connectionOf(openAdminClient(`unix:${adminSocketOf(spec)}`, timeoutMs));
   },
   version: agentVersion,
 };

@@ -1,13 +1,13 @@
 // Compares leader election in ClusterOS and in etcd, and prints one Markdown table.
 import { type Measure, runBench } from '../testbed/bench.ts';
-import { say } from '../testbed/progress.ts';
+import { logProgress } from '../testbed/progress.ts';
 import { Report } from '../testbed/report.ts';
 import { missingPrograms } from '../testbed/requirements.ts';
 import { type CommandLine, parseCommandLine, usage } from './command-line.ts';
 import { etcd } from './etcd.ts';
 import { memberCount } from './limits.ts';
 import { nodeAgent } from './node-agent.ts';
-import { Stage } from './stage.ts';
+import { RowContext } from './row-context.ts';
 
 process.exitCode = await runBench<CommandLine>({
   usage,
@@ -25,8 +25,10 @@ async function run({ rows, runs, withEtcd, out }: CommandLine, measure: Measure)
     report.table.beginRow();
     for (const contender of contenders) {
       const what = `${row.name} of ${contender.name}`;
-      say(`${what}: ${row.about}`);
-      const figures = await measure(what, leavings => row.measure(new Stage(contender, runs, leavings)));
+      logProgress(`${what}: ${row.about}`);
+      const figures = await measure(what, resources =>
+        row.measure(new RowContext(contender, runs, resources)),
+      );
       report.add(contender.name, memberCount, row.about, figures);
     }
   }

@@ -3,13 +3,13 @@
 
 import { type Sample, seconds, single, summary, type Unit } from '../testbed/samples.ts';
 import type { Figure } from '../testbed/table.ts';
-import { restMs, takeoverTimeoutMs } from './limits.ts';
+import type { Cluster } from './cluster.ts';
+import { measureLeaderChange } from './leader-change.ts';
+import { cooldownMs, leaderChangeTimeoutMs } from './limits.ts';
 import type { Member } from './member.ts';
-import type { Stage } from './stage.ts';
-import { takeover } from './takeover.ts';
-import type { Trio } from './trio.ts';
+import type { RowContext } from './row-context.ts';
 
-export interface Blow {
+export interface Fault {
   /** The label in the table. */
   readonly what: string;
   readonly unit?: Unit;
@@ -18,31 +18,35 @@ export interface Blow {
   /** Goals to show in the table; empty if there is no goal. */
   readonly goals: { readonly known: string; readonly written: string };
   /** Makes the leader fail. @returns the time of the failure */
-  strike(trio: Trio, leader: Member, heir: Member): number;
+  inject(cluster: Cluster, leader: Member, successor: Member): number;
   /** Restarts or resumes the previous leader. */
-  fix(trio: Trio, former: Member): Promise<void>;
+  recover(cluster: Cluster, former: Member): Promise<void>;
 }
 
-export async function trials(stage: Stage, blow: Blow): Promise<Figure[]> {
-  const { what, goals, unit = seconds } = blow;
+export async function trials(context: RowContext, fault: Fault): Promise<Figure[]> {
+  const { what, goals, unit = seconds } = fault;
   const [quiet, known, written, terms]: [Sample[], Sample[], Sample[], number[]] = [[], [], [], []];
-  await stage.withTrio(async trio => {
+  await context.withCluster(async cluster => {
     const trial = async (run: number, isQuiet: boolean) => {
-      const former = trio.leader();
-      const result = await takeover(trio, (leader, heir) => blow.strike(trio, leader, heir), isQuiet);
+      const former = cluster.leader();
+      const result = await measureLeaderChange(
+        cluster,
+        (leader, successor) => fault.inject(cluster, leader, successor),
+        isQuiet,
+      );
       terms.push(result.terms);
       const how = isQuiet ? '' : `, a write after ${single(result.written, unit)}`;
-      stage.say(
-        `${what}, run ${run}, leader ${former.seat.name}: the others know a new leader after ${single(result.known, unit)}` +
+      context.logProgress(
+        `${what}, run ${run}, leader ${former.spec.name}: the others know a new leader after ${single(result.known, unit)}` +
           `${how}, terms: ${result.terms}`,
       );
-      await blow.fix(trio, former);
-      await trio.untilWhole();
-      await trio.rest(restMs);
+      await fault.recover(cluster, former);
+      await cluster.untilHealthy();
+      await cluster.wait(cooldownMs);
       return result;
     };
-    for (let run = 1; run <= stage.runs; run += 1) {
-      if (blow.alsoQuiet) quiet.push((await trial(run, true)).known);
+    for (let run = 1; run <= context.runs; run += 1) {
+      if (fault.alsoQuiet) quiet.push((await trial(run, true)).known);
       const result = await trial(run, false);
       known.push(result.known);
       written.push(result.written);
@@ -51,18 +55,18 @@ export async function trials(stage: Stage, blow: Blow): Promise<Figure[]> {
   const inOne = terms.filter(count => count === 1).length;
   const knows = `${what} → all others know the new leader`;
   const figures: Figure[] = [
-    { what: knows, goal: goals.known, text: summary(known, unit, takeoverTimeoutMs) },
+    { what: knows, goal: goals.known, text: summary(known, unit, leaderChangeTimeoutMs) },
     {
       what: `${what} → first client write through another member`,
       goal: goals.written,
-      text: summary(written, unit, takeoverTimeoutMs),
+      text: summary(written, unit, leaderChangeTimeoutMs),
     },
     { what: `${what}: elections that took only one term`, text: `${inOne} of ${terms.length}` },
   ];
-  if (blow.alsoQuiet)
+  if (fault.alsoQuiet)
     figures.unshift({
       what: `${knows} (without client load)`,
-      text: summary(quiet, unit, takeoverTimeoutMs),
+      text: summary(quiet, unit, leaderChangeTimeoutMs),
     });
   return figures;
 }

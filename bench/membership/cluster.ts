@@ -1,32 +1,32 @@
 // A cluster of agents that run the same program. Starts, kills and restarts them, and collects their log lines.
 import { resultOf } from '../../test/lab/machine.ts';
 import { untilGone } from '../../test/lab/processes.ts';
-import { Crew, lastWordsOf, type Seat } from '../testbed/crew.ts';
-import type { Ground } from '../testbed/ground.ts';
-import type { Leavings } from '../testbed/leavings.ts';
+import { AgentGroup, type AgentSpec, logTailOf } from '../testbed/agent-group.ts';
+import type { Network } from '../testbed/network.ts';
+import type { Resources } from '../testbed/resources.ts';
 import type { Contender } from './contender.ts';
 import { checkMs, formTimeoutMs, listenTimeoutMs, tableTimeoutMs } from './limits.ts';
-import { type Told, WatchedAgent } from './watched-agent.ts';
+import { type LogEvent, WatchedAgent } from './watched-agent.ts';
 
-export class Cluster extends Crew {
+export class Cluster extends AgentGroup {
   /** All relevant log lines of all agents, in order of arrival. Includes agents that were killed. */
-  readonly reported: Told[] = [];
+  readonly events: LogEvent[] = [];
   readonly #contender: Contender;
-  readonly #ground: Ground;
-  readonly #leavings: Leavings;
+  readonly #network: Network;
+  readonly #resources: Resources;
   readonly #running = new Map<number, WatchedAgent>();
 
   /** Creates the agents' folders, but does not start the agents. */
-  constructor(contender: Contender, ground: Ground, leavings: Leavings, size: number) {
-    super(contender, leavings, size, checkMs);
+  constructor(contender: Contender, network: Network, resources: Resources, size: number) {
+    super(contender, resources, size, checkMs);
     this.#contender = contender;
-    this.#ground = ground;
-    this.#leavings = leavings;
+    this.#network = network;
+    this.#resources = resources;
   }
 
   /** The running agents, by number. */
   get agents(): WatchedAgent[] {
-    return [...this.#running.values()].sort((one, other) => one.seat.number - other.seat.number);
+    return [...this.#running.values()].sort((one, other) => one.spec.number - other.spec.number);
   }
 
   /** Returns the agent with this number. @throws RangeError if it is not running */
@@ -37,7 +37,7 @@ export class Cluster extends Crew {
   }
 
   /** Returns a random running agent. */
-  anyone(): WatchedAgent {
+  randomAgent(): WatchedAgent {
     const { agents } = this;
     const agent = agents[Math.floor(Math.random() * agents.length)];
     if (agent === undefined) throw new RangeError('no agent is running');
@@ -46,7 +46,7 @@ export class Cluster extends Crew {
 
   /** Starts one agent. When it listens, starts all others at once with its address. */
   async startWithSeed(): Promise<void> {
-    const [seed, ...others] = this.seats;
+    const [seed, ...others] = this.specs;
     if (seed === undefined) return;
     await this.#start(seed, []);
     await this.untilListening();
@@ -55,18 +55,18 @@ export class Cluster extends Crew {
 
   /** Starts all agents at once from their disks, without a peer address. */
   async startFromDisk(): Promise<void> {
-    await this.#startAtOnce(this.seats, []);
+    await this.#startAtOnce(this.specs, []);
   }
 
   /** Restarts an agent that was killed, with the address of another agent. */
-  async restart(seat: Seat): Promise<WatchedAgent> {
-    const seed = this.seats.find(({ number }) => number !== seat.number);
-    return await this.#start(seat, seed === undefined ? [] : [seed.ip]);
+  async restart(spec: AgentSpec): Promise<WatchedAgent> {
+    const seed = this.specs.find(({ number }) => number !== spec.number);
+    return await this.#start(spec, seed === undefined ? [] : [seed.ip]);
   }
 
   /** Kills an agent with SIGKILL. @returns the time of the signal */
   kill(agent: WatchedAgent): number {
-    this.#running.delete(agent.seat.number);
+    this.#running.delete(agent.spec.number);
     const atMs = performance.now();
     agent.child.kill('SIGKILL');
     return atMs;
@@ -89,9 +89,9 @@ export class Cluster extends Crew {
     );
     if (atMs !== undefined) return atMs;
     const silent = this.agents.filter(agent => agent.listeningAtMs === undefined);
-    const words = silent.slice(0, 1).map(lastWordsOf).join('');
+    const logTail = silent.slice(0, 1).map(logTailOf).join('');
     throw new Error(
-      `${silent.map(({ name }) => name).join(' ')} of ${this.#contender.name} did not listen within ${listenTimeoutMs} ms\n${words}`,
+      `${silent.map(({ name }) => name).join(' ')} of ${this.#contender.name} did not listen within ${listenTimeoutMs} ms\n${logTail}`,
     );
   }
 
@@ -114,12 +114,12 @@ export class Cluster extends Crew {
   }
 
   /** Returns the time at which the last of the other agents marked `member` as failed; undefined if not all of them have. */
-  allHoldFailed(member: string): number | undefined {
+  allMarkFailed(member: string): number | undefined {
     const others = this.agents.filter(({ name }) => name !== member);
     return latest(
       others.map(other => {
-        const opinion = other.opinionOf(member);
-        return opinion?.kind === 'failed' ? opinion.sinceMs : undefined;
+        const state = other.stateOf(member);
+        return state?.kind === 'failed' ? state.sinceMs : undefined;
       }),
     );
   }
@@ -127,33 +127,33 @@ export class Cluster extends Crew {
   /** Reads the member tables of agents with the program's own command. Returns the names of the agents whose table is incomplete. */
   async incompleteTables(agents = this.agents): Promise<string[]> {
     const incomplete: string[] = [];
-    for (const { name, seat } of agents) {
-      const present = await this.#tableOf(seat);
-      if (!this.seats.every(each => present.has(each.name))) incomplete.push(name);
+    for (const { name, spec } of agents) {
+      const present = await this.#tableOf(spec);
+      if (!this.specs.every(each => present.has(each.name))) incomplete.push(name);
     }
     return incomplete;
   }
 
-  async #tableOf(seat: Seat): Promise<ReadonlySet<string>> {
-    const argv = this.#contender.tableArgv(seat);
-    const child = await this.#leavings.spawn(this.#ground.namespaceOf(seat.number), argv);
+  async #tableOf(spec: AgentSpec): Promise<ReadonlySet<string>> {
+    const argv = this.#contender.tableArgv(spec);
+    const child = await this.#resources.spawn(this.#network.namespaceOf(spec.number), argv);
     const { exitCode, stdout, stderr } = await resultOf(child, argv.join(' '), tableTimeoutMs);
-    if (exitCode !== 0) throw new Error(`"${argv.join(' ')}" for ${seat.name}: exit ${exitCode}\n${stderr}`);
+    if (exitCode !== 0) throw new Error(`"${argv.join(' ')}" for ${spec.name}: exit ${exitCode}\n${stderr}`);
     return new Set(this.#contender.presentIn(stdout));
   }
 
-  async #startAtOnce(seats: readonly Seat[], seeds: readonly string[]): Promise<void> {
-    for (const seat of seats) await this.#start(seat, seeds);
+  async #startAtOnce(specs: readonly AgentSpec[], seeds: readonly string[]): Promise<void> {
+    for (const spec of specs) await this.#start(spec, seeds);
   }
 
-  async #start(seat: Seat, seeds: readonly string[]): Promise<WatchedAgent> {
+  async #start(spec: AgentSpec, seeds: readonly string[]): Promise<WatchedAgent> {
     const spawnedAtMs = performance.now();
-    const argv = this.#contender.argv(seat, seeds);
-    const child = await this.#leavings.spawn(this.#ground.namespaceOf(seat.number), argv);
-    const agent = new WatchedAgent(seat, child, this.#contender, spawnedAtMs, reported =>
-      this.reported.push(reported),
+    const argv = this.#contender.argv(spec, seeds);
+    const child = await this.#resources.spawn(this.#network.namespaceOf(spec.number), argv);
+    const agent = new WatchedAgent(spec, child, this.#contender, spawnedAtMs, event =>
+      this.events.push(event),
     );
-    this.#running.set(seat.number, agent);
+    this.#running.set(spec.number, agent);
     return agent;
   }
 }

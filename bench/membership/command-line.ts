@@ -1,7 +1,7 @@
 // Parses the options of run.ts.
 import { parseArgs } from 'node:util';
 import { runsMax } from '../testbed/limits.ts';
-import { rowsNamed, wholeNumber } from '../testbed/words.ts';
+import { rowsNamed, wholeNumber } from '../testbed/options.ts';
 import { agentsMax, defaultRuns, defaultSizes } from './limits.ts';
 import { rows } from './rows/all.ts';
 import type { Row } from './rows/row.ts';

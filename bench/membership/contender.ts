@@ -1,5 +1,5 @@
 // Interface to a program that the benchmark can measure: how to start it, how to read its log, and how to read its member table.
-import type { Seat } from '../testbed/crew.ts';
+import type { AgentSpec } from '../testbed/agent-group.ts';
 
 /** The kinds of relevant log lines. `suspected` and `refuted` do not change the state of a member. */
 export type ObservationKind =
@@ -27,11 +27,11 @@ export interface Contender {
    * The command that starts an agent in the foreground.
    * @param seeds addresses of agents to join, without ports; empty to use only the table on disk
    */
-  argv(seat: Seat, seeds: readonly string[]): string[];
+  argv(spec: AgentSpec, seeds: readonly string[]): string[];
   /** Parses a log line; undefined if the line is irrelevant. */
   observation(line: string): Observation | undefined;
   /** The command that prints an agent's member table as JSON. */
-  tableArgv(seat: Seat): string[];
+  tableArgv(spec: AgentSpec): string[];
   /** Returns the names of the members that are present according to the table. */
   presentIn(table: string): string[];
   /** Name and version of the program, for the report. */

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import type { Child } from '../../test/lab/child.ts';
 import { runOutside } from '../../test/lab/network.ts';
 import { waitFor } from '../../test/lab/wait-for.ts';
-import type { Leavings } from '../testbed/leavings.ts';
 import { invocationOf } from '../testbed/process-cost.ts';
+import type { Resources } from '../testbed/resources.ts';
 import { floorCount, floorTimeoutMs } from './limits.ts';
 
 const script = fileURLToPath(new URL('floor.ts', import.meta.url));
@@ -17,17 +17,17 @@ export function isNode(pid: number): boolean {
 }
 
 /** Starts the servers, and waits until all of them listen. @throws Error if a server does not listen in time */
-export async function startFloors(leavings: Leavings, agentPid: number): Promise<Child[]> {
+export async function startFloors(resources: Resources, agentPid: number): Promise<Child[]> {
   const [key, certificate] = ['floor-key.pem', 'floor-certificate.pem'].map(name =>
-    join(leavings.folder, name),
+    join(resources.folder, name),
   ) as [string, string];
   const request = ['req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=floor', '-days', '2'];
   await runOutside('openssl', [...request, '-keyout', key, '-out', certificate]);
-  const namespace = await leavings.namespace('floor');
+  const namespace = await resources.namespace('floor');
   const { program, flags, env } = invocationOf(agentPid);
   const floors: Child[] = [];
   for (let count = 0; count < floorCount; count += 1) {
-    const floor = await leavings.spawn(namespace, [program, ...flags, script, key, certificate], env);
+    const floor = await resources.spawn(namespace, [program, ...flags, script, key, certificate], env);
     await waitFor(() => floor.stdout.length > 0, {
       timeoutMs: floorTimeoutMs,
       what: 'an empty grpc-js server to listen',

@@ -17,11 +17,11 @@ export const formTimeoutMs = 120_000;
  */
 export const settleMs = 40_000;
 /** Pause after each failure, so that its effects are over before the next one. */
-export const restMs = 3_000;
+export const cooldownMs = 3_000;
 /** Maximum random delay before a failure. It covers several probe periods (1 s in both programs), so that failures occur in all phases. */
 export const phaseMaxMs = 3_000;
 /** Timeout for all agents to mark a member as failed. The longest time measured with Serf was 12.3 s. */
-export const verdictTimeoutMs = 60_000;
+export const detectionTimeoutMs = 60_000;
 /** Timeout for all agents to see a restarted agent. They normally need one or two seconds. */
 export const returnTimeoutMs = 60_000;
 /**

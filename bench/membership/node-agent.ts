@@ -24,10 +24,10 @@ export const nodeAgent: Contender = {
     const observation: Observation = { kind, member: kind === 'listening' ? '' : String(member ?? '') };
     return typeof epoch === 'number' ? { ...observation, epoch } : observation;
   },
-  tableArgv: seat => [
+  tableArgv: spec => [
     clusterctlProgram,
     '--endpoint',
-    `unix:${adminSocketOf(seat)}`,
+    `unix:${adminSocketOf(spec)}`,
     'members',
     '-o',
     'json',

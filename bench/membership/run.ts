@@ -1,12 +1,12 @@
 // Compares the failure detection of ClusterOS with that of Serf, and prints one Markdown table.
 import { type Measure, runBench } from '../testbed/bench.ts';
-import { say } from '../testbed/progress.ts';
+import { logProgress } from '../testbed/progress.ts';
 import { Report } from '../testbed/report.ts';
 import { missingPrograms } from '../testbed/requirements.ts';
 import { type CommandLine, parseCommandLine, usage } from './command-line.ts';
 import { nodeAgent } from './node-agent.ts';
+import { RowContext } from './row-context.ts';
 import { serf } from './serf.ts';
-import { Stage } from './stage.ts';
 
 process.exitCode = await runBench<CommandLine>({
   usage,
@@ -25,9 +25,9 @@ async function run({ rows, sizes, runs, withSerf, out }: CommandLine, measure: M
     for (const size of row.sizesOf(sizes))
       for (const contender of contenders) {
         const what = `${row.name} with ${size} of ${contender.name}`;
-        say(`${what}: ${row.about}`);
-        const figures = await measure(what, leavings =>
-          row.measure(new Stage(contender, size, runs, leavings)),
+        logProgress(`${what}: ${row.about}`);
+        const figures = await measure(what, resources =>
+          row.measure(new RowContext(contender, size, runs, resources)),
         );
         report.add(contender.name, size, row.about, figures);
       }

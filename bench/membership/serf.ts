@@ -1,7 +1,7 @@
 // Starts Debian's serf and reads its log. Except for the profile `lan` and the snapshot file, all settings have their default values.
 import { join } from 'node:path';
-import type { Seat } from '../testbed/crew.ts';
-import { packageVersion, reported } from '../testbed/debian-package.ts';
+import type { AgentSpec } from '../testbed/agent-group.ts';
+import { outputOf, packageVersion } from '../testbed/debian-package.ts';
 import type { Contender, ObservationKind } from './contender.ts';
 
 const port = 7946;
@@ -20,19 +20,19 @@ const patterns: readonly (readonly [RegExp, ObservationKind])[] = [
 export const serf: Contender = {
   name: 'serf',
   prepare() {},
-  argv: (seat, seeds) => [
+  argv: (spec, seeds) => [
     'serf',
     'agent',
     '-node',
-    seat.name,
+    spec.name,
     '-bind',
-    `${seat.ip}:${port}`,
+    `${spec.ip}:${port}`,
     '-rpc-addr',
-    rpcOf(seat),
+    rpcOf(spec),
     '-profile',
     'lan',
     '-snapshot',
-    join(seat.folder, 'snapshot'),
+    join(spec.folder, 'snapshot'),
     ...seeds.flatMap(seed => ['-join', `${seed}:${port}`]),
   ],
   observation(line) {
@@ -42,13 +42,13 @@ export const serf: Contender = {
     }
     return undefined;
   },
-  tableArgv: seat => ['serf', 'members', '-rpc-addr', rpcOf(seat), '-format', 'json'],
+  tableArgv: spec => ['serf', 'members', '-rpc-addr', rpcOf(spec), '-format', 'json'],
   presentIn(table) {
     const { members } = JSON.parse(table) as { readonly members: { name: string; status: string }[] };
     return members.filter(({ status }) => status === 'alive').map(({ name }) => name);
   },
   version() {
-    const own = reported('serf', 'version').split('\n')[0] ?? '';
+    const own = outputOf('serf', 'version').split('\n')[0] ?? '';
     const version = packageVersion('serf');
     return version === undefined
       ? `serf ${own}, not from a Debian package`
@@ -56,6 +56,6 @@ export const serf: Contender = {
   },
 };
 
-function rpcOf({ ip }: Seat): string {
+function rpcOf({ ip }: AgentSpec): string {
   return `${ip}:${rpcPort}`;
 }

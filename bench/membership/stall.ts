@@ -1,9 +1,9 @@
 // Pauses a running agent: either the whole process with SIGSTOP, or only the event loop of a Node program.
 import { fileURLToPath } from 'node:url';
 import { resultOf } from '../../test/lab/machine.ts';
-import type { Ground } from '../testbed/ground.ts';
-import type { Leavings } from '../testbed/leavings.ts';
+import type { Network } from '../testbed/network.ts';
 import { invocationOf } from '../testbed/process-cost.ts';
+import type { Resources } from '../testbed/resources.ts';
 import type { Cluster } from './cluster.ts';
 import { isNode } from './floor-processes.ts';
 import { blockCommandTimeoutMs } from './limits.ts';
@@ -14,7 +14,7 @@ const script = fileURLToPath(new URL('block-loop.ts', import.meta.url));
 /** Stops the process with SIGSTOP, and resumes it after `durationMs`. */
 export async function stop(cluster: Cluster, { child }: WatchedAgent, durationMs: number): Promise<void> {
   child.kill('SIGSTOP');
-  await cluster.rest(durationMs);
+  await cluster.wait(durationMs);
   child.kill('SIGCONT');
 }
 
@@ -28,14 +28,14 @@ export function hasEventLoop({ child }: WatchedAgent): boolean {
 
 /** Blocks the agent's event loop. The agent must have its own network namespace, because all inspectors use the same port. */
 export async function blockLoop(
-  ground: Ground,
-  leavings: Leavings,
-  { child, seat }: WatchedAgent,
+  network: Network,
+  resources: Resources,
+  { child, spec }: WatchedAgent,
   durationMs: number,
 ): Promise<void> {
   child.kill('SIGUSR1');
   const argv = [process.execPath, script, String(durationMs)];
-  const blocker = await leavings.spawn(ground.namespaceOf(seat.number), argv);
+  const blocker = await resources.spawn(network.namespaceOf(spec.number), argv);
   const { exitCode, stderr } = await resultOf(blocker, argv.join(' '), blockCommandTimeoutMs);
-  if (exitCode !== 0) throw new Error(`the event loop of ${seat.name} could not be blocked: ${stderr}`);
+  if (exitCode !== 0) throw new Error(`the event loop of ${spec.name} could not be blocked: ${stderr}`);
 }

@@ -7,7 +7,7 @@ export interface Sent {
   readonly packets: number;
 }
 
-/** Returns everything that the host of this process has sent so far. Works only on a `Wire`, where each host has its own interface. */
+/** Returns what the host of this process has sent so far. Works only on a `BridgeNetwork`, where each host has its own interface. */
 export function sentBy(pid: number): Sent {
   const text = readFileSync(`/proc/${pid}/net/dev`, 'utf8');
   const line = /^\s*eth0:(.*)$/m.exec(text)?.[1];

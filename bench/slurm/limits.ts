@@ -13,6 +13,6 @@ export const togetherTimeoutMs = 180_000;
 /** Number of leadership transfers, and number of controller moves. */
 export const moves = 5;
 /** Pause before and after each move. */
-export const restMs = 3_000;
+export const cooldownMs = 3_000;
 /** Timeout for the submission of a job. Without it, SLURM's clients would retry for more than a minute. */
 export const submitTimeoutMs = 30_000;

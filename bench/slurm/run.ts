@@ -10,11 +10,18 @@ import { Lab } from '../../test/lab/lab.ts';
 import { missingForSlurm } from '../../test/lab/requirements.ts';
 import { untilEndedOnce } from '../../test/lab/slurm-queue.ts';
 import { waitFor } from '../../test/lab/wait-for.ts';
-import { say } from '../testbed/progress.ts';
+import { logProgress } from '../testbed/progress.ts';
 import { Report } from '../testbed/report.ts';
 import { seconds, summary } from '../testbed/samples.ts';
 import { type Join, joinByAgent, joinByHand } from './joins.ts';
-import { defaultRuns, defaultTogether, joinTimeoutMs, moves, restMs, togetherTimeoutMs } from './limits.ts';
+import {
+  cooldownMs,
+  defaultRuns,
+  defaultTogether,
+  joinTimeoutMs,
+  moves,
+  togetherTimeoutMs,
+} from './limits.ts';
 import { Submissions } from './submissions.ts';
 
 const founders = 3;
@@ -58,7 +65,7 @@ try {
     const holder = parts.find(({ holds, state }) => holds && state === 'ready');
     const standbys = parts.filter(({ role, state }) => role === 'standby' && state === 'ready');
     return holder && standbys.length === 2
-      ? { holder: holder.member, heir: standbys[0]?.member ?? '' }
+      ? { holder: holder.member, successor: standbys[0]?.member ?? '' }
       : undefined;
   };
   const settled = () => waitFor(serving, { timeoutMs: 90_000, what: 'a controller and two standbys' });
@@ -70,8 +77,10 @@ try {
     assert.ok(byAgent && byHand);
     hand.push(await joinByHand(byHand, holder, joinTimeoutMs));
     agents.push(await joinByAgent(byAgent, peers, holder, joinTimeoutMs));
-    say(`join ${run}: agent ${JSON.stringify(agents.at(-1))}, by hand ${JSON.stringify(hand.at(-1))}`);
-    await sleep(restMs);
+    logProgress(
+      `join ${run}: agent ${JSON.stringify(agents.at(-1))}, by hand ${JSON.stringify(hand.at(-1))}`,
+    );
+    await sleep(cooldownMs);
   }
   const goal = '≤ 1.5 ×';
   const figures = (joins: readonly Join[]) => {
@@ -89,9 +98,9 @@ try {
       (await Promise.all(joins)).map(({ jobMs }) => jobMs);
     const [byHand, byAgent] = [hosts.splice(0, together), hosts.splice(0, together)];
     const handMs = await all(byHand.map(host => joinByHand(host, holder, togetherTimeoutMs)));
-    say(`${together} by hand: ${Math.max(...handMs)} ms`);
+    logProgress(`${together} by hand: ${Math.max(...handMs)} ms`);
     const agentMs = await all(byAgent.map(host => joinByAgent(host, peers, holder, togetherTimeoutMs)));
-    say(`${together} agents: ${Math.max(...agentMs)} ms`);
+    logProgress(`${together} agents: ${Math.max(...agentMs)} ms`);
     const what = `${together} machines started at once → output of the first srun on each`;
     report.add('agent', founders, '', [{ what, text: summary(agentMs, seconds) }]);
     report.add('by hand', founders, '', [{ what, text: summary(handMs, seconds) }]);
@@ -102,12 +111,12 @@ try {
     const waits: number[] = [];
     for (let turn = 1; turn <= moves; turn += 1) {
       await settled();
-      await sleep(restMs);
+      await sleep(cooldownMs);
       submissions.takeLongestMs();
       await move();
-      await sleep(restMs);
+      await sleep(cooldownMs);
       waits.push(submissions.takeLongestMs());
-      say(`${what} ${turn}: no job was accepted for ${waits.at(-1)?.toFixed(0)} ms`);
+      logProgress(`${what} ${turn}: no job was accepted for ${waits.at(-1)?.toFixed(0)} ms`);
     }
     report.add('agent', founders, '', [
       { what: `${what}: longest time without an accepted job`, goal, text: summary(waits, seconds) },
@@ -115,8 +124,8 @@ try {
   };
   await blocked('leadership transfer', '≤ 3 s', () => clusterctl(one, ['leader', 'transfer']));
   await blocked('controller move', '≤ 3 s', async () => {
-    const { heir } = await settled();
-    await clusterctl(one, ['service', 'move', 'slurm', '--to', heir], 60_000);
+    const { successor } = await settled();
+    await clusterctl(one, ['service', 'move', 'slurm', '--to', successor], 60_000);
   });
   await submissions.end();
   await untilEnded(holder, submissions);

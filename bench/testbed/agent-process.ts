@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newClusterKey, nodeAgent as program } from '../../test/lab/agent-host.ts';
-import type { Seat } from './crew.ts';
-import { reported } from './debian-package.ts';
+import type { AgentSpec } from './agent-group.ts';
+import { outputOf } from './debian-package.ts';
 
 const port = 7443;
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
@@ -22,29 +22,29 @@ export function prepareAgents(shared: string): void {
 }
 
 /** Returns the command that starts an agent. @param seeds addresses of agents to join, without ports */
-export function agentArgv(seat: Seat, seeds: readonly string[]): string[] {
-  const values = { ...settings, 'admin.socket': adminSocketOf(seat) };
+export function agentArgv(spec: AgentSpec, seeds: readonly string[]): string[] {
+  const values = { ...settings, 'admin.socket': adminSocketOf(spec) };
   return [
     program,
     'start',
     '--foreground',
     '--config',
-    join(seat.shared, 'node.yaml'),
+    join(spec.shared, 'node.yaml'),
     '--name',
-    seat.name,
+    spec.name,
     '--bind',
-    `${seat.ip}:${port}`,
+    `${spec.ip}:${port}`,
     '--cluster-key',
-    join(seat.shared, 'cluster.key'),
+    join(spec.shared, 'cluster.key'),
     '--data-dir',
-    join(seat.folder, 'data'),
+    join(spec.folder, 'data'),
     ...seeds.flatMap(seed => ['--peer', `${seed}:${port}`]),
     ...Object.entries(values).flatMap(([name, value]) => ['--set', `${name}=${value}`]),
   ];
 }
 
 /** Returns the path of the unix socket on which an agent answers clusterctl. */
-export function adminSocketOf({ folder }: Seat): string {
+export function adminSocketOf({ folder }: AgentSpec): string {
   return join(folder, 'agent.sock');
 }
 
@@ -60,7 +60,7 @@ export function fieldsOf(line: string): Readonly<Record<string, unknown>> {
 
 /** Describes the commit of this checkout and the Node version. */
 export function agentVersion(): string {
-  const git = (...args: string[]) => reported('git', '-C', checkout, ...args);
+  const git = (...args: string[]) => outputOf('git', '-C', checkout, ...args);
   try {
     const changed = git('status', '--porcelain', '--', 'src', 'bin', 'proto') === '' ? '' : ' with changes';
     return `node-agent of ${git('rev-parse', '--short', 'HEAD')}${changed}, Node ${process.version}`;

@@ -1,16 +1,17 @@
 // Runs a benchmark as a command: parses the options, checks the requirements, and removes everything that the benchmark has created, even
 // after Ctrl-C.
-import { Leavings, sweepLeavings } from './leavings.ts';
-import { say } from './progress.ts';
+
+import { logProgress } from './progress.ts';
+import { Resources, removeOrphanedResources } from './resources.ts';
 
 const exitCodes = { done: 0, failed: 1, usage: 2, SIGINT: 130, SIGTERM: 143 } as const;
-let current: Leavings | undefined;
+let current: Resources | undefined;
 let isInterrupted = false;
 
 /** Runs one measurement and cleans up after it. If it fails, prints the reason and returns undefined. */
 export type Measure = <Result>(
   what: string,
-  run: (leavings: Leavings) => Promise<Result>,
+  run: (resources: Resources) => Promise<Result>,
 ) => Promise<Result | undefined>;
 
 export interface Bench<CommandLine extends { readonly help: boolean }> {
@@ -44,31 +45,31 @@ export async function runBench<CommandLine extends { readonly help: boolean }>(
     return exitCodes.usage;
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => void interrupt(signal));
-  await sweepLeavings();
+  await removeOrphanedResources();
   return (await bench.run(commandLine, measure)) ? exitCodes.done : exitCodes.failed;
 }
 
 async function measure<Result>(
   what: string,
-  run: (leavings: Leavings) => Promise<Result>,
+  run: (resources: Resources) => Promise<Result>,
 ): Promise<Result | undefined> {
-  const leavings = new Leavings();
-  current = leavings;
+  const resources = new Resources();
+  current = resources;
   try {
-    return await run(leavings);
+    return await run(resources);
   } catch (error) {
     if (isInterrupted) await new Promise(() => {}); // interrupt() ends the process
-    say(`could not measure ${what}: ${messageOf(error)}`);
+    logProgress(`could not measure ${what}: ${messageOf(error)}`);
     return undefined;
   } finally {
-    await leavings.remove();
+    await resources.remove();
   }
 }
 
 async function interrupt(signal: 'SIGINT' | 'SIGTERM'): Promise<void> {
   if (isInterrupted) return;
   isInterrupted = true;
-  say(`${signal}: cleaning up`);
+  logProgress(`${signal}: cleaning up`);
   await current?.remove();
   process.exit(exitCodes[signal]);
 }

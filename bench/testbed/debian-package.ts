@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { commandTimeoutMs } from './limits.ts';
 
 /** Returns the trimmed output of a command. @throws Error if the command fails or times out */
-export function reported(command: string, ...args: string[]): string {
+export function outputOf(command: string, ...args: string[]): string {
   return execFileSync(command, args, { encoding: 'utf8', timeout: commandTimeoutMs }).trim();
 }
 
@@ -11,7 +11,7 @@ export function reported(command: string, ...args: string[]): string {
 export function packageVersion(name: string): string | undefined {
   try {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg's own notation
-    return reported('dpkg-query', '-W', '-f', '${Version}', name);
+    return outputOf('dpkg-query', '-W', '-f', '${Version}', name);
   } catch {
     return undefined;
   }

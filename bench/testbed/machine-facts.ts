@@ -17,7 +17,7 @@ export class MachineFacts {
   }
 
   /** Measures the CPU use of other processes. Call this before the benchmark starts anything. */
-  static async look(): Promise<MachineFacts> {
+  static async measure(): Promise<MachineFacts> {
     const before = processorTicks();
     await sleep(noiseWindowMs);
     const after = processorTicks();

@@ -15,7 +15,7 @@ export class Report {
   readonly #facts: MachineFacts;
   readonly #versions: string;
   readonly #out: string | undefined;
-  #isWhole = true;
+  #isComplete = true;
 
   private constructor(contenders: readonly Versioned[], facts: MachineFacts, out: string | undefined) {
     this.table = new Table(contenders.map(({ name }) => name));
@@ -29,12 +29,12 @@ export class Report {
    * file for the report
    */
   static async begin(contenders: readonly Versioned[], out: string | undefined): Promise<Report> {
-    return new Report(contenders, await MachineFacts.look(), out);
+    return new Report(contenders, await MachineFacts.measure(), out);
   }
 
   /** Adds the results of one program. @param figures undefined if the measurement failed */
   add(contender: string, size: number, about: string, figures: readonly Figure[] | undefined): void {
-    this.#isWhole &&= figures !== undefined;
+    this.#isComplete &&= figures !== undefined;
     this.table.add(contender, size, figures ?? [{ what: about, text: 'measurement failed' }]);
     if (this.#out !== undefined) writeFileSync(this.#out, this.#text());
   }
@@ -42,7 +42,7 @@ export class Report {
   /** Prints the report. @returns true if everything was measured */
   end(): boolean {
     process.stdout.write(this.#text());
-    return this.#isWhole;
+    return this.#isComplete;
   }
 
   #text(): string {

@@ -6,16 +6,16 @@ import type { Row } from './row.ts';
 export const end: Row = {
   name: 'end',
   about: 'SIGTERM to the leader: time until the others know a new leader, and until a write succeeds',
-  measure: stage =>
-    trials(stage, {
+  measure: context =>
+    trials(context, {
       what: 'SIGTERM to the leader',
       unit: milliseconds,
       alsoQuiet: true,
       goals: { known: '', written: '≤ 10 ms' },
-      strike: (trio, leader) => trio.end(leader, 'SIGTERM'),
-      async fix(trio, { child, seat }) {
+      inject: (cluster, leader) => cluster.end(leader, 'SIGTERM'),
+      async recover(cluster, { child, spec }) {
         await child.exited;
-        await trio.start(seat);
+        await cluster.start(spec);
       },
     }),
 };

@@ -11,20 +11,20 @@ import type { Row } from './row.ts';
 export const idle: Row = {
   name: 'idle',
   about: 'CPU time, memory and disk flushes of an idle cluster',
-  measure: stage =>
-    stage.withTrio(async trio => {
-      await trio.rest(idleSettleMs);
-      const leader = trio.leader();
+  measure: context =>
+    context.withCluster(async cluster => {
+      await cluster.wait(idleSettleMs);
+      const leader = cluster.leader();
       const groups: readonly (readonly [string, readonly Member[]])[] = [
         ['leader', [leader]],
-        ['followers', trio.followers()],
+        ['followers', cluster.followers()],
       ];
-      const processor = await processorOf(trio.agents, durationMs => trio.rest(durationMs));
-      const memory = new Map(trio.agents.map(member => [member, proportionalSetSize(member.child.pid)]));
-      const flushes = await traceFlushes(trio.agents, stage.leavings, () =>
-        trio.connectionTo(leader).write(),
+      const processor = await processorOf(cluster.agents, durationMs => cluster.wait(durationMs));
+      const memory = new Map(cluster.agents.map(member => [member, proportionalSetSize(member.child.pid)]));
+      const flushes = await traceFlushes(cluster.agents, context.resources, () =>
+        cluster.connectionTo(leader).write(),
       );
-      if (trio.leader() !== leader) throw new Error('the leader changed during the idle phase');
+      if (cluster.leader() !== leader) throw new Error('the leader changed during the idle phase');
       const figures: Figure[] = groups.flatMap(([name, members]) => {
         const of = (values: ReadonlyMap<Member, number>) => members.map(member => values.get(member));
         return [
@@ -41,19 +41,20 @@ export const idle: Row = {
           { what: `memory (PSS), ${name}`, text: summary(of(memory), mebibytes) },
         ];
       });
-      for (const { what, text } of figures) stage.say(`${what}: ${text}`);
+      for (const { what, text } of figures) context.logProgress(`${what}: ${text}`);
       return figures;
     }),
 };
 
 async function processorOf(
   members: readonly Member[],
-  rest: (durationMs: number) => Promise<void>,
+  wait: (durationMs: number) => Promise<void>,
 ): Promise<ReadonlyMap<Member, number>> {
-  const look = () => members.map(({ child }) => ({ atMs: performance.now(), cpuMs: processorMs(child.pid) }));
-  const before = look();
-  await rest(idleWindowMs);
-  const after = look();
+  const sample = () =>
+    members.map(({ child }) => ({ atMs: performance.now(), cpuMs: processorMs(child.pid) }));
+  const before = sample();
+  await wait(idleWindowMs);
+  const after = sample();
   return new Map(
     members.map((member, index) => {
       const [start, end] = [before[index], after[index]];

@@ -5,14 +5,14 @@ import type { Row } from './row.ts';
 export const kill: Row = {
   name: 'kill',
   about: 'SIGKILL to the leader: time until the others know a new leader, and until a write succeeds',
-  measure: stage =>
-    trials(stage, {
+  measure: context =>
+    trials(context, {
       what: 'SIGKILL to the leader',
       goals: { known: '≤ 0.4 s (worst ≤ 1.5 s)', written: '' },
-      strike: (trio, leader) => trio.end(leader, 'SIGKILL'),
-      async fix(trio, { child, seat }) {
+      inject: (cluster, leader) => cluster.end(leader, 'SIGKILL'),
+      async recover(cluster, { child, spec }) {
         await child.exited;
-        await trio.start(seat);
+        await cluster.start(spec);
       },
     }),
 };

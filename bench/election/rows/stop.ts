@@ -5,15 +5,15 @@ import type { Row } from './row.ts';
 export const stop: Row = {
   name: 'stop',
   about: 'SIGSTOP to the leader: time until the others know a new leader, and until a write succeeds',
-  measure: stage =>
-    trials(stage, {
+  measure: context =>
+    trials(context, {
       what: 'SIGSTOP to the leader',
       goals: { known: '≤ 1.3 s', written: '' },
-      strike(_trio, { child }) {
+      inject(_cluster, { child }) {
         const atMs = performance.now();
         child.kill('SIGSTOP');
         return atMs;
       },
-      fix: async (_trio, { child }) => void child.kill('SIGCONT'),
+      recover: async (_cluster, { child }) => void child.kill('SIGCONT'),
     }),
 };

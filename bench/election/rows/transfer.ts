@@ -6,24 +6,24 @@ import type { Row } from './row.ts';
 export const transfer: Row = {
   name: 'transfer',
   about: 'planned leadership transfer: time until the others know the new leader, and until a write succeeds',
-  measure: stage =>
-    trials(stage, {
+  measure: context =>
+    trials(context, {
       what: 'planned leadership transfer',
       unit: milliseconds,
       alsoQuiet: true,
       goals: { known: '', written: '≤ 10 ms' },
-      strike(trio, leader, heir) {
+      inject(cluster, leader, successor) {
         const atMs = performance.now();
         const answered = (how: string) => () =>
-          stage.say(
+          context.logProgress(
             `the transfer request was ${how} after ${single(performance.now() - atMs, milliseconds)}`,
           );
-        trio
+        cluster
           .connectionTo(leader)
-          .transfer(heir.knownAs ?? '')
+          .transfer(successor.knownAs ?? '')
           .then(answered('answered'), answered('refused'));
         return atMs;
       },
-      fix: async () => {},
+      recover: async () => {},
     }),
 };

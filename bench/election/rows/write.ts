@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { processorMs } from '../../testbed/process-cost.ts';
 import { milliseconds, percentile, single, summary, writesPerSecond } from '../../testbed/samples.ts';
 import type { Figure } from '../../testbed/table.ts';
+import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../contender.ts';
 import {
   callTimeoutMs,
@@ -16,27 +17,26 @@ import {
   warmUpWrites,
   writerCount,
 } from '../limits.ts';
-import type { Stage } from '../stage.ts';
-import type { Trio } from '../trio.ts';
+import type { RowContext } from '../row-context.ts';
 import type { Row } from './row.ts';
 
 export const write: Row = {
   name: 'write',
   about: 'durable writes: serial through the leader and a follower, then concurrent',
-  measure: stage =>
-    stage.withTrio(async trio => {
-      const leader = trio.connectionTo(trio.leader());
-      const follower = trio.followers()[0];
+  measure: context =>
+    context.withCluster(async cluster => {
+      const leader = cluster.connectionTo(cluster.leader());
+      const follower = cluster.followers()[0];
       if (follower === undefined) throw new Error('the leader has no followers');
       const before = (await leader.status()).lastIndex;
-      const spent = () => trio.agents.reduce((sum, { child }) => sum + processorMs(child.pid), 0);
+      const spent = () => cluster.agents.reduce((sum, { child }) => sum + processorMs(child.pid), 0);
       await serial(leader, 0, warmUpWrites);
       const spentBefore = spent();
       const direct = await serial(leader, 0, serialWrites);
       const perWrite = (spent() - spentBefore) / serialWrites;
-      const other = trio.connectionTo(follower);
+      const other = cluster.connectionTo(follower);
       const forwarded = await serial(other, forwardedWarmUpWrites, forwardedWrites);
-      const { count, rates } = await concurrent(stage, trio);
+      const { count, rates } = await concurrent(context, cluster);
       const entries = (await leader.status()).lastIndex - before;
       const answered = warmUpWrites + direct.count + forwarded.count + count;
       if (entries < answered)
@@ -53,7 +53,7 @@ export const write: Row = {
           text: summary(rates, writesPerSecond),
         },
       ];
-      for (const { what, text } of figures) stage.say(`${what}: ${text}`);
+      for (const { what, text } of figures) context.logProgress(`${what}: ${text}`);
       return figures;
     }),
 };
@@ -102,11 +102,11 @@ function textOf({ took, refused }: Series): string {
 
 /** Returns the number of writes in each second after the warm-up, and the total number of writes including the warm-up. */
 async function concurrent(
-  { contender }: Stage,
-  trio: Trio,
+  { contender }: RowContext,
+  cluster: Cluster,
 ): Promise<{ readonly count: number; readonly rates: readonly number[] }> {
-  const { seat } = trio.leader();
-  const opening = Array.from({ length: writerCount }, () => contender.connect(seat, callTimeoutMs));
+  const { spec } = cluster.leader();
+  const opening = Array.from({ length: writerCount }, () => contender.connect(spec, callTimeoutMs));
   const connections = await Promise.all(opening);
   const countsFromMs = performance.now() + concurrentMs / 2;
   const endsAtMs = countsFromMs + concurrentMs;

@@ -9,30 +9,30 @@ export const cold: Row = {
   name: 'cold',
   about: 'kill all agents, and restart them from disk without peer addresses',
   sizesOf: sizes => sizes.filter(size => size <= coldSizeMax),
-  async measure(stage) {
-    const ground = await stage.loopback();
+  async measure(context) {
+    const network = await context.loopback();
     const [fromListening, fromSpawn]: [Sample[], Sample[]] = [[], []];
     const incomplete: number[] = [];
     let cluster: Cluster | undefined;
-    for (let run = 1; run <= stage.runs; run += 1) {
-      cluster ??= await stage.formed(ground);
+    for (let run = 1; run <= context.runs; run += 1) {
+      cluster ??= await context.formed(network);
       await cluster.killAll();
-      await cluster.rest(coldPauseMs);
+      await cluster.wait(coldPauseMs);
       await cluster.startFromDisk();
       const spawnedAtMs = latest(cluster.agents.map(agent => agent.spawnedAtMs)) ?? Number.NaN;
       const listeningAtMs = await cluster.untilListening();
-      const wholeAtMs = await cluster.untilAllSeeAll(coldTimeoutMs);
-      fromListening.push(elapsedMs(listeningAtMs, wholeAtMs));
-      fromSpawn.push(elapsedMs(spawnedAtMs, wholeAtMs));
+      const convergedAtMs = await cluster.untilAllSeeAll(coldTimeoutMs);
+      fromListening.push(elapsedMs(listeningAtMs, convergedAtMs));
+      fromSpawn.push(elapsedMs(spawnedAtMs, convergedAtMs));
       const tables = (await cluster.incompleteTables()).length;
       incomplete.push(tables);
-      stage.say(
+      context.logProgress(
         `run ${run}: all agents see each other after ${single(fromListening.at(-1), seconds)}, incomplete member tables: ${tables}`,
       );
-      if (wholeAtMs === undefined || tables > 0) {
+      if (convergedAtMs === undefined || tables > 0) {
         await cluster.killAll();
         cluster = undefined;
-      } else await cluster.rest(settleMs);
+      } else await cluster.wait(settleMs);
     }
     const inTime = fromListening.filter(
       (sample, run) => sample !== undefined && sample <= coldGoalMs && incomplete[run] === 0,
@@ -42,7 +42,7 @@ export const cold: Row = {
       {
         what: `${what}: runs in which all see each other within ${coldGoalMs / 1000} s`,
         goal: 'all',
-        text: `**${inTime} of ${stage.runs}**`,
+        text: `**${inTime} of ${context.runs}**`,
       },
       {
         what: `${what}: last agent listens → all agents see each other`,
@@ -56,7 +56,7 @@ export const cold: Row = {
       {
         what: `${what}: agents with an incomplete member table at the end (worst run)`,
         goal: '0',
-        text: `${Math.max(...incomplete)} of ${stage.size}`,
+        text: `${Math.max(...incomplete)} of ${context.size}`,
       },
     ];
   },

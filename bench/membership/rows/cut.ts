@@ -2,52 +2,52 @@
 // that the disconnected host reports are not counted.
 
 import { elapsedMs, type Sample, seconds, single, summary } from '../../testbed/samples.ts';
-import { healTimeoutMs, restMs, verdictTimeoutMs } from '../limits.ts';
-import { marksText, reportedFor } from '../verdicts.ts';
-import type { Told } from '../watched-agent.ts';
+import { cooldownMs, detectionTimeoutMs, healTimeoutMs } from '../limits.ts';
+import { marksText, selectEvents } from '../log-events.ts';
+import type { LogEvent } from '../watched-agent.ts';
 import { everySize, type Row } from './row.ts';
 
 export const cut: Row = {
   name: 'cut',
   about: 'disconnect a host, wait until all others mark it as failed, and reconnect it',
   sizesOf: everySize,
-  async measure(stage) {
-    const wire = await stage.wire();
-    let cluster = await stage.formed(wire);
+  async measure(context) {
+    const network = await context.bridge();
+    let cluster = await context.formed(network);
     const [suspected, every, healed]: [Sample[], Sample[], Sample[]] = [[], [], []];
-    const falseMarks: Told[] = [];
-    for (let run = 1; run <= stage.runs; run += 1) {
-      await stage.phase(cluster);
-      const { name, seat } = cluster.anyone();
+    const falseMarks: LogEvent[] = [];
+    for (let run = 1; run <= context.runs; run += 1) {
+      await context.randomDelay(cluster);
+      const { name, spec } = cluster.randomAgent();
       const cutAtMs = performance.now();
-      await wire.unplug(seat.number);
-      const everyAtMs = await cluster.until(() => cluster.allHoldFailed(name), verdictTimeoutMs);
+      await network.disconnect(spec.number);
+      const everyAtMs = await cluster.until(() => cluster.allMarkFailed(name), detectionTimeoutMs);
       const by = (other: string) => other !== name;
       const about = (member: string) => member === name;
-      const suspicion = reportedFor(cluster, { kind: 'suspected', sinceMs: cutAtMs, about, by })[0];
+      const suspicion = selectEvents(cluster, { kind: 'suspected', sinceMs: cutAtMs, about, by })[0];
       suspected.push(elapsedMs(cutAtMs, suspicion?.atMs));
       every.push(elapsedMs(cutAtMs, everyAtMs));
-      const pluggedAtMs = performance.now();
-      await wire.plug(seat.number);
-      const wholeAtMs = await cluster.untilAllSeeAll(healTimeoutMs);
-      healed.push(elapsedMs(pluggedAtMs, wholeAtMs));
-      falseMarks.push(...reportedFor(cluster, { kind: 'failed', sinceMs: cutAtMs, about: by, by }));
-      stage.say(
+      const reconnectedAtMs = performance.now();
+      await network.connect(spec.number);
+      const convergedAtMs = await cluster.untilAllSeeAll(healTimeoutMs);
+      healed.push(elapsedMs(reconnectedAtMs, convergedAtMs));
+      falseMarks.push(...selectEvents(cluster, { kind: 'failed', sinceMs: cutAtMs, about: by, by }));
+      context.logProgress(
         `cut ${run} of ${name}: all others mark it as failed after ${single(every.at(-1), seconds)}, ` +
           `all agents see each other ${single(healed.at(-1), seconds)} after it is reconnected`,
       );
-      if (run === stage.runs) break;
-      if (wholeAtMs === undefined) {
+      if (run === context.runs) break;
+      if (convergedAtMs === undefined) {
         await cluster.killAll();
-        cluster = await stage.formed(wire);
-      } else await cluster.rest(restMs);
+        cluster = await context.formed(network);
+      } else await cluster.wait(cooldownMs);
     }
     return [
-      { what: 'host disconnected → first suspicion', text: summary(suspected, seconds, verdictTimeoutMs) },
+      { what: 'host disconnected → first suspicion', text: summary(suspected, seconds, detectionTimeoutMs) },
       {
         what: 'host disconnected → all others mark it as failed',
         goal: '≤ 4 s',
-        text: summary(every, seconds, verdictTimeoutMs),
+        text: summary(every, seconds, detectionTimeoutMs),
       },
       {
         what: 'host disconnected and reconnected: healthy agents that connected agents marked as failed',

@@ -9,19 +9,19 @@ export const form: Row = {
   name: 'form',
   about: 'start new agents, and wait until all see each other',
   sizesOf: everySize,
-  async measure(stage) {
-    const ground = await stage.loopback();
+  async measure(context) {
+    const network = await context.loopback();
     const fromListening: Sample[] = [];
     const fromSpawn: Sample[] = [];
-    for (let run = 1; run <= stage.runs; run += 1) {
-      const cluster = stage.cluster(ground);
+    for (let run = 1; run <= context.runs; run += 1) {
+      const cluster = context.cluster(network);
       await cluster.startWithSeed();
       const listeningAtMs = await cluster.untilListening();
       const spawnedAtMs = latest(cluster.agents.map(agent => agent.spawnedAtMs)) ?? listeningAtMs;
-      const wholeAtMs = await cluster.untilAllSeeAll();
-      fromListening.push(elapsedMs(listeningAtMs, wholeAtMs));
-      fromSpawn.push(elapsedMs(spawnedAtMs, wholeAtMs));
-      stage.say(
+      const convergedAtMs = await cluster.untilAllSeeAll();
+      fromListening.push(elapsedMs(listeningAtMs, convergedAtMs));
+      fromSpawn.push(elapsedMs(spawnedAtMs, convergedAtMs));
+      context.logProgress(
         `run ${run}: all agents see each other ${single(fromListening.at(-1), seconds)} after the last one listens`,
       );
       await cluster.killAll();

@@ -19,17 +19,17 @@ export const idle: Row = {
   name: 'idle',
   about: 'CPU time, packets and memory of an idle agent, and memory of an empty grpc-js server',
   sizesOf: everySize,
-  async measure(stage) {
-    const cluster = await stage.formed(await stage.wire());
+  async measure(context) {
+    const cluster = await context.formed(await context.bridge());
     const pids = cluster.agents.map(({ child }) => child.pid);
     const first = pids[0] ?? Number.NaN;
-    const floors = isNode(first) ? await startFloors(stage.leavings, first) : [];
-    await cluster.rest(idleSettleMs);
-    const look = () =>
+    const floors = isNode(first) ? await startFloors(context.resources, first) : [];
+    await cluster.wait(idleSettleMs);
+    const sample = () =>
       pids.map(pid => ({ atMs: performance.now(), cpuMs: processorMs(pid), ...sentBy(pid) }));
-    const before = look();
-    await cluster.rest(idleWindowMs);
-    const after = look();
+    const before = sample();
+    await cluster.wait(idleWindowMs);
+    const after = sample();
     /** Returns the average increase of a counter per second, for each agent. */
     const perSecond = (counter: 'cpuMs' | 'bytes' | 'packets') =>
       after.map((end, index) => {
@@ -65,7 +65,7 @@ export const idle: Row = {
           text: `**${(median(memory) / median(floor)).toFixed(2)}**`,
         },
       );
-    stage.say(`CPU ${figures[0]?.text}, ${figures[1]?.text}, memory ${figures[3]?.text}`);
+    context.logProgress(`CPU ${figures[0]?.text}, ${figures[1]?.text}, memory ${figures[3]?.text}`);
     return figures;
   },
 };

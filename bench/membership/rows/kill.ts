@@ -1,9 +1,9 @@
 // Row "kill": kills a random agent, and restarts it when all others have marked it as failed.
 
 import { elapsedMs, type Sample, seconds, single, summary } from '../../testbed/samples.ts';
-import { restMs, returnTimeoutMs, verdictTimeoutMs } from '../limits.ts';
-import { marksText, reportedFor } from '../verdicts.ts';
-import type { Told } from '../watched-agent.ts';
+import { cooldownMs, detectionTimeoutMs, returnTimeoutMs } from '../limits.ts';
+import { marksText, selectEvents } from '../log-events.ts';
+import type { LogEvent } from '../watched-agent.ts';
 import { everySize, type Row } from './row.ts';
 
 const goals: Readonly<Record<number, string>> = { 3: '≤ 1 s', 16: '≤ 1.5 s', 48: '≤ 2 s' };
@@ -12,49 +12,52 @@ export const kill: Row = {
   name: 'kill',
   about: 'kill an agent, wait until all others mark it as failed, and restart it',
   sizesOf: everySize,
-  async measure(stage) {
-    const cluster = await stage.formed(await stage.loopback());
+  async measure(context) {
+    const cluster = await context.formed(await context.loopback());
     const [suspected, first, every]: [Sample[], Sample[], Sample[]] = [[], [], []];
     const [backFromListening, backFromSpawn]: [Sample[], Sample[]] = [[], []];
-    const falseMarks: Told[] = [];
+    const falseMarks: LogEvent[] = [];
     let incomplete = 0;
-    for (let run = 1; run <= stage.runs; run += 1) {
-      await stage.phase(cluster);
-      const victim = cluster.anyone();
+    for (let run = 1; run <= context.runs; run += 1) {
+      await context.randomDelay(cluster);
+      const victim = cluster.randomAgent();
       const killedAtMs = cluster.kill(victim);
-      const everyAtMs = await cluster.until(() => cluster.allHoldFailed(victim.name), verdictTimeoutMs);
+      const everyAtMs = await cluster.until(() => cluster.allMarkFailed(victim.name), detectionTimeoutMs);
       const about = (member: string) => member === victim.name;
       const firstMs = (kind: 'suspected' | 'failed') =>
-        elapsedMs(killedAtMs, reportedFor(cluster, { kind, sinceMs: killedAtMs, about })[0]?.atMs);
+        elapsedMs(killedAtMs, selectEvents(cluster, { kind, sinceMs: killedAtMs, about })[0]?.atMs);
       suspected.push(firstMs('suspected'));
       first.push(firstMs('failed'));
       every.push(elapsedMs(killedAtMs, everyAtMs));
       await victim.child.exited;
 
-      const again = await cluster.restart(victim.seat);
+      const again = await cluster.restart(victim.spec);
       const listeningAtMs = await cluster.untilListening();
       const seenAtMs = await cluster.until(() => cluster.othersSee(again), returnTimeoutMs);
       backFromListening.push(elapsedMs(listeningAtMs, seenAtMs));
       backFromSpawn.push(elapsedMs(again.spawnedAtMs, seenAtMs));
-      await cluster.rest(restMs);
+      await cluster.wait(cooldownMs);
       incomplete += (await cluster.incompleteTables([again])).length;
       const isOther = (member: string) => member !== victim.name;
-      falseMarks.push(...reportedFor(cluster, { kind: 'failed', sinceMs: killedAtMs, about: isOther }));
-      stage.say(
+      falseMarks.push(...selectEvents(cluster, { kind: 'failed', sinceMs: killedAtMs, about: isOther }));
+      context.logProgress(
         `kill ${run} of ${victim.name}: all others mark it as failed after ${single(every.at(-1), seconds)}, ` +
           `see it again ${single(backFromListening.at(-1), seconds)} after it listens`,
       );
     }
     return [
-      { what: 'SIGKILL to one agent → first suspicion', text: summary(suspected, seconds, verdictTimeoutMs) },
+      {
+        what: 'SIGKILL to one agent → first suspicion',
+        text: summary(suspected, seconds, detectionTimeoutMs),
+      },
       {
         what: 'SIGKILL to one agent → first other agent marks it as failed',
-        text: summary(first, seconds, verdictTimeoutMs),
+        text: summary(first, seconds, detectionTimeoutMs),
       },
       {
         what: 'SIGKILL to one agent → all others mark it as failed',
-        goal: goals[stage.size] ?? '',
-        text: summary(every, seconds, verdictTimeoutMs),
+        goal: goals[context.size] ?? '',
+        text: summary(every, seconds, detectionTimeoutMs),
       },
       {
         what: 'SIGKILL to one agent: healthy agents marked as failed',
@@ -70,9 +73,9 @@ export const kill: Row = {
         text: summary(backFromSpawn, seconds, returnTimeoutMs),
       },
       {
-        what: `restarted agents whose own member table is still incomplete after ${restMs / 1000} s`,
+        what: `restarted agents whose own member table is still incomplete after ${cooldownMs / 1000} s`,
         goal: '0',
-        text: `${incomplete} of ${stage.runs}`,
+        text: `${incomplete} of ${context.runs}`,
       },
     ];
   },

@@ -4,9 +4,9 @@
 import { elapsedMs, type Sample, seconds, summary } from '../../testbed/samples.ts';
 import { latest } from '../cluster.ts';
 import { inboundLossMs, inboundLossPercent, inboundLossRunsMax, inboundLossSize } from '../limits.ts';
+import { marksText, selectEvents } from '../log-events.ts';
 import { endLoss, losePackets } from '../packet-loss.ts';
-import { marksText, reportedFor } from '../verdicts.ts';
-import type { Told } from '../watched-agent.ts';
+import type { LogEvent } from '../watched-agent.ts';
 import type { Row } from './row.ts';
 
 export const lossy: Row = {
@@ -14,35 +14,39 @@ export const lossy: Row = {
   about: `drop ${inboundLossPercent} % of the packets to one agent, and check that it becomes and stays degraded`,
   sizesOf: sizes =>
     sizes.includes(inboundLossSize) ? [inboundLossSize] : sizes.length > 0 ? [Math.max(...sizes)] : [],
-  async measure(stage) {
-    const wire = await stage.wire();
+  async measure(context) {
+    const network = await context.bridge();
     const [first, every, flips, suspicions]: [Sample[], Sample[], number[], number[]] = [[], [], [], []];
-    const [marksOfIt, marksOfOthers]: [Told[], Told[]] = [[], []];
-    const runs = Math.min(stage.runs, inboundLossRunsMax);
+    const [marksOfIt, marksOfOthers]: [LogEvent[], LogEvent[]] = [[], []];
+    const runs = Math.min(context.runs, inboundLossRunsMax);
     for (let run = 1; run <= runs; run += 1) {
-      const cluster = await stage.formed(wire);
-      const { name, seat } = cluster.anyone();
+      const cluster = await context.formed(network);
+      const { name, spec } = cluster.randomAgent();
       const sinceMs = performance.now();
-      await losePackets(wire.namespaceOf(seat.number), inboundLossPercent);
-      await cluster.rest(inboundLossMs);
-      const lost = await endLoss(wire.namespaceOf(seat.number));
+      await losePackets(network.namespaceOf(spec.number), inboundLossPercent);
+      await cluster.wait(inboundLossMs);
+      const lost = await endLoss(network.namespaceOf(spec.number));
 
       const about = (member: string) => member === name;
       const others = cluster.agents.map(agent => agent.name).filter(other => other !== name);
-      const degraded = reportedFor(cluster, { kind: 'degraded', sinceMs, about });
+      const degraded = selectEvents(cluster, { kind: 'degraded', sinceMs, about });
       const firstOf = (other: string) => degraded.find(({ by }) => by === other)?.atMs;
       const everyAtMs = latest(others.map(firstOf));
       first.push(elapsedMs(sinceMs, degraded[0]?.atMs));
       every.push(elapsedMs(sinceMs, everyAtMs));
-      flips.push(Math.max(...others.map(other => flipsOf(cluster.reported, other, name, sinceMs))));
-      suspicions.push(reportedFor(cluster, { kind: 'suspected', sinceMs }).length);
-      marksOfIt.push(...reportedFor(cluster, { kind: 'failed', sinceMs, about }));
+      flips.push(Math.max(...others.map(other => flipsOf(cluster.events, other, name, sinceMs))));
+      suspicions.push(selectEvents(cluster, { kind: 'suspected', sinceMs }).length);
+      marksOfIt.push(...selectEvents(cluster, { kind: 'failed', sinceMs, about }));
       marksOfOthers.push(
-        ...reportedFor(cluster, { kind: 'failed', sinceMs, about: member => member !== name }),
+        ...selectEvents(cluster, { kind: 'failed', sinceMs, about: member => member !== name }),
       );
-      stage.say(`run ${run} with ${name}: lost packets: ${lost}, reports as degraded: ${degraded.length}`);
+      context.logProgress(
+        `run ${run} with ${name}: lost packets: ${lost}, reports as degraded: ${degraded.length}`,
+      );
       const observer = others[0] ?? '';
-      stage.say(`run ${run} as seen by ${observer}: ${storyOf(cluster.reported, observer, name, sinceMs)}`);
+      context.logProgress(
+        `run ${run} as seen by ${observer}: ${timelineOf(cluster.events, observer, name, sinceMs)}`,
+      );
       await cluster.killAll();
     }
     const what = `${inboundLossPercent} % inbound packet loss on one agent for ${inboundLossMs / 1000} s`;
@@ -68,18 +72,18 @@ export const lossy: Row = {
 };
 
 /** Formats the log lines of one observer about a member, each with the number of seconds since the packet loss began. */
-function storyOf(reported: readonly Told[], by: string, member: string, sinceMs: number): string {
-  return reported
+function timelineOf(events: readonly LogEvent[], by: string, member: string, sinceMs: number): string {
+  return events
     .filter(each => each.by === by && each.member === member && each.atMs >= sinceMs)
     .map(({ kind, atMs }) => `${kind} ${((atMs - sinceMs) / 1000).toFixed(1)}`)
     .join(', ');
 }
 
 /** Returns the number of times that an observer changed the state of a member after the first change. Suspicions do not count. */
-function flipsOf(reported: readonly Told[], by: string, member: string, sinceMs: number): number {
+function flipsOf(events: readonly LogEvent[], by: string, member: string, sinceMs: number): number {
   let state = 'alive';
   let changes = 0;
-  for (const each of reported) {
+  for (const each of events) {
     if (each.by !== by || each.member !== member || each.atMs < sinceMs) continue;
     if (each.kind === 'suspected' || each.kind === 'refuted' || each.kind === state) continue;
     state = each.kind;

@@ -1,6 +1,6 @@
 // A row of the table: a test of a cluster, and its results.
 import type { Figure } from '../../testbed/table.ts';
-import type { Stage } from '../stage.ts';
+import type { RowContext } from '../row-context.ts';
 
 export interface Row {
   /** The value for --only. */
@@ -9,7 +9,7 @@ export interface Row {
   readonly about: string;
   /** Returns the requested cluster sizes for which this row is measured. */
   sizesOf(sizes: readonly number[]): readonly number[];
-  measure(stage: Stage): Promise<Figure[]>;
+  measure(context: RowContext): Promise<Figure[]>;
 }
 
 /** For rows that are measured with every cluster size. */

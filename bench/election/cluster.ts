@@ -1,33 +1,33 @@
 // A cluster of three members that run the same program. Starts, kills and restarts them, and finds the leader.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Crew, type Seat } from '../testbed/crew.ts';
-import type { Leavings } from '../testbed/leavings.ts';
-import { Wire } from '../testbed/wire.ts';
+import { AgentGroup, type AgentSpec } from '../testbed/agent-group.ts';
+import { BridgeNetwork } from '../testbed/bridge-network.ts';
+import type { Resources } from '../testbed/resources.ts';
 import type { Connection, Contender } from './contender.ts';
 import { callTimeoutMs, checkMs, formPollMs, formTimeoutMs, memberCount, settleMs } from './limits.ts';
 import { Member } from './member.ts';
 
-export class Trio extends Crew {
+export class Cluster extends AgentGroup {
   readonly contender: Contender;
-  readonly #wire: Wire;
-  readonly #leavings: Leavings;
-  readonly #members = new Map<Seat, Member>();
-  readonly #connections = new Map<Seat, Connection>();
+  readonly #network: BridgeNetwork;
+  readonly #resources: Resources;
+  readonly #members = new Map<AgentSpec, Member>();
+  readonly #connections = new Map<AgentSpec, Connection>();
 
-  private constructor(contender: Contender, wire: Wire, leavings: Leavings) {
-    super(contender, leavings, memberCount, checkMs);
+  private constructor(contender: Contender, network: BridgeNetwork, resources: Resources) {
+    super(contender, resources, memberCount, checkMs);
     this.contender = contender;
-    this.#wire = wire;
-    this.#leavings = leavings;
+    this.#network = network;
+    this.#resources = resources;
   }
 
   /** Starts three members, and waits until they have a leader and `settleMs` has passed. @throws Error if they elect no leader in time */
-  static async form(contender: Contender, leavings: Leavings): Promise<Trio> {
-    const trio = new Trio(contender, await Wire.make(leavings, memberCount), leavings);
-    for (const seat of trio.seats) await trio.start(seat);
-    await trio.untilWhole();
-    await trio.rest(settleMs);
-    return trio;
+  static async form(contender: Contender, resources: Resources): Promise<Cluster> {
+    const cluster = new Cluster(contender, await BridgeNetwork.make(resources, memberCount), resources);
+    for (const spec of cluster.specs) await cluster.start(spec);
+    await cluster.untilHealthy();
+    await cluster.wait(settleMs);
+    return cluster;
   }
 
   /** The running members. */
@@ -37,7 +37,9 @@ export class Trio extends Crew {
 
   /** Returns the current leader, according to the logs. @throws Error if there is no running leader */
   leader(): Member {
-    const latest = this.agents.flatMap(({ led }) => led ?? []).sort((one, other) => other.term - one.term)[0];
+    const latest = this.agents
+      .flatMap(({ leaderEvent }) => leaderEvent ?? [])
+      .sort((one, other) => other.term - one.term)[0];
     const leader = this.agents.find(({ knownAs }) => knownAs !== undefined && knownAs === latest?.leader);
     if (leader === undefined)
       throw new Error(`the three members of ${this.contender.name} have no running leader`);
@@ -51,41 +53,41 @@ export class Trio extends Crew {
   }
 
   /** Returns the connection to a member. It continues to work after the member has been restarted. */
-  connectionTo({ seat }: Member): Connection {
-    const connection = this.#connections.get(seat);
-    if (connection === undefined) throw new RangeError(`${seat.name} has not been started`);
+  connectionTo({ spec }: Member): Connection {
+    const connection = this.#connections.get(spec);
+    if (connection === undefined) throw new RangeError(`${spec.name} has not been started`);
     return connection;
   }
 
   /** Starts or restarts a member. */
-  async start(seat: Seat): Promise<Member> {
-    const argv = this.contender.argv(seat, this.seats);
-    const child = await this.#leavings.spawn(this.#wire.namespaceOf(seat.number), argv);
-    const member = new Member(seat, child, this.contender);
-    this.#members.set(seat, member);
-    if (!this.#connections.has(seat))
-      this.#connections.set(seat, await this.contender.connect(seat, callTimeoutMs));
+  async start(spec: AgentSpec): Promise<Member> {
+    const argv = this.contender.argv(spec, this.specs);
+    const child = await this.#resources.spawn(this.#network.namespaceOf(spec.number), argv);
+    const member = new Member(spec, child, this.contender);
+    this.#members.set(spec, member);
+    if (!this.#connections.has(spec))
+      this.#connections.set(spec, await this.contender.connect(spec, callTimeoutMs));
     return member;
   }
 
   /** Terminates a member with a signal. @returns the time of the signal */
   end(member: Member, signal: 'SIGKILL' | 'SIGTERM'): number {
-    this.#members.delete(member.seat);
+    this.#members.delete(member.spec);
     const atMs = performance.now();
     member.child.kill(signal);
     return atMs;
   }
 
   /** Waits until all three members vote and have the same leader. @throws Error if this takes too long */
-  async untilWhole(): Promise<void> {
+  async untilHealthy(): Promise<void> {
     const deadline = performance.now() + formTimeoutMs;
     for (;;) {
       this.assertRunning();
       const connections = [...this.#connections.values()];
       const answers = await Promise.allSettled(connections.map(connection => connection.status()));
-      const isWhole = answers.every(answer => answer.status === 'fulfilled' && answer.value.isSettled);
-      const leaders = new Set(this.agents.map(({ led }) => led?.leader));
-      if (isWhole && this.agents.length === memberCount && leaders.size === 1) return;
+      const isSettled = answers.every(answer => answer.status === 'fulfilled' && answer.value.isSettled);
+      const leaders = new Set(this.agents.map(({ leaderEvent }) => leaderEvent?.leader));
+      if (isSettled && this.agents.length === memberCount && leaders.size === 1) return;
       if (performance.now() > deadline)
         throw new Error(
           `the three members of ${this.contender.name} had no common leader within ${formTimeoutMs} ms`,

@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../../test/lab/child.ts';
-import { addressOf, numbersTo } from './ground.ts';
-import type { Leavings } from './leavings.ts';
+import { addressOf, numbersTo } from './network.ts';
+import type { Resources } from './resources.ts';
 
 /** The name, address and folder of an agent. They stay the same when the agent is restarted. */
-export interface Seat {
+export interface AgentSpec {
   readonly number: number;
   /** The letter "n" and the number. */
   readonly name: string;
@@ -20,7 +20,7 @@ export interface Seat {
 }
 
 export interface RunningAgent {
-  readonly seat: Seat;
+  readonly spec: AgentSpec;
   readonly child: Child;
 }
 
@@ -30,18 +30,18 @@ interface Program {
   prepare(shared: string): void;
 }
 
-export abstract class Crew {
-  readonly seats: readonly Seat[];
+export abstract class AgentGroup {
+  readonly specs: readonly AgentSpec[];
   readonly #program: Program;
   readonly #checkMs: number;
 
   /** Creates the folders for `size` agents, but does not start the agents. @param checkMs interval between checks in `until` */
-  constructor(program: Program, leavings: Leavings, size: number, checkMs: number) {
+  constructor(program: Program, resources: Resources, size: number, checkMs: number) {
     this.#program = program;
     this.#checkMs = checkMs;
-    const shared = mkdtempSync(join(leavings.folder, `${program.name}-`));
+    const shared = mkdtempSync(join(resources.folder, `${program.name}-`));
     program.prepare(shared);
-    this.seats = numbersTo(size).map(number => {
+    this.specs = numbersTo(size).map(number => {
       const name = `n${number}`;
       const folder = join(shared, name);
       mkdirSync(folder);
@@ -53,13 +53,13 @@ export abstract class Crew {
   abstract get agents(): readonly RunningAgent[];
 
   /**
-   * Polls until `look` returns a value. @returns the value, or undefined after the timeout @throws Error if an agent has exited
+   * Polls until `check` returns a value. @returns the value, or undefined after the timeout @throws Error if an agent has exited
    * unexpectedly
    */
-  async until<T>(look: () => T | undefined, timeoutMs: number): Promise<T | undefined> {
+  async until<T>(check: () => T | undefined, timeoutMs: number): Promise<T | undefined> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const answer = look();
+      const answer = check();
       if (answer !== undefined) return answer;
       this.assertRunning();
       if (performance.now() > deadline) return undefined;
@@ -68,7 +68,7 @@ export abstract class Crew {
   }
 
   /** Waits for `durationMs`. @throws Error if an agent has exited unexpectedly */
-  async rest(durationMs: number): Promise<void> {
+  async wait(durationMs: number): Promise<void> {
     await sleep(durationMs);
     this.assertRunning();
   }
@@ -77,12 +77,12 @@ export abstract class Crew {
   assertRunning(): void {
     const ended = this.agents.find(({ child }) => !child.isRunning);
     if (ended === undefined) return;
-    throw new Error(`${ended.seat.name} of ${this.#program.name} exited unexpectedly\n${lastWordsOf(ended)}`);
+    throw new Error(`${ended.spec.name} of ${this.#program.name} exited unexpectedly\n${logTailOf(ended)}`);
   }
 }
 
 /** Returns the last lines of the agent's output, for an error message. */
-export function lastWordsOf({ seat, child }: RunningAgent): string {
+export function logTailOf({ spec, child }: RunningAgent): string {
   const lines = [...child.stdout.slice(-10), ...child.stderr.slice(-10)];
-  return [`last lines of ${seat.name}:`, ...lines].join('\n  ');
+  return [`last lines of ${spec.name}:`, ...lines].join('\n  ');
 }

@@ -1,9 +1,9 @@
 // The network that the agents use: an address and a network namespace for each agent number, starting with 1. In the simplest network, all
 // agents share the loopback interface of one namespace.
 import { runOutside } from '../../test/lab/network.ts';
-import type { Leavings } from './leavings.ts';
+import type { Resources } from './resources.ts';
 
-export interface Ground {
+export interface Network {
   /** Returns the network namespace of the agent with this number. */
   namespaceOf(number: number): string;
 }
@@ -14,8 +14,8 @@ export function addressOf(number: number): string {
 }
 
 /** Creates a network namespace whose loopback interface has `size` addresses. */
-export async function makeLoopback(leavings: Leavings, size: number): Promise<Ground> {
-  const namespace = await leavings.namespace('lo');
+export async function makeLoopback(resources: Resources, size: number): Promise<Network> {
+  const namespace = await resources.namespace('lo');
   const lines = numbersTo(size).map(number => `addr add ${addressOf(number)}/32 dev lo\n`);
   await runOutside('ip', ['-n', namespace, '-batch', '-'], lines.join(''));
   return { namespaceOf: () => namespace };

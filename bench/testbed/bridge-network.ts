@@ -2,14 +2,14 @@
 // measure the traffic of each agent. There is no ARP, so packets to a disconnected agent are lost silently. The similar network in
 // test/lab/network.ts supports only 26 hosts.
 import { runOutside } from '../../test/lab/network.ts';
-import { addressOf, type Ground, numbersTo } from './ground.ts';
-import type { Leavings } from './leavings.ts';
 import { mtuBytes } from './limits.ts';
+import { addressOf, type Network, numbersTo } from './network.ts';
+import type { Resources } from './resources.ts';
 
 const portOf = (number: number) => `p-${number}`;
 const macOf = (number: number) => `02:ca:b0:00:00:${number.toString(16).padStart(2, '0')}`;
 
-export class Wire implements Ground {
+export class BridgeNetwork implements Network {
   readonly #switch: string;
   readonly #hosts: ReadonlyMap<number, string>;
 
@@ -19,15 +19,15 @@ export class Wire implements Ground {
   }
 
   /** Creates the bridge and `size` hosts. */
-  static async make(leavings: Leavings, size: number): Promise<Wire> {
-    const bridge = await leavings.namespace('sw');
+  static async make(resources: Resources, size: number): Promise<BridgeNetwork> {
+    const bridge = await resources.namespace('sw');
     await batch(bridge, [
       `link add br0 mtu ${mtuBytes} type bridge stp_state 0 forward_delay 0 mcast_snooping 0`,
       'link set br0 addrgenmode none up',
     ]);
     const hosts = new Map<number, string>();
-    for (const number of numbersTo(size)) hosts.set(number, await leavings.namespace(String(number)));
-    const wire = new Wire(bridge, hosts);
+    for (const number of numbersTo(size)) hosts.set(number, await resources.namespace(String(number)));
+    const network = new BridgeNetwork(bridge, hosts);
     for (const [number, namespace] of hosts) {
       const cable = `link add ${portOf(number)} mtu ${mtuBytes} type veth`;
       const end = `peer name eth0 address ${macOf(number)} mtu ${mtuBytes} netns ${namespace}`;
@@ -40,9 +40,9 @@ export class Wire implements Ground {
           other => `neigh replace ${addressOf(other)} lladdr ${macOf(other)} dev eth0 nud permanent`,
         ),
       ]);
-      await wire.plug(number);
+      await network.connect(number);
     }
-    return wire;
+    return network;
   }
 
   namespaceOf(number: number): string {
@@ -52,12 +52,12 @@ export class Wire implements Ground {
   }
 
   /** Disconnects an agent from the bridge. The agent's own interface stays up. */
-  async unplug(number: number): Promise<void> {
+  async disconnect(number: number): Promise<void> {
     await batch(this.#switch, [`link set ${portOf(number)} nomaster`]);
   }
 
   /** Connects an agent to the bridge. The bridge does not learn addresses, so it needs a static forwarding entry. */
-  async plug(number: number): Promise<void> {
+  async connect(number: number): Promise<void> {
     await batch(this.#switch, [
       `link set ${portOf(number)} master br0`,
       `link set ${portOf(number)} type bridge_slave learning off flood off`,

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from './contender.ts';
 import { hedgeMs, retryMs } from './limits.ts';
 
-export class TryingClient {
+export class RetryingClient {
   readonly #connection: Connection;
   /** Times at which writes were confirmed. */
   readonly #durableAtMs: number[] = [];

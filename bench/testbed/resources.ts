@@ -11,7 +11,7 @@ import { identityOf, isRunning, untilGone } from '../../test/lab/processes.ts';
 const madeByBench = /^cbench-(\d+)-/;
 let count = 0;
 
-export class Leavings {
+export class Resources {
   readonly folder: string;
   readonly #prefix: string;
   readonly #children = new Set<Child>();
@@ -74,7 +74,7 @@ export class Leavings {
 }
 
 /** Removes the namespaces and folders of earlier benchmarks that were killed. */
-export async function sweepLeavings(): Promise<void> {
+export async function removeOrphanedResources(): Promise<void> {
   const isOrphan = (name: string) => {
     const pid = Number(madeByBench.exec(name)?.[1]);
     if (!Number.isInteger(pid)) return false;
