@@ -28,7 +28,7 @@ export class Cores {
    * @throws StartError if the configured name conflicts with the saved one; LogStoreError if the log is damaged
    */
   static async load(options: CoreOptions, environment: Omit<Environment, 'transport'>): Promise<Cores> {
-    const { id, epoch, name, version, address, tags, level = clusterVersionMax } = options;
+    const { id, epoch, name, version, address, tags, clusterVersion = clusterVersionMax } = options;
     const saved = await environment.logStore.load();
     const known = await environment.tableStore.load();
     const capabilities = await Promise.all([
@@ -37,7 +37,7 @@ export class Cores {
     ]);
     const nowMs = environment.nowMs();
     const random = () => environment.random();
-    const election = new Election({ ...options, level, saved, random, nowMs });
+    const election = new Election({ ...options, clusterVersion, saved, random, nowMs });
     checkName(options, election.state);
     const description = {
       name,
@@ -48,7 +48,7 @@ export class Cores {
       capabilities: [...new Set(capabilities.flat())].sort(),
       ...clusterDescription(election.state),
       clusterId: election.raft.clusterId,
-      level,
+      clusterVersion,
       problems: [],
     };
     const boot = Buffer.from(environment.secretBytes(8)).toString('hex');

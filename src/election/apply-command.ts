@@ -58,8 +58,10 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return overrideVoter(state, command);
     case 'want-voters':
       return { voting: { ...state.voting, wanted: command.count } };
-    case 'raise-level':
-      return command.level > state.level ? { level: command.level } : 'already-raised';
+    case 'raise-version':
+      return command.clusterVersion > state.clusterVersion
+        ? { clusterVersion: command.clusterVersion }
+        : 'already-raised';
     case 'configure': {
       const { service, from, settings } = command;
       if ((state.settings[service]?.version ?? 0) !== from) return 'settings-changed-meanwhile';

@@ -113,7 +113,7 @@ export interface HistoryEntry {
 
 export interface ClusterState {
   /** The cluster version. Every admitted node supports it, and the leader never proposes a command that requires a higher version. */
-  readonly level: number;
+  readonly clusterVersion: number;
   readonly clusterId: string;
   readonly clusterName: string;
   readonly founder: string;
@@ -162,7 +162,7 @@ export interface ClusterState {
 export const clusterVersionMax = 2;
 
 export const emptyState: ClusterState = {
-  level: 1,
+  clusterVersion: 1,
   clusterId: '',
   clusterName: '',
   founder: '',

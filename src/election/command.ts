@@ -67,7 +67,7 @@ const commands = {
     settings: z.record(text, settings),
   }),
   /** Raises the cluster version. The leader proposes this command once every node supports the new version. */
-  'raise-level': z.object({ level: count }),
+  'raise-version': z.object({ clusterVersion: count }),
   /** Adds a secret. The command is refused if a secret with this name exists. */
   secret: z.object({ name: text, sealed: text }),
   /** A member saves records for a service. */

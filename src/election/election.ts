@@ -25,7 +25,7 @@ export interface ElectionOptions {
   readonly clusterName: string;
   readonly bootstrap: FoundingPolicy;
   /** Highest cluster version that this agent supports. Only the simulator sets this option. */
-  readonly level?: number;
+  readonly clusterVersion?: number;
   /** Contents of the log store; pass `nothingSaved` only if the store has never been written to. */
   readonly saved: Saved;
   readonly random: () => number;
@@ -46,7 +46,7 @@ export class Election {
   state: ClusterState = emptyState;
   raft: Raft;
   readonly #options: ElectionOptions;
-  readonly #level: number;
+  readonly #clusterVersion: number;
   readonly #outbox = new Outbox();
   readonly #observers = new ObserverSync(this.#outbox);
   readonly #download = new SnapshotDownload(this.#outbox);
@@ -66,8 +66,8 @@ export class Election {
   constructor(options: ElectionOptions) {
     const { id, bootstrap, saved, random, nowMs } = options;
     this.#options = options;
-    this.#level = options.level ?? clusterVersionMax;
-    this.#leaderTasks = new LeaderTasks(id, this.#level);
+    this.#clusterVersion = options.clusterVersion ?? clusterVersionMax;
+    this.#leaderTasks = new LeaderTasks(id, this.#clusterVersion);
     this.#discovery = new Discovery(id, bootstrap, nowMs);
     this.raft = new Raft(id, saved, this.#outbox, random, nowMs);
     if (saved.snapshot) this.state = snapshotContent(saved.snapshot.text).state;
@@ -101,7 +101,13 @@ export class Election {
       const configuration = replica.log.configurationAt(replica.lastApplied);
       replica.compact(snapshotText({ configuration, state: this.state }));
     }
-    const expulsion = expulsionOf(this.#options.name, this.#level, this.raft, this.state, this.#refusedBy);
+    const expulsion = expulsionOf(
+      this.#options.name,
+      this.#clusterVersion,
+      this.raft,
+      this.state,
+      this.#refusedBy,
+    );
     if (expulsion && !this.#isExpelled) this.#effects.push(expulsion);
     this.#isExpelled ||= expulsion !== undefined;
     this.#observers.update(this.raft, nowMs);

@@ -10,15 +10,15 @@ const again =
 /**
  * Returns the reason this node must stop, or undefined if it may continue.
  * @param name this node's name
- * @param level highest cluster version that this agent supports
+ * @param clusterVersion highest cluster version that this agent supports
  * @param refusedBy peers that report this node as removed. The reports count only if these peers form a quorum, because a single node may
  * be faulty or malicious
  */
 export function expulsionOf(
   name: string,
-  level: number,
+  clusterVersion: number,
   { id, configuration, replica: { lostFrom } }: Raft,
-  { level: needed, removed, clusterName }: ClusterState,
+  { clusterVersion: needed, removed, clusterName }: ClusterState,
   refusedBy: ReadonlySet<string>,
 ): Extract<ElectionEffect, { kind: 'expelled' }> | undefined {
   if (lostFrom !== undefined) {
@@ -26,8 +26,8 @@ export function expulsionOf(
     const cause = 'Its disk lost data or was restored to an older state, so the node must not vote';
     return { kind: 'expelled', reason: 'log-lost', text: `${text}. ${cause}. ${again}` };
   }
-  if (needed > level) {
-    const text = `cluster ${clusterName} now requires cluster version ${needed}, but this agent supports only versions up to ${level}`;
+  if (needed > clusterVersion) {
+    const text = `cluster ${clusterName} now requires cluster version ${needed}, but this agent supports only versions up to ${clusterVersion}`;
     return { kind: 'expelled', reason: 'outgrown', text: `${text}: upgrade ClusterOS on this machine` };
   }
   if (Object.hasOwn(removed, id) || isQuorum(configuration, refusedBy)) {

@@ -25,7 +25,7 @@ const unknown = { alive: false, problem: '', handicap: '', site: '' };
 
 export class LeaderTasks {
   readonly #own: string;
-  readonly #level: number;
+  readonly #clusterVersion: number;
   #members: readonly MemberAdvice[] = [];
   /** Maps each member to its condition (a problem, `silent`, or empty if healthy) and when that condition began. */
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
@@ -36,10 +36,10 @@ export class LeaderTasks {
   /** When the leader last admitted a node that had stayed connected for `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param level highest cluster version that this agent supports */
-  constructor(own: string, level: number) {
+  /** @param clusterVersion highest cluster version that this agent supports */
+  constructor(own: string, clusterVersion: number) {
     this.#own = own;
-    this.#level = level;
+    this.#clusterVersion = clusterVersion;
   }
 
   /** Updates the member list from the membership layer's latest report. */
@@ -67,8 +67,8 @@ export class LeaderTasks {
     const admitted = this.#members.filter(({ id }) => Object.hasOwn(state.nodes, id));
     const byName = Map.groupBy(admitted, ({ name }) => name);
     for (const newcomer of this.#newcomers(raft, state)) {
-      const { id: node, name, level } = newcomer;
-      if (level < state.level || !isApproved(state, node)) continue;
+      const { id: node, name, clusterVersion } = newcomer;
+      if (clusterVersion < state.clusterVersion || !isApproved(state, node)) continue;
       const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
         // The newcomer looks like a reinstalled member, so wait until that member is declared dead and can be replaced. If the member stays
@@ -80,8 +80,9 @@ export class LeaderTasks {
       const replaces = former?.gone ? { replaces: former.id } : {};
       return { kind: 'propose', command: { kind: 'admit', node, name, ...replaces } };
     }
-    const level = this.#commonLevel(state);
-    if (level > state.level) return { kind: 'propose', command: { kind: 'raise-level', level } };
+    const clusterVersion = this.#commonVersion(state);
+    if (clusterVersion > state.clusterVersion)
+      return { kind: 'propose', command: { kind: 'raise-version', clusterVersion } };
     if (raft.replica.reconfiguring) return undefined;
     const candidates = this.#candidates(raft, state, nowMs);
     const choice = decideConfiguration(raft.configuration, candidates, state.voting.wanted, this.#own);
@@ -119,9 +120,9 @@ export class LeaderTasks {
 
   /** Returns the new nodes that cannot be admitted, each with a hint for the operator. */
   notAdmitted(raft: Raft, state: ClusterState): readonly { reason: Conflict; id: string; text: string }[] {
-    return this.#newcomers(raft, state).flatMap(({ id, name, level }) => {
-      if (level < state.level) {
-        const text = `cannot admit ${name}: it supports cluster version ${level}, but this cluster requires version ${state.level}`;
+    return this.#newcomers(raft, state).flatMap(({ id, name, clusterVersion }) => {
+      if (clusterVersion < state.clusterVersion) {
+        const text = `cannot admit ${name}: it supports cluster version ${clusterVersion}, but this cluster requires version ${state.clusterVersion}`;
         return { reason: 'too-old', id, text: `${text}. Upgrade ClusterOS on ${name}` };
       }
       if (isApproved(state, id)) return [];
@@ -139,10 +140,10 @@ export class LeaderTasks {
   }
 
   /** The highest cluster version that all nodes support, including offline ones; 0 while the version of any node is unknown. */
-  #commonLevel({ nodes }: ClusterState): number {
-    const levels = new Map(this.#members.map(({ id, level }) => [id, level]));
-    levels.set(this.#own, this.#level);
-    return Math.min(...Object.keys(nodes).map(id => levels.get(id) ?? 0));
+  #commonVersion({ nodes }: ClusterState): number {
+    const versions = new Map(this.#members.map(({ id, clusterVersion }) => [id, clusterVersion]));
+    versions.set(this.#own, this.#clusterVersion);
+    return Math.min(...Object.keys(nodes).map(id => versions.get(id) ?? 0));
   }
 
   #candidates(raft: Raft, state: ClusterState, nowMs: number): VoterCandidate[] {

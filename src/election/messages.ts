@@ -122,7 +122,7 @@ export interface MemberAdvice {
   /** A long-term reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
   readonly handicap: string;
   /** Highest cluster version that the member's agent supports. */
-  readonly level: number;
+  readonly clusterVersion: number;
   /** IDs of the clusters from which the member's cluster was recovered. */
   readonly formerClusters: readonly string[];
   /** The operator's `site` tag; empty if it is not set. */

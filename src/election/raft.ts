@@ -266,7 +266,7 @@ export class Raft {
       return;
     }
     if (message.term > this.term) {
-      // By joining this election, this node gives up on its leader too. Count the loss so that the backoff grows at the same rate on all
+      // By joining this election, this node also loses its leader. Count the loss so that the backoff grows at the same rate on all
       // nodes.
       if (!message.transfer) this.#loseLeader(nowMs);
       this.#stepDown(message.term, nowMs);

@@ -29,9 +29,9 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   if (saved.clusterId === '')
     throw new Error('this node does not belong to a cluster, so there is nothing to recover');
   const state = stateIn(saved);
-  if (state.level > clusterVersionMax)
+  if (state.clusterVersion > clusterVersionMax)
     throw new Error(
-      `the cluster version is ${state.level}, but this agent supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
+      `the cluster version is ${state.clusterVersion}, but this agent supports only versions up to ${clusterVersionMax}: upgrade ClusterOS first`,
     );
   if (!Object.hasOwn(state.nodes, node))
     throw new Error(

@@ -116,7 +116,7 @@ export interface ClusterView {
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
   /** The cluster version, which every member's agent supports. */
-  readonly level: number;
+  readonly clusterVersion: number;
   readonly self: { readonly id: string; readonly name: string; readonly ip: string };
   /** Admitted nodes, sorted by ID. */
   readonly nodes: readonly ViewNode[];

@@ -21,7 +21,7 @@ export interface Copies {
   follow(holder: Counterpart | undefined): void;
   /** Identifies this node's newest copy, whether saved locally or fetched from another node; undefined if there is none. */
   newest(): CopyName | undefined;
-  /** Fetches the newest copy from `peers` and updates the local copy. Gives up after the timeout. */
+  /** Fetches the newest copy from `peers` and updates the local copy. Stops trying after the timeout. */
   newestFrom(
     peers: readonly Counterpart[],
     timeoutMs: number,

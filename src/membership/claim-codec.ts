@@ -76,14 +76,14 @@ const checks: { readonly [Field in keyof Claim]: (value: unknown) => boolean } =
   tags: value => isObject(value) && Object.values(value).every(each => typeof each === 'string'),
   services: isListOf(servicesMax, isReport),
   lossy: isListOf(lossyMax, isId),
-  level: isCount,
+  clusterVersion: isCount,
   problems: isListOf(problemsMax, isText),
   formerClusters: isListOf(formerClustersMax, isId),
 };
 const fields = Object.keys(checks) as (keyof Claim)[];
 
 /** Defaults for claims from older agents, which do not send these fields and support only cluster version 1. */
-const defaults: Partial<Claim> = { level: 1, problems: [], formerClusters: [] };
+const defaults: Partial<Claim> = { clusterVersion: 1, problems: [], formerClusters: [] };
 
 export function claimText(claim: Claim): string {
   return JSON.stringify(Object.fromEntries(fields.map(field => [field, claim[field]])));

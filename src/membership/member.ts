@@ -55,7 +55,7 @@ export interface MemberDescription {
   /** Sorted IDs of the members to which this member has a lossy link. */
   readonly lossy: readonly string[];
   /** Highest cluster version that the member's agent supports. */
-  readonly level: number;
+  readonly clusterVersion: number;
   /** Sorted list of problems on the machine, such as `disk-full` and `disk-slow`. */
   readonly problems: readonly string[];
   /** IDs that the member's cluster had before earlier recoveries. */

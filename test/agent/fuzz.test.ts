@@ -34,7 +34,7 @@ const commands: readonly Command[] = [
     secrets: { a: 'b' },
     settings: { a: { b: 1 } },
   },
-  { kind: 'raise-level', level: 3 },
+  { kind: 'raise-version', clusterVersion: 3 },
   { kind: 'secret', name: 'new', sealed: 'x' },
   { kind: 'replace-secret', name: 'a', sealed: 'x' },
   {

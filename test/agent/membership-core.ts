@@ -21,7 +21,7 @@ export function membershipCore(id: string, name: string, known: readonly SavedRe
       capabilities: [],
       tags: {},
       services: [],
-      level: 1,
+      clusterVersion: 1,
       problems: [],
       formerClusters: [],
     },

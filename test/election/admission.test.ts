@@ -24,7 +24,7 @@ function leader(): Election {
     { kind: 'configuration', configuration: { voters: ids, learners: [], outgoing: [] } },
     { kind: 'command', command: { kind: 'found', clusterId, clusterName: 'lab', founder: 'a' } },
     ...ids.map((node): Payload => ({ kind: 'command', command: { kind: 'admit', node, name: node } })),
-    { kind: 'command', command: { kind: 'raise-level', level: 2 } },
+    { kind: 'command', command: { kind: 'raise-version', clusterVersion: 2 } },
   ];
   const entries: Entry[] = payloads.map((payload, i) => ({ index: i + 1, term: 1, payload }));
   const election = new Election({

@@ -7,7 +7,7 @@ import type { Command, RecordedEvent } from '../../src/election/command.ts';
 import { historyMax } from '../../src/election/limits.ts';
 
 const nodes = { a: { id: 'a', name: 'atlas', admittedAt: 1 }, b: { id: 'b', name: 'borea', admittedAt: 2 } };
-const start: ClusterState = { ...emptyState, level: 2, nodes };
+const start: ClusterState = { ...emptyState, clusterVersion: 2, nodes };
 
 /** Applies commands of an operator, and returns the messages in the history. */
 function messagesAfter(commands: readonly Command[], by = 'ada@example.com'): readonly string[] {

@@ -16,18 +16,18 @@ const raft = {
 } as unknown as Raft;
 
 /** The command that the leader `a` proposes next. */
-function proposed(members: readonly MemberAdvice[], level: number): Command | undefined {
+function proposed(members: readonly MemberAdvice[], clusterVersion: number): Command | undefined {
   const tasks = new LeaderTasks('a', 2);
   tasks.advise(members, 0);
   const nodes = Object.fromEntries(ids.map(id => [id, { id, name: `node-${id}`, admittedAt: 1 }]));
-  const action = tasks.next(raft, { ...emptyState, level, clusterId: 'C', nodes }, 0);
+  const action = tasks.next(raft, { ...emptyState, clusterVersion, clusterId: 'C', nodes }, 0);
   return action?.kind === 'propose' ? action.command : undefined;
 }
 
 test('the cluster version is raised only after an older node was admitted', () => {
   const all = ids.map(id => member(id, 'C'));
-  assert.deepEqual(proposed(all, 1), { kind: 'raise-level', level: 2 });
-  assert.equal(proposed([...all, member('old', '', { level: 1 })], 1)?.kind, 'admit');
+  assert.deepEqual(proposed(all, 1), { kind: 'raise-version', clusterVersion: 2 });
+  assert.equal(proposed([...all, member('old', '', { clusterVersion: 1 })], 1)?.kind, 'admit');
 });
 
 test('a machine replaces a member with the same name only if it has the same hardware', () => {

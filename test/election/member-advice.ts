@@ -15,7 +15,7 @@ export function member(id: string, clusterId: string, rest: Partial<MemberAdvice
     isServing: false,
     problem: '',
     handicap: '',
-    level: 2,
+    clusterVersion: 2,
     formerClusters: [],
     site: '',
     ...rest,

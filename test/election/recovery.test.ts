@@ -100,7 +100,7 @@ test('a recovery keeps all log entries of the node, continues the term of the la
 
 test('a snapshot from an old version gets default values, and a snapshot from a newer version is refused', () => {
   const {
-    level: _level,
+    clusterVersion: _clusterVersion,
     removed: _removed,
     recoveries: _recoveries,
     sessions: _sessions,
@@ -124,7 +124,7 @@ test('property: a snapshot restores the whole state', () => {
       override: fc.constantFrom('always', 'never', 'none'),
     }),
     fc.record({ kind: fc.constant('secret'), name: fc.string(), sealed: fc.base64String() }),
-    fc.record({ kind: fc.constant('raise-level'), level: fc.nat(9) }),
+    fc.record({ kind: fc.constant('raise-version'), clusterVersion: fc.nat(9) }),
     fc.record({
       kind: fc.constant('save-records'),
       service: fc.constantFrom('s', 't'),

@@ -62,7 +62,12 @@ const anySaid = fc.oneof(
     state: fc.constantFrom('starting' as const, 'failing' as const),
     step: fc.constantFrom('', ...partsOf('controller'), ...partsOf('worker'), 'unknown step'),
     reason: fc.constantFrom(
-      ...['', 'slurmctld-missing', 'slurmd-missing', 'wrong-cluster-name', 'port-in-use', 'unexpected'],
+      '',
+      'slurmctld-missing',
+      'slurmd-missing',
+      'wrong-cluster-name',
+      'port-in-use',
+      'unexpected',
     ),
     detail: fc.constantFrom('', 'process 17 died', 'process 23 died'),
   }),

@@ -32,7 +32,7 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     formerClusters: [],
     forgotten: {},
     clusterName: 'lab',
-    level: 1,
+    clusterVersion: 1,
     assignments: [],
     operations: [],
     settings: {},

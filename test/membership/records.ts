@@ -19,7 +19,7 @@ export function claimOf(id: string, change: Partial<Claim> = {}): Claim {
     capabilities: [],
     tags: {},
     services: [],
-    level: 1,
+    clusterVersion: 1,
     problems: [],
     formerClusters: [],
     lossy: [],

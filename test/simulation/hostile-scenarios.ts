@@ -154,7 +154,7 @@ function inventedRecord(n: number) {
   const claim = claimOf(id, {
     name: `invented-${n}`,
     address: `100.100.${n >> 8}.${n % 256}:7443`,
-    level: 2,
+    clusterVersion: 2,
   });
   return carried(claim);
 }

@@ -168,7 +168,7 @@ export class K3sWorld {
 
   isSettled(servers: number): boolean {
     const agent = this.world.leader()?.agent;
-    if (!agent || agent.state.level < clusterVersionMax) return false;
+    if (!agent || agent.state.clusterVersion < clusterVersionMax) return false;
     const { assignments, operations, nodes } = agent.state;
     const assignedTo = (role: string) =>
       assignments.filter(each => each.service === service && each.role === role);

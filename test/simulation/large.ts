@@ -59,7 +59,7 @@ export function costsOf(nodes: number, seed: number, onProgress: (what: string) 
   const joinedMs = swarm.runUntil(() => swarm.whole(), 60_000, 'all nodes see the new one', 10);
   swarm.run(5000);
   const speaker = swarm.cell(0);
-  speaker.tell({ kind: 'describe', change: { tags: { said: 'now' } } });
+  speaker.send({ kind: 'describe', change: { tags: { said: 'now' } } });
   const { incarnation } = speaker.core?.self() ?? { incarnation: 0 };
   const heard = () =>
     swarm.running().every(({ core }) => core?.record(speaker.id)?.incarnation === incarnation);

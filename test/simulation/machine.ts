@@ -21,7 +21,7 @@ export class Machine implements Watched {
   /** The error with which the last agent process exited; undefined if it is running or was stopped. */
   fatal: unknown;
   /** Latest cluster version that the agent supports; default: the current version. */
-  level: number | undefined;
+  clusterVersion: number | undefined;
   /** Difference between the machine's wall clock and the correct time. */
   wallOffsetMs = 0;
   /** Configured peer addresses; default: the addresses of all other machines. */

@@ -52,34 +52,34 @@ inCluster('S33b: voters can be removed until one node is left', 3, 15, async wor
 });
 
 inCluster('S48: the cluster version rises after the last node is upgraded', 3, 25, async world => {
-  const levelOf = () => leaderOf(world).agent?.state.level;
+  const versionOf = () => leaderOf(world).agent?.state.clusterVersion;
   await world.runUntil(
-    () => levelOf() === clusterVersionMax,
+    () => versionOf() === clusterVersionMax,
     10_000,
     'all nodes support the cluster version',
   );
   for (const machine of world.machines) {
     assert.equal(
-      levelOf(),
+      versionOf(),
       clusterVersionMax,
       'the cluster version stays the same until all programs are upgraded',
     );
     machine.crash();
-    machine.level = clusterVersionMax + 1;
+    machine.clusterVersion = clusterVersionMax + 1;
     world.boot(machine);
     await writeThrough(world, `with-${machine.name}-upgraded`);
     await world.settleDown();
   }
-  await world.runUntil(() => levelOf() === clusterVersionMax + 1, 10_000, 'the cluster version rises');
+  await world.runUntil(() => versionOf() === clusterVersionMax + 1, 10_000, 'the cluster version rises');
   const old = followerOf(world);
   await world.run(2000);
   old.crash();
-  old.level = clusterVersionMax;
+  old.clusterVersion = clusterVersionMax;
   world.boot(old);
   await world.runUntil(() => old.fatal !== undefined, 20_000, 'the older program exits');
   const why = `requires cluster version ${clusterVersionMax + 1}, but this agent supports only versions up to ${clusterVersionMax}: upgrade`;
   assert.ok(String(old.fatal).includes(why), String(old.fatal));
-  old.level = clusterVersionMax + 1;
+  old.clusterVersion = clusterVersionMax + 1;
   world.boot(old);
   await writeThrough(world, 'after-the-downgrade');
   await world.settleDown();
@@ -94,7 +94,7 @@ scenario('S48b: a reinstalled machine gets its old name back', 25, async seed =>
     return state().nodes[machine.id]?.name;
   };
   await world.runUntil(
-    () => state().level === clusterVersionMax,
+    () => state().clusterVersion === clusterVersionMax,
     10_000,
     'all nodes can replace an identity',
   );

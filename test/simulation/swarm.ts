@@ -27,7 +27,7 @@ export interface Cell {
   /** Kills the process. This resets its streams, unless the machine has no power. */
   kill: () => void;
   /** Sends an input to the core, as the agent would. */
-  tell: (input: MembershipInput) => void;
+  send: (input: MembershipInput) => void;
   /** The largest number of streams that the node had at the same time. */
   streamsMax: number;
   messages: number;
@@ -65,7 +65,7 @@ export class Swarm implements Finished {
         disk: new Map(),
         core: undefined,
         kill: () => {},
-        tell: () => {},
+        send: () => {},
         streamsMax: 0,
         messages: 0,
         bytes: 0,
@@ -101,7 +101,7 @@ export class Swarm implements Finished {
       cancel();
       cell.core = undefined;
       cell.kill = () => {};
-      cell.tell = () => {};
+      cell.send = () => {};
       transport.crash();
     };
     const step = (input: MembershipInput): void => {
@@ -117,7 +117,7 @@ export class Swarm implements Finished {
       const input = inputFrom(event);
       if (input) step(input);
     };
-    cell.tell = step;
+    cell.send = step;
     const greeting = { epoch: cell.epoch, boot: '', name: cell.name, address: cell.address };
     void transport.open(greeting, onEvent);
     step({ kind: 'candidates', addresses: peers });
@@ -250,7 +250,7 @@ function descriptionOf(name: string, address: string): Omit<MemberDescription, '
     capabilities: ['arch=x86_64', 'cores=8', 'memory-mib=24016'],
     tags: {},
     services: [],
-    level: 1,
+    clusterVersion: 1,
     problems: [],
     formerClusters: [],
   };

@@ -111,7 +111,7 @@ export class World {
       peers: machine.peers ?? others,
       bootstrap: this.#options.bootstrap ?? { kind: 'auto' },
       integrations: this.#options.integrations?.(machine.name) ?? [],
-      ...(machine.level === undefined ? {} : { level: machine.level }),
+      ...(machine.clusterVersion === undefined ? {} : { clusterVersion: machine.clusterVersion }),
       sealer: sealerFrom(new TextEncoder().encode(machine.key), environment.secretBytes),
       onFatal: error => {
         if (!alive) return;

@@ -161,15 +161,25 @@ const handicaps: Readonly<Record<string, string>> = {
 
 /** Converts a member record into the summary that the election core uses to admit nodes and choose voters. */
 function adviceFrom(record: MemberRecord): MemberAdvice {
-  const { id, name, address, state, clusterId, clusterSize, tags, level, formerClusters, capabilities } =
-    record;
+  const {
+    id,
+    name,
+    address,
+    state,
+    clusterId,
+    clusterSize,
+    tags,
+    clusterVersion,
+    formerClusters,
+    capabilities,
+  } = record;
   return {
     id,
     name,
     address,
     clusterId,
     clusterSize,
-    level,
+    clusterVersion,
     formerClusters,
     isServing: record.services.some(({ token, state: its }) => token > 0 && its !== 'released'),
     site: tags.site ?? '',

@@ -81,11 +81,11 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
   const isRequired = after.approval?.required ?? false;
   if (isRequired !== (before.approval?.required ?? false))
     log.report('approval.changed', `new machines ${isRequired ? 'need approval' : 'join automatically'}`);
-  if (after.level > before.level)
+  if (after.clusterVersion > before.clusterVersion)
     log.report(
       'cluster.raised',
-      `all nodes support cluster version ${after.level}; older agents can no longer join`,
-      { fields: { level: after.level } },
+      `all nodes support cluster version ${after.clusterVersion}; older agents can no longer join`,
+      { fields: { clusterVersion: after.clusterVersion } },
     );
 }
 

@@ -27,7 +27,7 @@ export interface AgentOptions {
   readonly peers: readonly string[];
   readonly bootstrap: FoundingPolicy;
   /** Highest cluster version that this agent supports. Only the simulator sets this option. */
-  readonly level?: number;
+  readonly clusterVersion?: number;
   readonly integrations: readonly Integration[];
   readonly sealer: Sealer;
   /** Called at most once, when the agent cannot continue and the process must exit. */

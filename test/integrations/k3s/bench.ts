@@ -222,10 +222,10 @@ export class K3sBench {
   async round(): Promise<void> {
     this.decide();
     for (const node of this.nodes.filter(({ state }) => state !== 'dead')) {
-      const tell = (report: ServiceReport) =>
+      const recordReport = (report: ServiceReport) =>
         this.reported.set(`${node.name} at ${this.wallMs}, ${report.role}`, JSON.stringify(report));
-      node.reports = await node.k3s.pass(node.machine.host, this.view(node), tell);
-      for (const report of node.reports) tell(report);
+      node.reports = await node.k3s.pass(node.machine.host, this.view(node), recordReport);
+      for (const report of node.reports) recordReport(report);
     }
     this.wallMs += roundMs;
     this.k3s.advance();

@@ -93,7 +93,7 @@ const having = ({ assignments }: LogState, role: string) =>
 const without = (log: LogState, node: string) => after(log, { kind: 'remove', node, atMs: 0 });
 
 test('the leader decides nothing at cluster version 1', () => {
-  assert.deepEqual(decideK3s({ ...viewOf(emptyLog, {}), level: 1 }), []);
+  assert.deepEqual(decideK3s({ ...viewOf(emptyLog, {}), clusterVersion: 1 }), []);
 });
 
 const anyMember = fc.record({

@@ -5,7 +5,7 @@ import { clusterView, viewNode } from '../views.ts';
 
 /** At cluster version 2, which Kubernetes needs. */
 export const viewWith = (change: Partial<ClusterView>): ClusterView =>
-  clusterView({ level: 2, self: { id: 'a', name: 'a', ip: '100.64.0.1' }, nodes: [], ...change });
+  clusterView({ clusterVersion: 2, self: { id: 'a', name: 'a', ip: '100.64.0.1' }, nodes: [], ...change });
 
 export const memberWith = (change: Partial<ViewNode> = {}): ViewNode =>
   viewNode({ id: 'id-1', name: 'atlas', capabilities: ['k3s-node'], ...change });

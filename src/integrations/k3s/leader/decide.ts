@@ -39,7 +39,7 @@ import { recoveryDecisions } from './recovery.ts';
 
 export function decideK3s(view: ClusterView): Decision[] {
   // Revoking roles requires cluster version 2.
-  if (view.level < 2) return [];
+  if (view.clusterVersion < 2) return [];
   const decisions = roleDecisions(view);
   if (decisions.length === 0 && !view.assignments.some(each => each.service === service)) return [];
   const { name, bytes } = serverToken;

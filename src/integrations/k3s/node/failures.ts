@@ -160,8 +160,8 @@ const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.t
 export function failureIn(words: string): { readonly failure: Failure; readonly line: string } | undefined {
   const lines = words.split('\n').filter(line => !isEtcdChatter(line));
   const ended = lines.findLastIndex(line => endsBy.test(line)) + 1;
-  const telling = ended > 0 ? lines.slice(Math.max(0, ended - fatalLines), ended) : lines;
-  for (const line of telling.reverse()) {
+  const relevant = ended > 0 ? lines.slice(Math.max(0, ended - fatalLines), ended) : lines;
+  for (const line of relevant.reverse()) {
     const failure = failures.find(({ pattern }) => pattern.test(line));
     if (failure) return { failure, line: messageOf(line) };
   }

@@ -12,7 +12,7 @@ import { jobFiles } from './job-files.ts';
 import { settingsIn } from './node-resources.ts';
 import { slurmConfText } from './slurm-conf.ts';
 
-/** Marker that stays at the end of slurm.conf until slurmd has been told to reread the file. */
+/** Marker that stays at the end of slurm.conf until the agent has asked slurmd to reread the file. */
 const unread = '# Not read by slurmd yet.\n';
 
 /** The desired slurm.conf for this node. */
