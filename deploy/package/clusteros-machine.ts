@@ -4,10 +4,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ContentOptions, maintainer, presetText, unitsOf } from './clusteros.ts';
-import type { Package } from './deb.ts';
+import type { Entry, Package } from './deb.ts';
 import { debianChangelog } from './pages.ts';
 
-export function clusterosMachine({ root, version, epoch }: ContentOptions): Package {
+export function clusterosMachine(options: ContentOptions): Package {
+  const { root, version } = options;
   const deploy = join(root, 'deploy');
   const units = [...unitsOf(root), 'time-servers.path'];
   const script = (name: string) =>
@@ -15,10 +16,6 @@ export function clusterosMachine({ root, version, epoch }: ContentOptions): Pack
       '@UNITS@',
       units.join(' '),
     );
-  const dropIns = ['systemd-networkd-wait-online', 'tailscaled'].map(
-    unit => `${unit}.service.d/50-clusteros.conf`,
-  );
-  const documents = '/usr/share/doc/clusteros-machine';
   return {
     name: 'clusteros-machine',
     version,
@@ -36,39 +33,7 @@ export function clusterosMachine({ root, version, epoch }: ContentOptions): Pack
       'Configures every wired interface with DHCP and WiFi from\n /etc/clusteros/wifi.env, signs the machine in to its tailnet, and starts the\n ClusterOS agent at boot.',
       'Install it only on machines that run nothing but ClusterOS, because it controls\n the network and enables the services of the package clusteros. On machines with\n the ClusterOS image, it also updates the boot loader when GRUB or shim change.\n On a machine with its own network settings, install only clusteros.',
     ],
-    entries: [
-      {
-        path: '/etc/netplan/50-clusteros-wired.yaml',
-        copy: join(deploy, 'netplan/50-clusteros-wired.yaml'),
-        // netplan warns about files that other users can read.
-        mode: 0o600,
-        isSetting: true,
-      },
-      {
-        path: '/etc/update-motd.d/50-clusteros',
-        copy: join(deploy, 'motd/50-clusteros'),
-        mode: 0o755,
-        isSetting: true,
-      },
-      ...dropIns.map(name => ({
-        path: `/usr/lib/systemd/system/${name}`,
-        copy: join(deploy, 'systemd', name),
-      })),
-      ...['time-servers.path', 'time-servers.service'].map(name => ({
-        path: `/usr/lib/systemd/system/${name}`,
-        copy: join(deploy, 'chrony', name),
-      })),
-      { path: '/usr/lib/clusteros/time-servers', copy: join(deploy, 'chrony/time-servers'), mode: 0o755 },
-      {
-        path: '/usr/lib/systemd/system-preset/50-clusteros-machine.preset',
-        text: presetText('enable', units),
-      },
-      { path: `${documents}/copyright`, copy: join(deploy, 'package/files/copyright') },
-      {
-        path: `${documents}/changelog.gz`,
-        text: debianChangelog('clusteros-machine', version, maintainer, epoch),
-      },
-    ],
+    entries: entriesOf(options, units),
     triggers: [
       ...['i386-pc', 'x86_64-efi', 'x86_64-efi-signed', 'arm64-efi', 'arm64-efi-signed'].map(
         name => `/usr/lib/grub/${name}`,
@@ -77,4 +42,45 @@ export function clusterosMachine({ root, version, epoch }: ContentOptions): Pack
     ],
     scripts: { postinst: script('postinst'), prerm: script('prerm') },
   };
+}
+
+function entriesOf({ root, version, epoch }: ContentOptions, units: readonly string[]): Entry[] {
+  const deploy = join(root, 'deploy');
+  const dropIns = ['systemd-networkd-wait-online', 'tailscaled'].map(
+    unit => `${unit}.service.d/50-clusteros.conf`,
+  );
+  const documents = '/usr/share/doc/clusteros-machine';
+  return [
+    {
+      path: '/etc/netplan/50-clusteros-wired.yaml',
+      copy: join(deploy, 'netplan/50-clusteros-wired.yaml'),
+      // netplan warns about files that other users can read.
+      mode: 0o600,
+      isSetting: true,
+    },
+    {
+      path: '/etc/update-motd.d/50-clusteros',
+      copy: join(deploy, 'motd/50-clusteros'),
+      mode: 0o755,
+      isSetting: true,
+    },
+    ...dropIns.map(name => ({
+      path: `/usr/lib/systemd/system/${name}`,
+      copy: join(deploy, 'systemd', name),
+    })),
+    ...['time-servers.path', 'time-servers.service'].map(name => ({
+      path: `/usr/lib/systemd/system/${name}`,
+      copy: join(deploy, 'chrony', name),
+    })),
+    { path: '/usr/lib/clusteros/time-servers', copy: join(deploy, 'chrony/time-servers'), mode: 0o755 },
+    {
+      path: '/usr/lib/systemd/system-preset/50-clusteros-machine.preset',
+      text: presetText('enable', units),
+    },
+    { path: `${documents}/copyright`, copy: join(deploy, 'package/files/copyright') },
+    {
+      path: `${documents}/changelog.gz`,
+      text: debianChangelog('clusteros-machine', version, maintainer, epoch),
+    },
+  ];
 }

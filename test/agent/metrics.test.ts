@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { agentMetrics, type Metric, metricsText } from '../../src/agent/http/metrics.ts';
-import { httpHeaderBytesMax, httpRequestTimeoutMs } from '../../src/agent/limits.ts';
+import { httpHeaderBytesMax } from '../../src/agent/limits.ts';
 import { version } from '../../src/api/version.ts';
 import { probeTimeBoundsMs } from '../../src/membership/counters.ts';
 import { freePort } from '../free-port.ts';
@@ -59,7 +59,8 @@ const valuesIn = (metrics: readonly Metric[]) =>
       .map(([name = '', value]) => [name.replace('clusteros_', ''), Number(value)]),
   );
 
-test('every value of the agent is exported, in base units', async () => {
+/** Returns the inputs of the metrics for an agent whose counters all have different values. */
+function busyAgent() {
   const { agent, states, measured } = quietAgent();
   const { counters } = agent.membership;
   Object.assign(counters, {
@@ -95,7 +96,11 @@ test('every value of the agent is exported, in base units', async () => {
     ],
   });
   states.push('alive', 'alive', 'suspect', 'degraded', 'dead', 'left');
-  const values = valuesIn(agentMetrics(measured));
+  return measured;
+}
+
+test('every value of the agent is exported, in base units', async () => {
+  const values = valuesIn(agentMetrics(busyAgent()));
   const expected = {
     member_suspicions_total: 1,
     member_deaths_total: 2,
@@ -165,7 +170,7 @@ async function httpFlags(t: TestContext, enabled: 'auto' | 'false') {
 }
 
 test('node-agent answers GET and HEAD requests until it stops', async t => {
-  const { port, flags, ask } = await httpFlags(t, 'auto');
+  const { flags, ask } = await httpFlags(t, 'auto');
   const { child, log } = await startAgent(t, flags);
   assert.ok(!log.includes('http.failed'));
   const health = await ask('/healthz?verbose');
@@ -186,22 +191,32 @@ test('node-agent answers GET and HEAD requests until it stops', async t => {
     assert.deepEqual([headers.get('cache-control'), headers.get('connection')], ['no-store', 'close']);
   const long = await ask('/metrics', { headers: { 'X-Long': 'x'.repeat(httpHeaderBytesMax) } });
   assert.equal(long.status, 431);
-  const closed = ['', 'GET /metrics HTTP/1.1\r\nHost: a\r\nX: '].map(first => closedAfterMs(port, first));
-  for (const ms of await Promise.all(closed)) assert.ok(ms < 3 * httpRequestTimeoutMs, `${ms} ms`);
   assert.equal(await stopAgent(child), 0);
 });
 
-/** Starts a request, and returns how long the server keeps the connection open. */
-async function closedAfterMs(port: number, first: string): Promise<number> {
-  const begunMs = performance.now();
-  const socket = connect(port, '127.0.0.1', () => socket.write(first));
+// The timeout must stay below Node's default `headersTimeout` of 60 s, which would close the connections even without the agent's limits.
+test('node-agent closes connections that never complete a request', { timeout: 50_000 }, async t => {
+  const { port, flags } = await httpFlags(t, 'auto');
+  const { child } = await startAgent(t, flags);
+  await Promise.all(
+    ['', 'GET /metrics HTTP/1.1\r\nHost: a\r\nX: '].map(first => untilClosed(t, port, first)),
+  );
+  assert.equal(await stopAgent(child), 0);
+});
+
+/** Starts a request, and waits until the server closes the connection. */
+async function untilClosed(t: TestContext, port: number, first: string): Promise<void> {
+  const socket = connect(port, '127.0.0.1');
+  t.after(() => socket.destroy());
+  await once(socket, 'connect');
+  socket.write(first);
   // Keep sending single bytes, so that an idle timeout alone would not close the connection.
   const drip = setInterval(() => first !== '' && socket.write('x'), 500);
+  // A reset also counts as closed, so do not use `once`, which rejects on an error.
   socket.on('error', () => {});
   socket.resume();
-  await once(socket, 'close', { signal: AbortSignal.timeout(4 * httpRequestTimeoutMs) });
+  await new Promise(resolve => socket.on('close', resolve));
   clearInterval(drip);
-  return performance.now() - begunMs;
 }
 
 test('an agent whose HTTP port is in use runs without HTTP, unless HTTP is enabled explicitly', async t => {

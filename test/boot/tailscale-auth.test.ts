@@ -12,6 +12,15 @@ import { permanent, temporary, withKey } from './sign-in-errors.ts';
 
 // Run several tests at once, because they mostly wait for retries and for processes to start.
 describe('tailscale-auth', { concurrency: 3 }, () => {
+  errorTests();
+  oauthTests();
+  authKeyTests();
+  tailscaleUpTests();
+  startupTests();
+  retryTests();
+});
+
+function errorTests(): void {
   for (const [kind, cases] of Object.entries({ permanent, temporary }))
     for (const [what, prepare, exitCode, output, ...args] of cases)
       onBench(`a ${kind} error: ${what}`, async bench => {
@@ -35,7 +44,9 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
     // Node.js would interpret --env-file itself, and pass the secrets to all child processes.
     assert.doesNotMatch((await bench.run('tailscale-auth', ['--help'])).stdout, /--env-file/);
   });
+}
 
+function oauthTests(): void {
   onBench(
     'with an OAuth client, a single-use, tagged, pre-authorised key is created and passed in a file',
     async bench => {
@@ -99,7 +110,9 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
       assert.deepEqual(bench.tailscaled.commands, []);
     },
   );
+}
 
+function authKeyTests(): void {
   onBench('TAILSCALE_AUTHKEY is used without the API', async bench => {
     bench.settings({ TAILSCALE_AUTHKEY: staticKey, TAILSCALE_LOGIN_SERVER: 'https://control.example.com' });
     const { exitCode, stdout } = await bench.auth();
@@ -137,7 +150,9 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
       assert.ok(!bench.api.questions.some(({ path }) => path.includes('elsewhere')));
     },
   );
+}
 
+function tailscaleUpTests(): void {
   onBench(
     'Tailscale settings that an operator has changed are kept, and --reset is never used',
     async bench => {
@@ -204,7 +219,9 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
     assert.deepEqual(tailscaled.commands, [['up']]);
     assert.deepEqual(bench.api.questions, []);
   });
+}
 
+function startupTests(): void {
   onBench('tailscale-auth waits until tailscaled has started', async bench => {
     bench.settings(withKey);
     await bench.tailscaled.stop();
@@ -273,7 +290,9 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
       /state belongs to another machine[\s\S]*rm \/var\/lib\/tailscale\/tailscaled\.state/,
     );
   });
+}
 
+function retryTests(): void {
   onBench('if a key was used up by an attempt whose response was lost, a new key is created', async bench => {
     bench.oauth();
     const { onCommand, health } = bench.tailscaled;
@@ -321,4 +340,4 @@ describe('tailscale-auth', { concurrency: 3 }, () => {
       assert.ok(bench.tailscaled.commands[1]?.includes('--advertise-tags=tag:cluster'), stderr);
     },
   );
-});
+}

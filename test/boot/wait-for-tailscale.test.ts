@@ -26,6 +26,12 @@ async function untilAsked({ tailscaled }: Bench): Promise<void> {
 const wait = (bench: Bench, ...args: string[]) => bench.run('wait-for-tailscale', args);
 
 describe('wait-for-tailscale', { concurrency: 3 }, () => {
+  stateTests();
+  errorTests();
+  optionTests();
+});
+
+function stateTests(): void {
   onBench('the addresses of this machine are printed, IPv4 first', async bench => {
     bench.tailscaled.state = 'Running';
     const { exitCode, stdout, stderr } = await wait(bench);
@@ -56,7 +62,9 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
       assert.match(stderr, /^waiting: .*\nerror: timed out after 0\.2 s: /);
       assert.equal(stdout, '');
     });
+}
 
+function errorTests(): void {
   onBench('without tailscaled, --quiet prints only the error', async bench => {
     await bench.tailscaled.stop();
     const { exitCode, stderr } = await wait(bench, '--timeout', '200ms', '--quiet');
@@ -112,7 +120,9 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
     assert.equal(stderr.match(/NeedsLogin\)/g)?.length, 1);
     assert.equal(stderr.match(/waiting for a response from/g)?.length, 1);
   });
+}
 
+function optionTests(): void {
   onBench('an invalid duration is a usage error', async bench => {
     const { exitCode, stderr } = await wait(bench, '--timeout', 'soon');
     assert.equal(exitCode, 2);
@@ -146,7 +156,7 @@ describe('wait-for-tailscale', { concurrency: 3 }, () => {
       assert.equal(exitCode, 0);
       assert.match(stdout, /Exit codes:/);
     });
-});
+}
 
 test('tailscaled is polled twice a second at first, and every five seconds during a long wait', () => {
   assert.deepEqual([0, 5000, 20_000, 50_000, 86_400_000].map(pollPauseMs), [500, 500, 2000, 5000, 5000]);

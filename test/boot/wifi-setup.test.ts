@@ -102,6 +102,12 @@ function onBench(title: string, run: (bench: Bench) => Promise<void>): void {
 }
 
 describe('wifi-setup', { concurrency: 3 }, () => {
+  trialTests();
+  validationTests();
+  nodeAgentTests();
+});
+
+function trialTests(): void {
   onBench('new settings are kept if the other member is reachable', async bench => {
     const { exitCode, said } = await bench.set('other');
     assert.equal(exitCode, 0, said);
@@ -167,7 +173,9 @@ describe('wifi-setup', { concurrency: 3 }, () => {
     assert.match(said, /tailscaled is not running/);
     assert.equal(bench.network, 'home');
   });
+}
 
+function validationTests(): void {
   onBench('a dry run, a missing terminal and an invalid file change nothing', async bench => {
     const dry = await bench.set('other', '--dry-run');
     assert.equal(dry.exitCode, 0);
@@ -222,7 +230,9 @@ describe('wifi-setup', { concurrency: 3 }, () => {
       await bench.dispose();
     }
   });
+}
 
+function nodeAgentTests(): void {
   onBench('"node-agent wifi set" uses the tailnet settings in node.yaml', async bench => {
     const yaml = bench.write(
       'node.yaml',
@@ -236,4 +246,4 @@ describe('wifi-setup', { concurrency: 3 }, () => {
     assert.equal(bench.network, 'other');
     assert.equal((await bench.run(['sett'], agent)).exitCode, 2);
   });
-});
+}

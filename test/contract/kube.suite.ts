@@ -39,33 +39,26 @@ export interface KubeFixture {
   dispose(): Promise<void>;
 }
 
+/** Declares a test that uses the shared cluster. */
+type Declare = (title: string, run: (fixture: KubeFixture) => Promise<void>) => void;
+
 /** Declares the suite. Its tests share one cluster and run in order. @param makeFixture called once, in the first test */
 export function kubeSuite(name: string, makeFixture: () => Promise<KubeFixture>): void {
   let made: Promise<KubeFixture> | undefined;
-  const declare = (title: string, run: (fixture: KubeFixture) => Promise<void>) =>
+  const declare: Declare = (title, run) =>
     test(`${name}: ${title}`, async () => {
       made ??= makeFixture();
       await run(await made);
     });
   after(async () => await (await made)?.dispose());
+  nodeTests(declare);
+  podTests(declare);
+  controlPlaneTests(declare);
+  nodeRemovalTests(declare);
+  outageTests(declare);
+}
 
-  const podsOf = async ({ kube, worker }: KubeFixture) =>
-    new Map(
-      (await kube.podsOn(worker))
-        .filter(({ namespace }) => namespace === 'default')
-        .map(each => [each.name, each]),
-    );
-  const podOf = async (fixture: KubeFixture, pod: string): Promise<KubePod> => {
-    const found = (await podsOf(fixture)).get(pod);
-    assert.ok(found, `${pod} is there`);
-    return found;
-  };
-  const untilGone = async (fixture: KubeFixture, { uid, name: pod }: KubePod) =>
-    await waitFor(async () => ![...(await podsOf(fixture)).values()].some(each => each.uid === uid), {
-      what: `${pod} to be gone`,
-      timeoutMs: controllersTimeoutMs,
-    });
-
+function nodeTests(declare: Declare): void {
   declare('nodes have a name, lease and ready state', async each => {
     const { kube, server, second, worker } = each;
     const all = await kube.nodes();
@@ -126,7 +119,26 @@ export function kubeSuite(name: string, makeFixture: () => Promise<KubeFixture>)
       return true;
     });
   });
+}
 
+const podsOf = async ({ kube, worker }: KubeFixture) =>
+  new Map(
+    (await kube.podsOn(worker))
+      .filter(({ namespace }) => namespace === 'default')
+      .map(each => [each.name, each]),
+  );
+const podOf = async (fixture: KubeFixture, pod: string): Promise<KubePod> => {
+  const found = (await podsOf(fixture)).get(pod);
+  assert.ok(found, `${pod} is there`);
+  return found;
+};
+const untilGone = async (fixture: KubeFixture, { uid, name: pod }: KubePod) =>
+  await waitFor(async () => ![...(await podsOf(fixture)).values()].some(each => each.uid === uid), {
+    what: `${pod} to be gone`,
+    timeoutMs: controllersTimeoutMs,
+  });
+
+function podTests(declare: Declare): void {
   let web = '';
   declare('podsOn classifies pods by what a drain does to them', async fixture => {
     const { kube, server } = fixture;
@@ -164,7 +176,9 @@ export function kubeSuite(name: string, makeFixture: () => Promise<KubeFixture>)
     await untilGone(fixture, db);
     await kube.deletePod(db);
   });
+}
 
+function controlPlaneTests(declare: Declare): void {
   declare('readyz returns an empty string when the API is ready', async ({ kube }) => {
     assert.equal(await kube.readyz(), '');
   });
@@ -216,7 +230,9 @@ export function kubeSuite(name: string, makeFixture: () => Promise<KubeFixture>)
       assert.deepEqual(await kube.etcdMembers(), before);
     },
   );
+}
 
+function nodeRemovalTests(declare: Declare): void {
   declare(
     'after the kubelet of a node has stopped, the node is no longer ready, and its lease gets older',
     async fixture => {
@@ -260,33 +276,35 @@ export function kubeSuite(name: string, makeFixture: () => Promise<KubeFixture>)
     });
     assert.ok((await kube.nodes()).some(each => each.name === server));
   });
+}
 
-  const everything = (kube: Kube, node: string): Readonly<Record<string, () => Promise<unknown>>> => {
-    const pod = { namespace: 'default', name: 'x', uid: 'x', kind: 'bare', leaving: false } as const;
-    return {
-      nodes: () => kube.nodes(),
-      node: () => kube.node(node),
-      podsOn: () => kube.podsOn(node),
-      evict: () => kube.evict(pod),
-      deletePod: () => kube.deletePod(pod),
-      changeNode: () => kube.changeNode(node, { labels: { late: 'yes' } }),
-      deleteNode: () => kube.deleteNode('nobody'),
-      deleteNodePassword: () => kube.deleteNodePassword('nobody'),
-      etcdMembers: () => kube.etcdMembers(),
-      removeEtcdMember: () => kube.removeEtcdMember('1'),
-    };
+const everything = (kube: Kube, node: string): Readonly<Record<string, () => Promise<unknown>>> => {
+  const pod = { namespace: 'default', name: 'x', uid: 'x', kind: 'bare', leaving: false } as const;
+  return {
+    nodes: () => kube.nodes(),
+    node: () => kube.node(node),
+    podsOn: () => kube.podsOn(node),
+    evict: () => kube.evict(pod),
+    deletePod: () => kube.deletePod(pod),
+    changeNode: () => kube.changeNode(node, { labels: { late: 'yes' } }),
+    deleteNode: () => kube.deleteNode('nobody'),
+    deleteNodePassword: () => kube.deleteNodePassword('nobody'),
+    etcdMembers: () => kube.etcdMembers(),
+    removeEtcdMember: () => kube.removeEtcdMember('1'),
   };
-  const isUnreachable = (what: string) => (error: unknown) => {
-    assert.ok(error instanceof ServiceError, `${what}: ${error}`);
-    assert.deepEqual(
-      [error.reason, error.permanent, error.hasWaited],
-      ['api-unreachable', false, true],
-      `${what}: ${error.message}`,
-    );
-    assert.ok(!error.message.includes('\n'));
-    return true;
-  };
+};
+const isUnreachable = (what: string) => (error: unknown) => {
+  assert.ok(error instanceof ServiceError, `${what}: ${error}`);
+  assert.deepEqual(
+    [error.reason, error.permanent, error.hasWaited],
+    ['api-unreachable', false, true],
+    `${what}: ${error.message}`,
+  );
+  assert.ok(!error.message.includes('\n'));
+  return true;
+};
 
+function outageTests(declare: Declare): void {
   declare('without an etcd majority, calls fail instead of returning stale data', async fixture => {
     const { kube, server } = fixture;
     await fixture.loseMajority();

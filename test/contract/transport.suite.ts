@@ -22,27 +22,36 @@ const ping = (seq: number): PeerMessage => ({
   message: { kind: 'ping', seq, digest: 0, rttMs: 0, loss: 0, records: [] },
 });
 
+const open = async (t: TestContext, side: Side, epoch: number, boot = `boot ${side.address}`) => {
+  t.after(() => side.transport.close());
+  const events: TransportEvent[] = [];
+  const greeting = { epoch, boot, name: `side-${side.id.slice(0, 4)}`, address: side.address };
+  await side.transport.open(greeting, event => events.push(event));
+  const count = (kind: TransportEvent['kind']) => events.filter(event => event.kind === kind).length;
+  return { ...side, events, count };
+};
+
+/** Opens two sides of one cluster. */
+const openPair = async (t: TestContext, fixture: TransportFixture) =>
+  [await open(t, await fixture.side(1, 'k'), 1), await open(t, await fixture.side(2, 'k'), 1)] as const;
+
+/** Opens two sides and connects them. */
+const openConnected = async (t: TestContext, fixture: TransportFixture) => {
+  const [a, b] = await openPair(t, fixture);
+  a.transport.dial(b.address);
+  await fixture.until(() => a.count('up') > 0 && b.count('up') > 0, 'both are up');
+  return [a, b] as const;
+};
+
 /** Declares the suite for the transports that `makeFixture` creates. */
 export function transportSuite(name: string, makeFixture: () => TransportFixture): void {
-  const open = async (t: TestContext, side: Side, epoch: number, boot = `boot ${side.address}`) => {
-    t.after(() => side.transport.close());
-    const events: TransportEvent[] = [];
-    const greeting = { epoch, boot, name: `side-${side.id.slice(0, 4)}`, address: side.address };
-    await side.transport.open(greeting, event => events.push(event));
-    const count = (kind: TransportEvent['kind']) => events.filter(event => event.kind === kind).length;
-    return { ...side, events, count };
-  };
-  /** Opens two sides of one cluster. */
-  const openPair = async (t: TestContext, fixture: TransportFixture) =>
-    [await open(t, await fixture.side(1, 'k'), 1), await open(t, await fixture.side(2, 'k'), 1)] as const;
-  /** Opens two sides and connects them. */
-  const openConnected = async (t: TestContext, fixture: TransportFixture) => {
-    const [a, b] = await openPair(t, fixture);
-    a.transport.dial(b.address);
-    await fixture.until(() => a.count('up') > 0 && b.count('up') > 0, 'both are up');
-    return [a, b] as const;
-  };
+  connectionTests(name, makeFixture);
+  failedDialTests(name, makeFixture);
+  disconnectTests(name, makeFixture);
+  addressTests(name, makeFixture);
+}
 
+function connectionTests(name: string, makeFixture: () => TransportFixture): void {
   test(`${name}: a dial connects two nodes, and each node gets the other node's ID`, async t => {
     const fixture = makeFixture();
     const [a, b] = await openConnected(t, fixture);
@@ -86,7 +95,9 @@ export function transportSuite(name: string, makeFixture: () => TransportFixture
     };
     await fixture.until(both, 'messages pass both ways');
   });
+}
 
+function failedDialTests(name: string, makeFixture: () => TransportFixture): void {
   test(`${name}: a node with a different cluster key is refused, and both nodes get the reason`, async t => {
     const fixture = makeFixture();
     const a = await open(t, await fixture.side(1, 'k'), 1);
@@ -119,7 +130,9 @@ export function transportSuite(name: string, makeFixture: () => TransportFixture
     await fixture.until(() => a.count('own-address') > 0, 'own address');
     assert.equal(a.count('up'), 0);
   });
+}
 
+function disconnectTests(name: string, makeFixture: () => TransportFixture): void {
   test(`${name}: when one node closes its transport, the other node reports that the stream is down`, async t => {
     const fixture = makeFixture();
     const [a, b] = await openConnected(t, fixture);
@@ -145,7 +158,9 @@ export function transportSuite(name: string, makeFixture: () => TransportFixture
       assert.equal(near.count('down'), ownDowns, 'the side that disconnects gets no event');
     }
   });
+}
 
+function addressTests(name: string, makeFixture: () => TransportFixture): void {
   test(`${name}: a TCP probe shows whether a port is open or refuses connections`, async t => {
     const fixture = makeFixture();
     const [a, b] = await openPair(t, fixture);

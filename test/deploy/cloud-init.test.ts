@@ -68,7 +68,9 @@ test('no template contains a secret, a network or an address', () => {
     '  TAILSCALE_AUTHKEY=tskey-auth-x',
     'WIFI_SSID=Home',
     `      ${Buffer.alloc(32, 7).toString('base64')}`,
-    ...['passwd: $6$x', '- ssh-ed25519 AAAAC3 ada', 'https://files.example.org/'],
+    'passwd: $6$x',
+    '- ssh-ed25519 AAAAC3 ada',
+    'https://files.example.org/',
   ])
     assert.ok(
       Object.values(secrets).some(pattern => pattern.test(slip)),

@@ -7,6 +7,7 @@ import { after, before } from 'node:test';
 import { distributions } from '../../deploy/image/distributions.ts';
 import { sourcesOf } from '../../deploy/image/packages.ts';
 import { must } from '../command.ts';
+import { Guide } from '../guide.ts';
 import { makeDisk as makeTreeDisk } from '../image/ext4-disk.ts';
 import { type WatchedFolder, watchedFolder } from '../image/janitor.ts';
 import { testUnless } from '../test-unless.ts';
@@ -16,6 +17,7 @@ import { installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts'
 
 const missing = missingForUefi();
 const test = testUnless(missing);
+const guide = new Guide('disk/install.test.ts');
 /** Each boot takes minutes without KVM. With TEST_QUICK_INSTALL=1, as in CI, the installed disk boots only once. */
 const isQuick = process.env.TEST_QUICK_INSTALL === '1';
 const fullTest = testUnless(missing ?? (isQuick ? 'only in "make test-disk"' : undefined));
@@ -74,13 +76,13 @@ test('the installer refuses to erase the stick that it runs from, and installs t
     const list = await machine.must('cluster-os-install --list');
     assert.match(list, /serial TARGET.*: blank/);
 
-    const { exitCode, stdout, stderr } = await machine.run(['cluster-os-install', '--auto', '--yes'], {
-      timeoutMs: installTimeoutMs,
-    });
-    assert.equal(exitCode, 0, `${stdout}${stderr}`);
-    assert.match(stdout, /is ready\. Run "poweroff", remove the stick/);
-    assert.equal(`${stdout}${stderr}`.includes('canary'), false);
-    assert.doesNotMatch(stderr, /rejected the boot entry/);
+    const output = await guide.follow('cluster-os-install --auto --yes', script =>
+      machine.run(['sh', '-c', script], { timeoutMs: installTimeoutMs }),
+    );
+    guide.assertFinished();
+    assert.match(output, /is ready\. Run "poweroff", remove the stick/);
+    assert.equal(output.includes('canary'), false);
+    assert.doesNotMatch(output, /rejected the boot entry/);
     assert.match(await machine.must('efibootmgr'), /debian/);
     assert.equal(await machine.must('findmnt -rno TARGET | grep ^/mnt || true'), '');
     await machine.shutDown();

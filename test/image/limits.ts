@@ -3,8 +3,6 @@
 
 /** Memory of a machine in MiB. systemd, SLURM and an agent need a third of it, and a test runs a job that requests 700 MiB. */
 export const memoryMib = 1536;
-/** Number of processors of a machine: two, so that a test can limit a job to one of them. */
-export const processors = 2;
 /** Size of the root file system in MiB. The files take about 330 MiB, and the rest takes no space on the host. */
 export const rootDiskMib = 4096;
 /** Size in MiB of the disk with the programs of ClusterOS. */

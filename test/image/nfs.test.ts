@@ -2,15 +2,19 @@
 // a lab would share its kernel with the clients.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
+import { exitCode } from '../../src/cli/exit.ts';
+import { Guide, shellOn } from '../guide.ts';
 import { testUnless } from '../test-unless.ts';
 import { clusterctl, done, installAgents, until, untilHealthy } from './agent-service.ts';
 import { clusterTimeoutMs } from './limits.ts';
+import { programsPath } from './programs-disk.ts';
 import { Rack } from './rack.ts';
 import { missingForImage } from './requirements.ts';
 import type { VirtualMachine } from './virtual-machine.ts';
 
 const missing = missingForImage();
 const test = testUnless(missing);
+const guide = new Guide('image/nfs.test.ts');
 
 let rack: Rack;
 let member: VirtualMachine;
@@ -26,9 +30,9 @@ before(async () => {
 after(() => rack?.remove());
 
 async function control(...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await clusterctl(member, args, clusterTimeoutMs);
-  assert.equal(exitCode, 0, `clusterctl ${args.join(' ')}: ${stdout}${stderr}`);
-  return stdout;
+  const result = await clusterctl(member, args, clusterTimeoutMs);
+  assert.equal(result.exitCode, 0, `clusterctl ${args.join(' ')}: ${result.stdout}${result.stderr}`);
+  return result.stdout;
 }
 
 const lines = async () => Number((await done(server, ['sh', '-c', 'wc -l < /export/home/ada/log'])).trim());
@@ -39,8 +43,15 @@ test('a job writes to a home folder on the NFS server', async () => {
   await done(server, ['systemctl', 'restart', 'nfs-server']);
   await installAgents([member]);
   await untilHealthy(member);
-  // On an emulated processor, these commands may time out before the change is complete. So ignore their exit codes.
-  await clusterctl(member, ['home', 'set', `${server.ip}:/export/home`, '--yes'], clusterTimeoutMs);
+  // On an emulated processor, these two commands may time out before the change is complete.
+  await guide.follow(
+    'clusterctl home set fs1:/export/home',
+    shellOn(member, '/root', `${programsPath}/bin`),
+    {
+      values: { fs1: server.ip },
+      mayExitWith: exitCode.timedOut,
+    },
+  );
   await clusterctl(member, ['user', 'add', 'ada'], clusterTimeoutMs);
   const isCreated = async () => (await server.run(['test', '-d', '/export/home/ada'])).exitCode === 0;
   await until(member, { what: 'the home folder on the server' }, isCreated);
@@ -64,4 +75,5 @@ test('the job waits while the NFS server is off, and the agent keeps responding'
   await until(member, { what: 'the job to write more lines' }, async () => (await lines()) > before + 2);
   assert.match(await done(member, ['squeue', '--noheader', '--format=%T']), /^RUNNING$/m);
   await untilHealthy(member);
+  guide.assertFinished();
 });

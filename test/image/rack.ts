@@ -8,6 +8,11 @@ import { makeProgramsDisk } from './programs-disk.ts';
 import { type BareMake, VirtualMachine } from './virtual-machine.ts';
 import { randomWire } from './wire.ts';
 
+interface Hardware {
+  readonly processors: number;
+  readonly bare?: BareMake;
+}
+
 export class Rack {
   readonly machines: readonly VirtualMachine[];
   readonly #folder: WatchedFolder;
@@ -22,29 +27,30 @@ export class Rack {
     bare: BareMake,
     rootIn: (folder: string) => Promise<MachineRoot>,
   ): Promise<{ readonly rack: Rack; readonly machine: VirtualMachine }> {
-    const rack = await Rack.#assemble(1, rootIn, bare);
+    const rack = await Rack.#assemble(1, rootIn, { processors: 1, bare });
     return { rack, machine: rack.machine('node-a') };
   }
 
   /**
    * Creates the machines node-a (100.64.0.1), node-b and so on, but does not switch them on. Each has a new root disk, and the programs in
    * /opt/clusteros. Call `missingForImage` first.
+   * @param processors for each machine. Two emulated processors slow each other down on a busy computer
    */
-  static async build(count: number): Promise<Rack> {
-    return await Rack.#assemble(count, () => machineRoot());
+  static async build(count: number, processors = 1): Promise<Rack> {
+    return await Rack.#assemble(count, () => machineRoot(), { processors });
   }
 
   static async #assemble(
     count: number,
     rootIn: (folder: string) => Promise<MachineRoot>,
-    bare?: BareMake,
+    hardware: Hardware,
   ): Promise<Rack> {
     const folder = watchedFolder('clusteros-rack-');
     try {
       const programs = `${folder.path}/programs.img`;
       await makeProgramsDisk(programs);
       const root = await rootIn(folder.path);
-      const machines = Array.from({ length: count }, machineMaker(root, folder.path, programs, bare));
+      const machines = Array.from({ length: count }, machineMaker(root, folder.path, programs, hardware));
       return new Rack(machines, folder);
     } catch (error) {
       folder.remove();
@@ -69,7 +75,7 @@ export class Rack {
   }
 }
 
-function machineMaker(root: MachineRoot, folder: string, programs: string, bare?: BareMake) {
+function machineMaker(root: MachineRoot, folder: string, programs: string, hardware: Hardware) {
   const key = `${folder}/key`;
   must('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'test', '-f', key]);
   const publicKey = readFileSync(`${key}.pub`, 'utf8').trim();
@@ -84,6 +90,6 @@ function machineMaker(root: MachineRoot, folder: string, programs: string, bare?
       network,
       key,
       publicKey,
-      ...(bare ? { bare } : {}),
+      ...hardware,
     });
 }

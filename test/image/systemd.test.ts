@@ -21,7 +21,8 @@ let machine: VirtualMachine;
 
 before(async () => {
   if (missing !== undefined) return;
-  rack = await Rack.build(1);
+  // Two processors, so that a test can limit a job to one of them.
+  rack = await Rack.build(1, 2);
   machine = rack.machine('node-a');
   await machine.powerOn();
 });

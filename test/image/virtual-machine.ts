@@ -14,7 +14,6 @@ import {
   memoryMib,
   mtuBytes,
   powerOffTimeoutMs,
-  processors,
 } from './limits.ts';
 import type { MachineRoot } from './machine-root.ts';
 import { acceleration } from './requirements.ts';
@@ -27,6 +26,7 @@ export interface MachineMake {
   /** Folder for the overlay, the console output and the control socket of ssh. */
   readonly folder: string;
   readonly root: MachineRoot;
+  readonly processors: number;
   /** Disk with the programs. Changes to it are lost at power-off. */
   readonly programs: string;
   /** ADDRESS:PORT of the multicast group that connects the machines. */
@@ -140,7 +140,7 @@ export class VirtualMachine {
   }
 
   #command(sshPort: number): readonly string[] {
-    const { root, programs, index, network, bare } = this.#make;
+    const { root, programs, processors, index, network, bare } = this.#make;
     const mac = `52:54:00:64:00:${(index + 1).toString(16).padStart(2, '0')}`;
     return [
       'qemu-system-x86_64',
@@ -176,8 +176,9 @@ export class VirtualMachine {
       address('10.0.2.15', 'eth0'),
       address(this.ip, 'eth1'),
     ];
-    // net.ifnames=0 names the network cards eth0, eth1 and eth2, in the order of their addresses on the bus.
-    const always = ['root=/dev/vda', 'rw', 'console=ttyS0', 'net.ifnames=0'];
+    // net.ifnames=0 names the network cards eth0, eth1 and eth2, in the order of their addresses on the bus. An emulated
+    // processor does not speculate, so it needs no mitigations.
+    const always = ['root=/dev/vda', 'rw', 'console=ttyS0', 'net.ifnames=0', 'mitigations=off'];
     return [...always, ...(this.#make.bare ? [] : reported)].join(' ');
   }
 
@@ -205,7 +206,9 @@ export class VirtualMachine {
 function cableTo({ controlPort }: BareMake): readonly string[] {
   const way = `guestfwd=tcp:${controlAddress}-cmd:socat - TCP:127.0.0.1:${controlPort}`;
   return [
-    ...['-netdev', `user,id=uplink,restrict=on,net=10.0.3.0/24,${way}`],
-    ...['-device', 'virtio-net-pci,netdev=uplink,addr=0x12'],
+    '-netdev',
+    `user,id=uplink,restrict=on,net=10.0.3.0/24,${way}`,
+    '-device',
+    'virtio-net-pci,netdev=uplink,addr=0x12',
   ];
 }

@@ -2,6 +2,7 @@
 // boot and becomes the machine's only connection to its tailnet.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
+import { Guide, shellOn } from '../guide.ts';
 import { testUnless } from '../test-unless.ts';
 import { authorityFile, installAccessPoint, networks, plugCard, seatOf } from './access-point.ts';
 import { done, until } from './agent-service.ts';
@@ -19,6 +20,7 @@ import type { VirtualMachine } from './virtual-machine.ts';
 
 const missing = missingForTailnetImage();
 const test = testUnless(missing);
+const guide = new Guide('image/wifi.test.ts');
 const { wpa2, other, enterprise } = networks;
 const settingsFile = '/etc/clusteros/wifi.env';
 const first = `WIFI_COUNTRY=DE\nWIFI_SSID=${wpa2.ssid}\nWIFI_KEY=${wpa2.key}\n`;
@@ -101,9 +103,11 @@ test('WiFi settings with a wrong key are rolled back automatically', async () =>
 
 test('WiFi settings that work are kept', async () => {
   const text = `WIFI_COUNTRY=DE\nWIFI_SSID=${other.ssid}\nWIFI_KEY=${other.key}\n`;
-  const { exitCode, stdout, stderr } = await set(text);
-  assert.equal(exitCode, 0, `${stderr}\n${await journal()}`);
-  assert.match(stdout, /^kept the new WiFi settings: /);
+  await machine.writeFile('/root/new.env', text, { mode: 0o600 });
+  await guide.follow('node-agent wifi set --file new.env --dry-run', shellOn(machine, '/root'));
+  assert.equal(await settingsNow(), first);
+  const output = await guide.follow('node-agent wifi set --file new.env', shellOn(machine, '/root'));
+  assert.match(output, /^kept the new WiFi settings: /m);
   assert.equal(await settingsNow(), text);
   assert.equal((await seatOf(machine))?.ssid, other.ssid);
 });
@@ -130,11 +134,12 @@ test('a WiFi card reconnects after it has been unplugged and plugged in again', 
 
 test('the WiFi card disconnects when its settings file is removed', async () => {
   await done(machine, ['rm', settingsFile]);
-  await done(machine, ['node-agent', 'wifi', 'apply'], wifiTrialTimeoutMs);
+  await guide.follow('node-agent wifi apply', shellOn(machine, '/root'));
   await until(machine, { what: 'the WiFi card to disconnect' }, async () => {
     return /^Not connected/.test((await machine.run(['iw', 'dev', 'wlan0', 'link'])).stdout);
   });
   assert.equal(await done(machine, ['ls', '/etc/netplan']), '50-clusteros-wired.yaml\n');
   const supplicant = await machine.run(['systemctl', 'is-active', 'netplan-wpa-wlan0.service']);
   assert.equal(supplicant.stdout, 'inactive\n');
+  guide.assertFinished();
 });

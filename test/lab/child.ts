@@ -188,13 +188,13 @@ function openLog(file: string): LogFile {
   return { file, descriptor, from: fstatSync(descriptor).size };
 }
 
-function lineSplitter(tell: (line: string) => void): (text: string, isLast?: boolean) => void {
+function lineSplitter(onLine: (line: string) => void): (text: string, isLast?: boolean) => void {
   let rest = '';
   return (text, isLast = false) => {
     const lines = (rest + text).split('\n');
     rest = lines.pop() ?? '';
-    for (const line of lines) tell(line);
-    if (isLast && rest !== '') tell(rest);
+    for (const line of lines) onLine(line);
+    if (isLast && rest !== '') onLine(rest);
     if (isLast) rest = '';
   };
 }

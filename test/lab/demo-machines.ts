@@ -4,7 +4,7 @@ import { type LocalMachines, startLocalMachines } from './local-machine.ts';
 import type { Machine } from './machine.ts';
 import { isRoot, missingForLab, missingNamespaces } from './requirements.ts';
 
-export interface Ground {
+export interface DemoMachines {
   readonly machines: readonly Machine[];
   /** The lab; undefined if the machines are loopback addresses, which cannot run SLURM. */
   readonly lab: Lab | undefined;
@@ -19,14 +19,14 @@ export function whyNoHosts(environment: Readonly<Record<string, string | undefin
 }
 
 /** Boots the lab hosts. @throws Error if this computer does not meet the requirements */
-export async function openLab(hosts: number, mayBeKept: boolean): Promise<Ground> {
+export async function openLab(hosts: number, mayBeKept: boolean): Promise<DemoMachines> {
   const missing = missingForLab();
   if (missing !== undefined) throw new Error(missing);
   const lab = await Lab.start({ hosts, mayBeKept });
   return { lab, machines: lab.hosts, stop: () => lab.stop() };
 }
 
-export function openLoopback(count: number): Ground {
+export function openLoopback(count: number): DemoMachines {
   const local: LocalMachines = startLocalMachines(count);
   return { lab: undefined, machines: local.machines, stop: () => local.stop() };
 }

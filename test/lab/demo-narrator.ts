@@ -29,7 +29,7 @@ export class Narrator {
 
   /** Prints pending events, and then the text. Each line starts with the number of seconds since the demo started. */
   say(text: string): void {
-    this.#tell();
+    this.#flush();
     this.#printAt(Date.now(), text);
   }
 
@@ -37,12 +37,12 @@ export class Narrator {
   follow(agent: RunningAgent): void {
     agent.onEvent(event => {
       this.#waiting.push({ from: agent.machine.name, event });
-      this.#timer ??= setTimeout(() => this.#tell(), narrationDelayMs);
+      this.#timer ??= setTimeout(() => this.#flush(), narrationDelayMs);
     });
   }
 
   /** Prints the collected events. Sorts them by time first, because the logs are read one at a time. */
-  #tell(): void {
+  #flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     const heard = this.#waiting.sort((one, other) => one.event.atMs - other.event.atMs);

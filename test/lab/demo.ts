@@ -4,7 +4,7 @@
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { clusterctlProgram, clusterctlText, type RunningAgent, startAgents } from './agent-host.ts';
-import { type Ground, openLab, openLoopback, whyNoHosts } from './demo-machines.ts';
+import { type DemoMachines, openLab, openLoopback, whyNoHosts } from './demo-machines.ts';
 import { Narrator } from './demo-narrator.ts';
 import { Lab } from './lab.ts';
 import { demoClusterTimeoutMs, demoJobTimeoutMs, demoServicesTimeoutMs, graceMs } from './limits.ts';
@@ -23,7 +23,7 @@ const isStop = hasStopOption();
  */
 const withoutWorkloads = { 'integrations.slurm.enabled': false, 'http.enabled': false } as const;
 
-let ground: Ground | undefined;
+let demo: DemoMachines | undefined;
 let agents: readonly RunningAgent[] = [];
 let isEnding = false;
 
@@ -41,7 +41,7 @@ function print(line: string): void {
 }
 
 /** Prints what will happen and creates the machines. @returns undefined if packages are missing and could not be installed */
-async function layGround(): Promise<Ground | undefined> {
+async function openMachines(): Promise<DemoMachines | undefined> {
   const reason = whyNoHosts(environment);
   if (reason !== undefined) {
     print(`Running the demo without SLURM, because ${reason}.`);
@@ -55,9 +55,9 @@ async function layGround(): Promise<Ground | undefined> {
 }
 
 async function runDemo(): Promise<number> {
-  ground = await layGround();
-  if (ground === undefined) return 1;
-  const { machines, lab } = ground;
+  demo = await openMachines();
+  if (demo === undefined) return 1;
+  const { machines, lab } = demo;
   const [first] = machines;
   if (first === undefined) throw new Error('no machines');
   print('');
@@ -121,7 +121,7 @@ async function show(machine: Machine, title: string, argv: readonly string[]): P
 
 function leave(lab: Lab): void {
   lab.keep();
-  ground = undefined;
+  demo = undefined;
   const [first] = lab.hosts;
   const programs = dirname(clusterctlProgram);
   print(`
@@ -150,7 +150,7 @@ async function end(exitCode: number): Promise<void> {
   if (isEnding) return;
   isEnding = true;
   try {
-    await ground?.stop();
+    await demo?.stop();
   } catch (error) {
     process.stderr.write(`error: could not clean up: ${reasonOf(error)}\n`);
     process.exit(1);

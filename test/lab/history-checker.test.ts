@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Entry } from '../../src/election/command.ts';
 import { noBase } from '../../src/election/raft-log.ts';
-import type { History, Look, Operation, Outcome } from './history.ts';
+import type { DiskLog, History, Operation, Outcome } from './history.ts';
 import { violationsOf } from './history-checker.ts';
 
 const voters = 'voters wanted';
@@ -16,7 +16,7 @@ function log(...counts: number[]): Entry[] {
   return counts.map((count, at) => wanted(at + 1, count));
 }
 
-function look(node: string, entries: readonly Entry[], more: Partial<Look['saved']> = {}): Look {
+function diskLog(node: string, entries: readonly Entry[], more: Partial<DiskLog['saved']> = {}): DiskLog {
   const commitIndex = entries.length;
   const saved = { clusterId: 'c', term: 1, votedFor: '', commitIndex, base: noBase, entries, ...more };
   return { node, saved };
@@ -37,17 +37,17 @@ function writes(...each: readonly (readonly [number, Outcome])[]): Operation[] {
 
 const right: History = {
   operations: writes([5, 'acknowledged'], [3, 'refused'], [3, 'acknowledged']),
-  looks: [look('a', log(5, 3)), look('b', log(5, 3)), look('c', log(5, 3))],
+  diskLogs: [diskLog('a', log(5, 3)), diskLog('b', log(5, 3)), diskLog('c', log(5, 3))],
   leaders: [
-    { teller: 'a', term: 1, leader: 'a' },
-    { teller: 'b', term: 1, leader: 'a' },
-    { teller: 'b', term: 2, leader: 'b' },
+    { reporter: 'a', term: 1, leader: 'a' },
+    { reporter: 'b', term: 1, leader: 'a' },
+    { reporter: 'b', term: 2, leader: 'b' },
   ],
   decidedIndex: 2,
 };
 
-function everywhere(entries: readonly Entry[]): Pick<History, 'looks' | 'decidedIndex'> {
-  return { looks: ['a', 'b', 'c'].map(node => look(node, entries)), decidedIndex: entries.length };
+function everywhere(entries: readonly Entry[]): Pick<History, 'diskLogs' | 'decidedIndex'> {
+  return { diskLogs: ['a', 'b', 'c'].map(node => diskLog(node, entries)), decidedIndex: entries.length };
 }
 
 function finds(history: Partial<History>, ...expected: readonly RegExp[]): void {
@@ -115,48 +115,50 @@ test('a repeated request counts once, and a different request with the same valu
 test('the checker finds different committed entries with the same index, even on the same node', () => {
   const other = [wanted(1, 5), wanted(2, 5, 2)];
   finds(
-    { looks: [...right.looks.slice(1), look('a', other)] },
+    { diskLogs: [...right.diskLogs.slice(1), diskLog('a', other)] },
     /committed entry 2 is .*"count":3.* on b and .*"count":5.* on a/,
     /at the end entry 2 is/,
   );
   finds(
-    { looks: [look('a', other), ...right.looks] },
+    { diskLogs: [diskLog('a', other), ...right.diskLogs] },
     /committed entry 2 is .*"count":5.* on a and .*"count":3.* on a/,
   );
 });
 
 test('the checker finds different uncommitted entries with the same index and term', () => {
-  const looks = [look('a', log(5, 3, 1)), look('b', log(5, 3, 5))].map(each => ({
+  const diskLogs = [diskLog('a', log(5, 3, 1)), diskLog('b', log(5, 3, 5))].map(each => ({
     ...each,
     saved: { ...each.saved, commitIndex: 2 },
   }));
-  finds({ looks }, /entry 3 of term 1 is .*"count":1.* on a and .*"count":5.* on b/);
+  finds({ diskLogs }, /entry 3 of term 1 is .*"count":1.* on a and .*"count":5.* on b/);
 });
 
 test('the checker finds two leaders in a term', () => {
-  const leaders = [...right.leaders, { teller: 'c', term: 2, leader: 'c' }];
+  const leaders = [...right.leaders, { reporter: 'c', term: 2, leader: 'c' }];
   finds({ leaders }, /term 2 has two leaders: b according to b, c according to c/);
 });
 
 test('the checker finds a node whose term, commit index, vote or cluster was reverted', () => {
-  const before = (more: Partial<Look['saved']>) => ({ looks: [look('a', log(5, 3), more), ...right.looks] });
+  const before = (more: Partial<DiskLog['saved']>) => ({
+    diskLogs: [diskLog('a', log(5, 3), more), ...right.diskLogs],
+  });
   finds(before({ term: 2 }), /the term of a went back from 2 to 1/);
   finds(before({ votedFor: 'b' }), /a voted in term 1 for b, then for ""/);
   finds(before({ clusterId: 'd' }), /a was in cluster d and is now in "c"/);
-  const looks = right.looks.map(each => ({ ...each, saved: { ...each.saved, commitIndex: 1 } }));
+  const diskLogs = right.diskLogs.map(each => ({ ...each, saved: { ...each.saved, commitIndex: 1 } }));
   finds(
-    { looks: [...right.looks, ...looks] },
+    { diskLogs: [...right.diskLogs, ...diskLogs] },
     ...['a', 'b', 'c'].map(node => new RegExp(`commit index of ${node} went back`)),
   );
 });
 
 test('the checker finds a node that lacks committed entries at the end', () => {
   finds(
-    { looks: [...right.looks.slice(1), look('a', log(5))] },
+    { diskLogs: [...right.diskLogs.slice(1), diskLog('a', log(5))] },
     /the log of a ends at entry 1, but 2 are committed/,
   );
   finds(
-    { looks: [look('a', log(5, 3, 3)), ...right.looks] },
+    { diskLogs: [diskLog('a', log(5, 3, 3)), ...right.diskLogs] },
     /commit index of a went back/,
     /a had committed entry 3, but at the end only 2 are committed/,
   );
@@ -164,7 +166,7 @@ test('the checker finds a node that lacks committed entries at the end', () => {
 
 test('the checker reports a compacted log, which it cannot check', () => {
   const base = { ...noBase, index: 1, term: 1 };
-  const looks = right.looks.map(({ node }) => look(node, [wanted(2, 3)], { base, commitIndex: 2 }));
-  const found = violationsOf({ ...right, looks });
+  const diskLogs = right.diskLogs.map(({ node }) => diskLog(node, [wanted(2, 3)], { base, commitIndex: 2 }));
+  const found = violationsOf({ ...right, diskLogs });
   assert.match(found[0] ?? '', /starts after entry 1/);
 });

@@ -1,31 +1,40 @@
 // Checks the recorded history of a cluster: no acknowledged write may be lost, duplicated or changed, and no node may return to an earlier
 // state.
 import type { Entry } from '../../src/election/command.ts';
-import { type History, type Look, type Operation, type ToldLeader, type Write, writeIn } from './history.ts';
+import {
+  type DiskLog,
+  type History,
+  type LeaderReport,
+  type Operation,
+  type Write,
+  writeIn,
+} from './history.ts';
 
 /** Returns one sentence for each violation. */
 export function violationsOf(history: History): string[] {
   return [
-    ...goneBack(history.looks),
-    ...contradictions(history.looks),
+    ...goneBack(history.diskLogs),
+    ...contradictions(history.diskLogs),
     ...splitTerms(history.leaders),
     ...lackingAtTheEnd(history),
     ...unexplainedWrites(history),
   ];
 }
 
-const lastIndexOf = ({ saved }: Look): number => saved.base.index + saved.entries.length;
+const lastIndexOf = ({ saved }: DiskLog): number => saved.base.index + saved.entries.length;
 
 /** A node's term and commit index must not decrease. Its cluster ID and its vote in a term must not change. */
-function goneBack(looks: readonly Look[]): string[] {
+function goneBack(diskLogs: readonly DiskLog[]): string[] {
   const found: string[] = [];
-  const former = new Map<string, Look['saved']>();
-  for (const look of looks) {
-    const { node, saved } = look;
+  const former = new Map<string, DiskLog['saved']>();
+  for (const diskLog of diskLogs) {
+    const { node, saved } = diskLog;
     const before = former.get(node);
     former.set(node, saved);
-    if (saved.commitIndex > lastIndexOf(look))
-      found.push(`${node} has commit index ${saved.commitIndex}, but its last entry is ${lastIndexOf(look)}`);
+    if (saved.commitIndex > lastIndexOf(diskLog))
+      found.push(
+        `${node} has commit index ${saved.commitIndex}, but its last entry is ${lastIndexOf(diskLog)}`,
+      );
     if (before === undefined || before.clusterId === '') continue;
     if (before.clusterId !== saved.clusterId)
       found.push(`${node} was in cluster ${before.clusterId} and is now in "${saved.clusterId}"`);
@@ -43,7 +52,7 @@ function goneBack(looks: readonly Look[]): string[] {
  * Entries with the same index and term must be equal. Committed entries with the same index must also be equal. Each difference is reported
  * once.
  */
-function contradictions(looks: readonly Look[]): string[] {
+function contradictions(diskLogs: readonly DiskLog[]): string[] {
   const found = new Map<string, string>();
   const seen = new Map<string, { readonly text: string; readonly node: string }>();
   const compare = (place: string, text: string, node: string) => {
@@ -52,7 +61,7 @@ function contradictions(looks: readonly Look[]): string[] {
     if (other.text !== text && !found.has(place))
       found.set(place, `${place} is ${other.text} on ${other.node} and ${text} on ${node}`);
   };
-  for (const { node, saved } of looks)
+  for (const { node, saved } of diskLogs)
     for (const entry of saved.entries) {
       const text = JSON.stringify(entry);
       compare(`entry ${entry.index} of term ${entry.term}`, text, node);
@@ -61,48 +70,48 @@ function contradictions(looks: readonly Look[]): string[] {
   return [...found.values()];
 }
 
-function splitTerms(leaders: readonly ToldLeader[]): string[] {
-  const first = new Map<number, ToldLeader>();
+function splitTerms(leaders: readonly LeaderReport[]): string[] {
+  const first = new Map<number, LeaderReport>();
   return leaders.flatMap(reported => {
-    const { term, leader, teller } = reported;
+    const { term, leader, reporter } = reported;
     const other = first.get(term) ?? reported;
     first.set(term, other);
     return other.leader === leader
       ? []
       : [
-          `term ${term} has two leaders: ${other.leader} according to ${other.teller}, ${leader} according to ${teller}`,
+          `term ${term} has two leaders: ${other.leader} according to ${other.reporter}, ${leader} according to ${reporter}`,
         ];
   });
 }
 
-function finalLooks(looks: readonly Look[]): Look[] {
-  return [...new Map(looks.map(look => [look.node, look])).values()];
+function finalDiskLogs(diskLogs: readonly DiskLog[]): DiskLog[] {
+  return [...new Map(diskLogs.map(diskLog => [diskLog.node, diskLog])).values()];
 }
 
 /** At the end, all disks must have the same committed entries, and no entry that was committed earlier may be missing. */
-function lackingAtTheEnd({ looks, decidedIndex }: History): string[] {
+function lackingAtTheEnd({ diskLogs, decidedIndex }: History): string[] {
   const found: string[] = [];
   const texts = new Map<number, { readonly text: string; readonly node: string }>();
-  for (const look of finalLooks(looks)) {
-    if (look.saved.base.index > 0)
+  for (const diskLog of finalDiskLogs(diskLogs)) {
+    if (diskLog.saved.base.index > 0)
       found.push(
-        `the log of ${look.node} starts after entry ${look.saved.base.index}: too many writes to check`,
+        `the log of ${diskLog.node} starts after entry ${diskLog.saved.base.index}: too many writes to check`,
       );
-    if (lastIndexOf(look) < decidedIndex)
+    if (lastIndexOf(diskLog) < decidedIndex)
       found.push(
-        `the log of ${look.node} ends at entry ${lastIndexOf(look)}, but ${decidedIndex} are committed`,
+        `the log of ${diskLog.node} ends at entry ${lastIndexOf(diskLog)}, but ${decidedIndex} are committed`,
       );
-    for (const entry of look.saved.entries.filter(({ index }) => index <= decidedIndex)) {
+    for (const entry of diskLog.saved.entries.filter(({ index }) => index <= decidedIndex)) {
       const text = JSON.stringify(entry);
-      const other = texts.get(entry.index) ?? { text, node: look.node };
+      const other = texts.get(entry.index) ?? { text, node: diskLog.node };
       texts.set(entry.index, other);
       if (other.text !== text)
         found.push(
-          `at the end entry ${entry.index} is ${other.text} on ${other.node} and ${text} on ${look.node}`,
+          `at the end entry ${entry.index} is ${other.text} on ${other.node} and ${text} on ${diskLog.node}`,
         );
     }
   }
-  for (const { node, saved } of looks)
+  for (const { node, saved } of diskLogs)
     if (saved.commitIndex > decidedIndex)
       found.push(
         `${node} had committed entry ${saved.commitIndex}, but at the end only ${decidedIndex} are committed`,
@@ -110,8 +119,8 @@ function lackingAtTheEnd({ looks, decidedIndex }: History): string[] {
   return found;
 }
 
-function unexplainedWrites({ looks, operations, decidedIndex }: History): string[] {
-  const log = finalLooks(looks).reduce<readonly Entry[]>(
+function unexplainedWrites({ diskLogs, operations, decidedIndex }: History): string[] {
+  const log = finalDiskLogs(diskLogs).reduce<readonly Entry[]>(
     (longest, { saved }) => (saved.entries.length > longest.length ? saved.entries : longest),
     [],
   );

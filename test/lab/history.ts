@@ -27,14 +27,14 @@ export interface Operation extends Write {
 }
 
 /** The content of a node's log, read from disk while the node was down. */
-export interface Look {
+export interface DiskLog {
   readonly node: string;
   readonly saved: Pick<Saved, 'clusterId' | 'term' | 'votedFor' | 'commitIndex' | 'base' | 'entries'>;
 }
 
 /** The leader of a term, as reported by one node. */
-export interface ToldLeader {
-  readonly teller: string;
+export interface LeaderReport {
+  readonly reporter: string;
   readonly term: number;
   readonly leader: string;
 }
@@ -43,8 +43,8 @@ export interface History {
   /** All writes, in the order in which they started. */
   readonly operations: readonly Operation[];
   /** All logs, in the order in which they were read. The last log of each node shows its final state. */
-  readonly looks: readonly Look[];
-  readonly leaders: readonly ToldLeader[];
+  readonly diskLogs: readonly DiskLog[];
+  readonly leaders: readonly LeaderReport[];
   /** The last log index that every node had applied at the end, as reported by the nodes. */
   readonly decidedIndex: number;
 }

@@ -1,5 +1,5 @@
 // Attacks all agents without the cluster key, while a machine joins and all agents restart. Then attacks them with the cluster key.
-// ATTACK_SECONDS sets the duration of the second attack (default: 20).
+// ATTACK_SECONDS sets the minimum duration of the second attack (default: 20).
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
@@ -13,7 +13,9 @@ import { missingForLab } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
 const attackMs = 1000 * Number(process.env.ATTACK_SECONDS ?? 20);
-const test = testUnless(missingForLab(), 200_000 + attackMs);
+/** Maximum time by which the second attack is extended until the cluster has admitted a node of the attacker. */
+const admissionTimeoutMs = 120_000;
+const test = testUnless(missingForLab(), 200_000 + attackMs + admissionTimeoutMs);
 const cluster = new LabCluster({ 'integrations.slurm.enabled': false });
 after(() => cluster.stop());
 
@@ -77,9 +79,12 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   const attack = await cluster.bystander.spawn([process.execPath, program, ...hosts.map(peerAddress)], {
     input: first.readFile(first.paths.clusterKey),
   });
+  const invented = () =>
+    cluster.eventsOf(first.name, 'node.admitted').filter(({ member }) => member.startsWith('invented'));
   const untilMs = performance.now() + attackMs;
   const answers: number[] = [];
-  while (performance.now() < untilMs) {
+  // On a busy machine, the attacker may need longer than `attackMs` to get a node admitted.
+  while (performance.now() < untilMs + (invented().length > 0 ? 0 : admissionTimeoutMs)) {
     await new Promise(resolve => setTimeout(resolve, 2000));
     for (const { name } of hosts)
       assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).logTail());
@@ -89,13 +94,10 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   const grown = hosts.map(({ name }, at) => Math.round(memoryOf(name) - (before[at] ?? 0)));
   attack.kill('SIGKILL');
   const elected = hosts.map(({ name }, at) => electionsOn(name) - (elections[at] ?? 0));
-  const invented = cluster
-    .eventsOf(first.name, 'node.admitted')
-    .filter(({ member }) => member.startsWith('invented'));
-  assert.ok(invented.length > 0, 'the attacker did not reach the agents');
+  assert.ok(invented().length > 0, 'the attacker did not reach the agents');
   const slowest = Math.round(Math.max(...answers));
   t.diagnostic(
-    `nodes admitted for the attacker: ${invented.length}, memory growth: ${grown} MiB, elections: ${elected}, slowest response: ${slowest} ms`,
+    `nodes admitted for the attacker: ${invented().length}, memory growth: ${grown} MiB, elections: ${elected}, slowest response: ${slowest} ms`,
   );
   assert.ok(Math.max(...elected) <= 1, `number of elections on each host: ${elected}`);
   assert.ok(

@@ -143,7 +143,9 @@ export async function askEtcd(host: Host, what: 'list' | 'remove', body: object)
     `${tls}/client.crt`,
     '--key',
     `${tls}/client.key`,
-    ...['--data', JSON.stringify(body), `https://127.0.0.1:2382/v3/cluster/member/${what}`],
+    '--data',
+    JSON.stringify(body),
+    `https://127.0.0.1:2382/v3/cluster/member/${what}`,
   ]);
   assert.equal(exitCode, 0, stderr);
   return JSON.parse(stdout) as EtcdAnswer;

@@ -3,14 +3,14 @@ import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openLogStore } from '../../src/election/log-store.ts';
-import type { Look } from './history.ts';
+import type { DiskLog } from './history.ts';
 
 /**
  * @param dataDir path at which this computer can access the node's data folder
  * @throws LogStoreError if the agent could not open the log either
  */
-export async function inspectLog(node: string, dataDir: string): Promise<Look> {
-  const folder = mkdtempSync(join(tmpdir(), 'clusteros-look-'));
+export async function inspectLog(node: string, dataDir: string): Promise<DiskLog> {
+  const folder = mkdtempSync(join(tmpdir(), 'clusteros-log-copy-'));
   try {
     const log = join(folder, 'log');
     for (const name of ['log', 'log.begun'])

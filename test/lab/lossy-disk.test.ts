@@ -149,6 +149,6 @@ async function losePower(loss: Loss): Promise<number> {
   for (const agent of agents) agent.kill('SIGKILL');
   await Promise.all(agents.map(({ child }) => child.exited));
   const lost = [...disks.values()].map(disk => disk.losePower(loss));
-  await trial.look(names());
+  await trial.recordLogs(names());
   return lost.reduce((sum, { bytes }) => sum + bytes, 0);
 }

@@ -22,7 +22,7 @@ import { waitFor } from './wait-for.ts';
 
 interface Run {
   readonly failedMs: number;
-  readonly grantedMs: number;
+  readonly assignedMs: number;
   readonly readyMs: number;
   readonly srunMs: number;
 }
@@ -118,7 +118,7 @@ async function failOver(): Promise<Run> {
     values.fault === 'stop' ? 'member.left' : 'member.failed',
     ({ member }) => member === former,
   );
-  const granted = await seen('service.assigned', ({ text }) => text.includes('slurm controller'));
+  const assigned = await seen('service.assigned', ({ text }) => text.includes('slurm controller'));
   const ready = await seen('service.ready', ({ text }) => text.includes('slurm controller'));
   const srunMs = await srun;
   await restarted;
@@ -136,7 +136,7 @@ async function failOver(): Promise<Run> {
   }
   return {
     failedMs: failed.atMs - atMs,
-    grantedMs: granted.atMs - atMs,
+    assignedMs: assigned.atMs - atMs,
     readyMs: ready.atMs - atMs,
     srunMs,
   };
@@ -176,7 +176,7 @@ console.log(
 console.log('| | minimum / median / maximum |\n| --- | --- |');
 const phases = {
   failedMs: 'another member marks the machine as failed',
-  grantedMs: 'the role is assigned to another member',
+  assignedMs: 'the role is assigned to another member',
   readyMs: 'the new slurmctld responds',
   srunMs: 'srun works again',
 } as const;

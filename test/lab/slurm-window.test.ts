@@ -68,8 +68,17 @@ test('jobs are submitted right before the controller loses power', async () => {
   const plain = await submit(
     one,
     '[ "$PWD" = /usr ] || exit 1',
-    ...['-J', 'plain', '--time=7', '--mem=33', '--partition=main', '-D', '/usr', '-x', former],
-    ...['--comment', 'mine'],
+    '-J',
+    'plain',
+    '--time=7',
+    '--mem=33',
+    '--partition=main',
+    '-D',
+    '/usr',
+    '-x',
+    former,
+    '--comment',
+    'mine',
   );
   const array = await submit(one, 'exit 0', '-J', 'array', '--array=1-3%2', ...small);
   const dependent = await submit(one, 'true', '-J', 'dependent', '-d', `afterok:${plain}`, ...small);

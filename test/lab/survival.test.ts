@@ -127,7 +127,7 @@ test('after a power cut of all hosts, no acknowledged write is lost', async t =>
   for (const round of [1, 2]) {
     await trial.progress(5 + Math.floor(trial.random() * 20));
     await Promise.all(names().map(name => cluster.lab.powerOff(name)));
-    await trial.look(names());
+    await trial.recordLogs(names());
     await Promise.all(names().map(name => cluster.lab.powerOn(name)));
     await trial.restart(names());
     await trial.progress(5, `writes to continue after power cut ${round}`);

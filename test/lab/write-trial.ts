@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type AdminClient, openAdminClient } from '../../src/api/admin-client.ts';
 import { randomFrom } from '../simulation/random.ts';
 import type { RunningAgent } from './agent-host.ts';
-import type { Look, Operation, ToldLeader } from './history.ts';
+import type { DiskLog, LeaderReport, Operation } from './history.ts';
 import { violationsOf } from './history-checker.ts';
 import type { Host } from './host.ts';
 import type { LabCluster } from './lab-cluster.ts';
@@ -29,8 +29,8 @@ export class WriteTrial {
   readonly #cluster: LabCluster;
   readonly #dataDir: string | undefined;
   readonly #operations: Operation[] = [];
-  readonly #looks: Look[] = [];
-  readonly #leaders: ToldLeader[] = [];
+  readonly #diskLogs: DiskLog[] = [];
+  readonly #leaders: LeaderReport[] = [];
   readonly #names = new Map<string, string>();
   #writers: readonly Writer[] = [];
   #ticks = 0;
@@ -52,7 +52,7 @@ export class WriteTrial {
    */
   async begin(): Promise<void> {
     const { hosts } = this.#cluster;
-    for (const { name } of hosts) this.#hear(this.#cluster.agentOn(name));
+    for (const { name } of hosts) this.#recordLeaders(this.#cluster.agentOn(name));
     await Promise.all(hosts.map(({ name }) => this.#cluster.agentOn(name).untilEvent('agent.ready')));
     const members = await waitFor(
       async () => {
@@ -139,12 +139,12 @@ export class WriteTrial {
     const agents = names.map(name => this.#cluster.agentOn(name));
     for (const agent of agents) agent.kill('SIGKILL');
     await Promise.all(agents.map(({ child }) => child.exited));
-    await this.look(names);
+    await this.recordLogs(names);
   }
 
   /** Records the logs on the disks of these hosts. Their agents must be down. */
-  async look(names: readonly string[]): Promise<void> {
-    for (const name of names) this.#looks.push(await inspectLog(name, this.dataFolder(name)));
+  async recordLogs(names: readonly string[]): Promise<void> {
+    for (const name of names) this.#diskLogs.push(await inspectLog(name, this.dataFolder(name)));
   }
 
   /** Returns the path at which this computer can access an agent's data folder. */
@@ -154,7 +154,9 @@ export class WriteTrial {
   }
 
   async restart(names: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<void> {
-    await Promise.all(names.map(async name => this.#hear(await this.#cluster.restart(name, {}, env))));
+    await Promise.all(
+      names.map(async name => this.#recordLeaders(await this.#cluster.restart(name, {}, env))),
+    );
   }
 
   /**
@@ -171,7 +173,7 @@ export class WriteTrial {
     await this.kill(hosts.map(({ name }) => name));
     return violationsOf({
       operations: this.#operations,
-      looks: this.#looks,
+      diskLogs: this.#diskLogs,
       leaders: this.#leaders.map(reported => ({
         ...reported,
         leader: this.#names.get(reported.leader) ?? reported.leader,
@@ -233,10 +235,10 @@ export class WriteTrial {
     });
   }
 
-  #hear(agent: RunningAgent): void {
+  #recordLeaders(agent: RunningAgent): void {
     agent.onEvent(({ event, member, fields }) => {
       if (event === 'leader.elected')
-        this.#leaders.push({ teller: agent.machine.name, term: Number(fields.term), leader: member });
+        this.#leaders.push({ reporter: agent.machine.name, term: Number(fields.term), leader: member });
     });
   }
 }

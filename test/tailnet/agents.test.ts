@@ -1,7 +1,9 @@
 // Tests agents on a real tailnet, without configured peer addresses. The agents must find each other by their tag, run SLURM, remain
 // members when their tailscaled fails, and contact no other devices.
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { after } from 'node:test';
+import { Guide, shellOn } from '../guide.ts';
 import {
   clusterctlProgram,
   membersOn,
@@ -19,6 +21,7 @@ import { missingForTailnet } from './tools.ts';
 
 const missing = missingForTailnet() ?? missingForSlurm();
 const test = testUnless(missing, 240_000);
+const guide = new Guide('tailnet/agents.test.ts');
 const strangersMax = 10;
 
 let tailnet: TailnetLab | undefined;
@@ -34,7 +37,10 @@ const agentOnTailnet = {
 function world() {
   assert.ok(tailnet, 'the tailnet was not started');
   const [a, b, c, newcomer, ...strangers] = tailnet.hosts as [
-    ...[TailnetHost, TailnetHost, TailnetHost, TailnetHost],
+    TailnetHost,
+    TailnetHost,
+    TailnetHost,
+    TailnetHost,
     ...TailnetHost[],
   ];
   return { tailnet, members: [a, b, c], newcomer, strangers };
@@ -163,10 +169,13 @@ test('a member creates a key with the OAuth client stored in the cluster, and a 
   const argv = [clusterctlProgram, 'tailnet-key', 'keep-client', ...client];
   const kept = await first.host.run(argv, { input: `${secret}\n` });
   assert.equal(kept.exitCode, 0, kept.stderr);
-  const made = await second.host.run([clusterctlProgram, 'tailnet-key', 'create', '--ttl', '10m']);
-  assert.deepEqual([made.exitCode, made.stdout], [0, `${key}\n`]);
+  await guide.follow('clusterctl tailnet-key create --ttl 15m', script =>
+    shellOn(second.host, '/root', dirname(clusterctlProgram))(`${script} > tailnet.key`),
+  );
+  guide.assertFinished();
+  assert.equal(second.host.readFile('/root/tailnet.key'), `${key}\n`);
   newcomer.writeSettings({
-    TAILSCALE_AUTHKEY: made.stdout.trim(),
+    TAILSCALE_AUTHKEY: key,
     TAILSCALE_LOGIN_SERVER: tailnet.control.url,
   });
   const joined = await newcomer.boot('tailscale-auth');

@@ -118,22 +118,19 @@ export const runBy = {
     'clusterctl cluster add lab atlas',
     'clusterctl cluster use NAME',
   ],
+  'tailnet/agents.test.ts': ['clusterctl tailnet-key create --ttl 15m'],
+  'image/nfs.test.ts': ['clusterctl home set fs1:/export/home'],
+  'image/wifi.test.ts': [
+    'node-agent wifi apply',
+    'node-agent wifi set --file new.env --dry-run',
+    'node-agent wifi set --file new.env',
+  ],
+  'disk/install.test.ts': ['cluster-os-install --auto --yes'],
 } as const;
-
-const needsRadio = 'needs a WiFi card; image/wifi.test.ts tests the subcommand in a virtual machine';
 
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
   'srun --gres=gpu:1 nvidia-smi': 'needs a GPU',
-  'clusterctl tailnet-key create --ttl 15m':
-    "needs an account for Tailscale's API; tailnet/agents.test.ts tests the subcommand with a fake API",
-  'clusterctl home set fs1:/export/home':
-    "needs the kernel's NFS server; image/nfs.test.ts tests the subcommand in virtual machines",
-  'node-agent wifi apply': needsRadio,
-  'node-agent wifi set --file new.env --dry-run': needsRadio,
-  'node-agent wifi set --file new.env': needsRadio,
-  'cluster-os-install --auto --yes':
-    'chooses a disk and erases it, so it is safe only in a virtual machine, as in disk/install.test.ts',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',
