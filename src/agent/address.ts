@@ -20,7 +20,7 @@ const loopback = new BlockList();
 loopback.addSubnet('127.0.0.0', 8, 'ipv4');
 loopback.addAddress('::1', 'ipv6');
 
-/** Also recognises IPv4 addresses in IPv6 notation, which is how a dual-stack socket reports them. */
+/** Also recognises IPv4-mapped addresses such as `::ffff:127.0.0.1`, which dual-stack sockets report. */
 export function isLoopbackAddress(ip: string): boolean {
   return isWithin(loopback, ip.replace(/^::ffff:/, ''));
 }

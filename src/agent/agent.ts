@@ -76,7 +76,7 @@ export class Agent {
     return agent;
   }
 
-  /** Hands over leadership and exclusive roles, notifies the other members and stops. Daemons without an exclusive role keep running. */
+  /** Hands over leadership and exclusive roles, notifies the other members and stops. Daemons for non-exclusive roles keep running. */
   async stop(): Promise<void> {
     if (this.#closed) return;
     // Without a handover, the cluster would wait for an election timeout.
@@ -165,7 +165,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns how many changes the integrations still need the leader to propose, based on this node's state. */
+  /** Returns the number of changes that the leader has yet to propose for the integrations, according to this node's state. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }
@@ -249,7 +249,7 @@ export class Agent {
   #fatal(error: unknown): void {
     if (this.#closed) return;
     this.options.onFatal(error);
-    // Stop everything immediately. The next start checks for unfinished writes.
+    // Stop everything immediately. The agent checks for unfinished writes when it next starts.
     this.#halt();
   }
 

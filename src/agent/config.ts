@@ -51,7 +51,7 @@ const ownSettings = {
     .describe('Cluster name to use if this node creates a new cluster.'),
   bind: hostPort
     .default(() => `${ownAddress()}:${peerPort}`)
-    .describe('Address to listen on for other agents. Defaults to the current tailnet address.'),
+    .describe('Listen address for connections from other agents. Defaults to the current tailnet address.'),
   peers: z
     .array(hostPort)
     .default([])
@@ -74,7 +74,7 @@ const ownSettings = {
     ),
   'admin.socket': path.default('/run/clusteros/agent.sock').describe('Unix socket for clusterctl.'),
   'http.enabled': toggle.describe(
-    'Serve the web page and the metrics. If the address cannot be used, `auto` logs a warning and `true` stops the agent.',
+    'Serve the web page and the metrics. If the listen address is unavailable, the agent logs a warning (`auto`) or exits (`true`).',
   ),
   'http.bind': hostPort
     .default('127.0.0.1:7480')
@@ -106,7 +106,7 @@ type Values = Readonly<z.infer<z.ZodObject<typeof ownSettings>> & Record<Declare
 
 export interface Config {
   readonly values: Values;
-  /** Source of each value: `default`, the file, the variable or the flag. */
+  /** Where each value came from: `default`, or the name of the file, environment variable or flag. */
   readonly sources: Readonly<Record<SettingName, string>>;
 }
 
@@ -135,7 +135,7 @@ export interface ConfigInputs {
   /** Settings file specified on the command line. If undefined, the default settings file is used if it exists. */
   readonly file: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Settings from the command line: dotted name, value and flag. */
+  /** Settings from the command line. Each entry has the setting's name (such as `admin.socket`), its value and the flag that set it. */
   readonly flags: readonly { readonly name: string; readonly value: unknown; readonly flag: string }[];
 }
 

@@ -80,6 +80,6 @@ function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: Clus
   // Ignore a numeric suffix, because the leader appends one if a name is already taken.
   if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
   throw usageError(
-    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed: run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
+    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed. To use the new name, run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
   );
 }

@@ -18,9 +18,9 @@ export const leaveGraceMs = 400;
 export const reconcileIntervalMs = 10_000;
 /** Delay before a reconciler's next pass if the last pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
-/** How long the set of admitted nodes must be stable before the leader assigns the first role. Until then, a single node can still join a larger cluster. */
+/** How long the set of admitted nodes must be stable before the leader assigns the first role. Until a role is assigned, a standalone node can still join a larger cluster. */
 export const settleMs = 2500;
-/** How long a single node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
+/** How long a standalone node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
 export const aloneSettleMs = 60_000;
 /** Time limit for the TCP connection, the TLS handshake and both Hello messages. This is long enough even for a relayed connection. */
 export const handshakeTimeoutMs = 5000;
@@ -38,11 +38,11 @@ export const streamEndMs = 50;
 export const streamCloseMs = 1000;
 /** Lifetime of a node certificate. Nodes renew their certificates automatically, so this only limits how long a leaked key is useful. Certificates are backdated by the same amount, so that a peer accepts them even if its clock is behind after a boot. */
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
-/** Age at which a certificate is due for renewal. The agent renews it before the next handshake. */
+/** Age at which a certificate is due for renewal. The agent then renews the certificate before the next handshake. */
 export const certificateRenewMs = 24 * 3600 * 1000;
 /** A new node exits with an error after peers have rejected its cluster key this many times. The limit no longer applies once the node has connected to a peer. */
 export const keyRefusalsMax = 3;
-/** Minimum time between events about the same peer problem. */
+/** Minimum time before the agent reports the same problem with a peer again. */
 export const problemRepeatMs = 600_000;
 /** Maximum number of reported peer problems that the agent remembers. Without this limit, a network scan could exhaust memory. */
 export const problemsRememberedMax = 1000;
@@ -50,7 +50,7 @@ export const problemsRememberedMax = 1000;
 export const diskCheckMs = 2000;
 /** If a log write takes longer than this, the disk is considered slow. Failover does not depend on this deadline: if the leader's disk hangs, the other voters elect a new leader much sooner. */
 export const diskDeadlineMs = 5000;
-/** How long a disk is still considered slow after a slow write. This is shorter than the delay before a voter with a slow disk is replaced. */
+/** How long a disk is still considered slow after a slow write. This period is shorter than the time that the cluster waits before replacing a voter with a slow disk. */
 export const diskSlowHoldMs = 30_000;
 /** Size of the reserve file on the data disk. When the disk is nearly full, deleting this file frees enough space for months of log entries. */
 export const diskReserveBytes = 16 * 1024 * 1024;
@@ -58,17 +58,17 @@ export const diskReserveBytes = 16 * 1024 * 1024;
 export const diskLowBytes = 16 * 1024 * 1024;
 /** Free space required on the data disk before the node can be the leader again. This leaves enough headroom after the reserve file is recreated. */
 export const diskRecoveredBytes = 64 * 1024 * 1024;
-/** Free space needed to open the log, because LevelDB first writes its journal to a new table. */
+/** Free space needed to open the log. LevelDB needs this space on startup to write its journal to a new table. */
 export const diskNeededBytes = 8 * 1024 * 1024;
 /** Time limit for requests that need a majority of the voters. */
 export const readTimeoutMs = 3000;
-/** Time limit for a clean shutdown. It is shorter than the 30 s after which systemd kills the agent, so that the agent can log the error. */
+/** Time limit for a clean shutdown. This leaves the agent time to log an error before systemd kills it after 30 s. */
 export const stopTimeoutMs = 25_000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */
 export const handshakesPerSecond = 20;
 /** Number of handshakes allowed in a burst before `handshakesPerSecond` applies. */
 export const handshakeBurst = 40;
-/** Fraction of the handshake limits that one address is allowed to use, so that a hostile device cannot lock out other machines. */
+/** Fraction of the handshake limits that one address is allowed to use. This prevents a hostile device from locking out other machines. */
 export const handshakeShare = 0.25;
 /** Maximum number of addresses tracked for handshake rate limiting. This is enough for the largest supported cluster. */
 export const handshakeSourcesMax = 4096;
@@ -82,13 +82,13 @@ export const callsPerConnectionMax = 32;
 export const peerCallIdleMs = 60_000;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
-/** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install the state copy. */
+/** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
 /** Retry interval for the readiness notification to systemd. Units that depend on the agent cannot start until systemd receives this notification. */
 export const notifyRetryMs = 5000;
-/** Number of keep-alive pings sent per systemd watchdog period, so that one late ping does not trigger a restart. */
+/** Number of keep-alive pings sent per systemd watchdog period. Sending several pings prevents a single late one from triggering a restart. */
 export const watchdogPingsPerPeriod = 3;
 /** Maximum auth key lifetime that Tailscale allows: 90 days, in seconds. */
 export const tailnetKeyLifeMaxS = 90 * 86_400;
@@ -102,11 +102,11 @@ export const tailnetPollMs = 2000;
 export const relayedNoticeMs = 55_000;
 /** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. The time is short, so that a rejected device can connect soon after an operator tags it. */
 export const whoisCacheMs = 2000;
-/** Maximum number of cached device lookups, so that a network scan cannot exhaust memory. This is enough for the largest supported cluster. */
+/** Maximum number of cached device lookups. The limit prevents a network scan from exhausting memory, but is high enough for the largest supported cluster. */
 export const whoisRememberedMax = 4096;
 /** Retry interval when the agent cannot listen on the machine's new tailnet address. */
 export const moveRetryMs = 2000;
-/** Time reserved for sending the response. The agent stops waiting for a service to apply new settings this long before the client's deadline. */
+/** Time reserved for sending the response. When only this much time remains before the client's deadline, the agent stops waiting for a service to apply new settings. */
 export const responseMarginMs = 3000;
 /** Maximum time to wait for a service to apply new settings if the client has no timeout. */
 export const settingsFollowedMsMax = 600_000;
@@ -134,9 +134,9 @@ export const httpRequestTimeoutMs = 3000;
 export const httpHeaderBytesMax = 4 * 1024;
 /** Maximum number of open HTTP connections. This is enough for a few Prometheus servers and users. */
 export const httpConnectionsMax = 32;
-/** How long a monitored member can go without responding directly before it is shown as silent, even if other members can still reach it. This exceeds the longest probe interval (4 s) plus time for a late response. */
+/** If a monitored member does not respond directly for this long, it is shown as silent, even if other members can still reach it. The value covers the longest probe interval (4 s), with a margin for a late response. */
 export const directSilenceMs = 6000;
-/** How long the holder of an exclusive role waits for its state to change before telling a standby that nothing has changed. */
+/** How long the holder of an exclusive role waits for the service's state to change before telling a standby that nothing has changed. */
 export const stateLongPollMs = 1000;
 /** Idle timeout for the connection between a standby and the role holder. Without this timeout, a connection to a crashed machine would stay open. */
 export const stateSilenceMs = 4000;
@@ -148,7 +148,7 @@ export const stateRetryMaxMs = 2000;
 export const manifestEntriesPerMessage = 500;
 /** Maximum amount of file content per message. Larger messages would delay other messages on the same connection. */
 export const contentPieceBytes = 64 * 1024;
-/** Number of files that a standby requests in one call, so that the request stays well below gRPC's size limit. */
+/** Maximum number of files that a standby requests in one call. This keeps the request well below gRPC's size limit. */
 export const contentsPerCallMax = 256;
 /** Idle timeout for a state file transfer. */
 export const contentSilenceMs = 10_000;
@@ -166,11 +166,11 @@ export const formerKeysMax = 256;
 export const keyRetryMs = 2000;
 /** Polling interval while waiting for all members to switch to a new cluster key. The interval is short because members switch within milliseconds. */
 export const keyPollMs = 200;
-/** How long a node provisionally uses a cluster key from a peer. If the cluster state has not confirmed the key by then, the node reverts to its own key. Joining a cluster takes a few seconds, or half a minute on slow machines. */
+/** How long a node provisionally uses a cluster key received from a peer. If the cluster state has not confirmed the key by then, the node reverts to its previous key. Joining a cluster takes a few seconds, or half a minute on slow machines. */
 export const keyTrialMs = 60_000;
 /** Maximum time to wait for another member to replace the only voter. This takes one configuration change and an election. */
 export const voterReplacedMs = 10_000;
-/** Time limit for notifying the other process before a node exits because of a duplicate identity. This is enough for one handshake. */
+/** Time that a node with a duplicate identity has to notify the other process before exiting. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
 /** Maximum number of open connections per address. A machine normally runs one agent, but the limit is high because tests run many agents on one machine. */
 export const addressSocketsMax = 256;
@@ -178,7 +178,7 @@ export const addressSocketsMax = 256;
 export const historyDelayMs = 1000;
 /** Maximum length of a history message. Longer messages are truncated, because a program's error output can be several kilobytes long. */
 export const historyMessageMax = 500;
-/** How long job, pod and load data is cached. Collecting it runs squeue and scontrol on one member and queries every other member. */
+/** How long job, pod and load data is cached. Collecting this data requires running squeue and scontrol on one member and querying every other member. */
 export const workloadLifeMs = 5000;
 /** Refresh interval for an open web page. */
 export const overviewIntervalMs = 2000;
@@ -194,7 +194,7 @@ export const streamTimeoutMs = 30_000;
 export const overviewPagesMax = 20;
 /** Timeout for responding to an HTTP request. The slowest handler waits up to 5 s for SLURM, and then for other members. */
 export const httpAnswerTimeoutMs = 15_000;
-/** Delay before connections are closed after an access settings change, so that the caller still receives the response. */
+/** Delay before connections are closed when the access settings change. This allows the user who made the change to receive the response. */
 export const accessChangeMs = 1000;
 /** Maximum number of connections from one user's computer. A browser opens up to six per page. */
 export const userSocketsMax = 16;

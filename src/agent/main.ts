@@ -141,7 +141,8 @@ try {
     console.error(`error: ${error.message}`);
     await endProcess(error instanceof StartError ? error.exitCode : exitCode.failed);
   }
-  // Any other error is a bug, so print the stack trace for the bug report. The data on disk is consistent, and systemd restarts the agent.
+  // Any other error is a bug, so print the stack trace for the bug report. The data on disk remains consistent, and systemd will restart
+  // the agent.
   console.error(error);
   await endProcess(exitCode.failed);
 }

@@ -190,7 +190,7 @@ async function connect(endpoint: string, user: string, onDelay: () => void) {
     'grpc.initial_reconnect_backoff_ms': reconnectBackoffMs,
     'grpc.max_reconnect_backoff_ms': reconnectBackoffMs,
     'grpc.enable_http_proxy': 0,
-    // With a shared pool, this client would inherit the reconnect delay of an earlier client.
+    // With gRPC's shared subchannel pool, this client would inherit the reconnect delay of an earlier client.
     'grpc.use_local_subchannel_pool': 1,
   });
   client.waitForReady(Number.POSITIVE_INFINITY, () => clearTimeout(notice));

@@ -65,8 +65,8 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 }
 
 /**
- * Returns a problem description if this node is the leader but a majority has not confirmed its leadership, and an empty string otherwise.
- * On other nodes, a missing confirmation is not treated as a problem because it might just be late.
+ * Returns a problem description if this node is the leader but a majority has not confirmed its leadership. Otherwise, returns an empty
+ * string. Other nodes do not report a missing confirmation, because the confirmation might just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
@@ -80,7 +80,11 @@ function leaderCheck(leader: LeaderReply__Output | AdminError, { id }: StatusRep
   if (leader instanceof AdminError) return check('leader', 'none', leader.detail, startVoters);
   const fault = leaderFault(leader, id);
   if (fault !== '') return check('leader', 'unconfirmed', fault, startVoters);
-  return check('leader', 'ok', `${leader.name}, term ${leader.term}, for ${spanText(leader.sinceMs)}`);
+  return check(
+    'leader',
+    'ok',
+    `${leader.name} has been the leader for ${spanText(leader.sinceMs)} (term ${leader.term})`,
+  );
 }
 
 /** Ignores members that left the cluster gracefully. */
@@ -111,8 +115,8 @@ function membersCheck(members: readonly Member__Output[]): Check {
 }
 
 function silenceOf({ name, state, seenMs }: Member__Output): string {
-  if (state === 'degraded') return `${name}: high message loss`;
-  return `${name}: no contact ${seenMs > 0 ? `for ${ageText(seenMs)}` : 'since this agent started'}`;
+  if (state === 'degraded') return `${name} has high message loss`;
+  return `${name} has not responded ${seenMs > 0 ? `for ${ageText(seenMs)}` : 'since this agent started'}`;
 }
 
 function votersCheck({ voters, votersAnswering, quorum }: StatusReply__Output): Check {
@@ -192,7 +196,7 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
   );
 }
 
-/** Like `worstReports`, but excludes services in which the member has no role or whose programs are not installed. */
+/** Like `worstReports`, but excludes a service if the member has no role in it or does not have its programs installed. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   return worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
 }

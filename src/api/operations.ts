@@ -1,7 +1,10 @@
-// Formats operations, and finds those that need attention.
+// Formats operations for display, and finds failed operations that need attention.
 import type { Operation__Output } from './gen/clusteros/v1/Operation.ts';
 
-/** Describes a running or failed operation: `slurm worker setup on borea failed in step start-slurmd 2/3: munged is not installed`. */
+/**
+ * Describes a running or failed operation, for example:
+ * `slurm worker setup on borea failed at step 2 of 3 (start-slurmd): munged is not installed`.
+ */
 export function operationText(operation: Operation__Output): string {
   const { kind, service, role, member, outcome } = operation;
   const subjects: Readonly<Record<string, string>> = {
@@ -10,7 +13,7 @@ export function operationText(operation: Operation__Output): string {
     recover: `${service} recovery from ${member}`,
   };
   const subject = subjects[kind] ?? `${service} ${kind} on ${member}`;
-  const text = `${subject} ${outcome === 'failed' ? 'failed in' : 'is at'} step ${stepText(operation)}`;
+  const text = `${subject} ${outcome === 'failed' ? 'failed' : 'is'} at ${stepPhrase(operation)}`;
   const why = whyText(operation);
   return why === '' ? text : `${text}: ${why}`;
 }
@@ -20,6 +23,15 @@ export function stepText({ steps }: Operation__Output): string {
   const at = steps.findIndex(({ state }) => state !== 'done');
   const step = steps[at];
   return step ? `${step.name} ${at + 1}/${steps.length}` : `${steps.length}/${steps.length}`;
+}
+
+/** Like `stepText`, but for use in a sentence: `step 2 of 3 (start-slurmd)`. */
+export function stepPhrase({ steps }: Operation__Output): string {
+  const at = steps.findIndex(({ state }) => state !== 'done');
+  const step = steps[at];
+  return step
+    ? `step ${at + 1} of ${steps.length} (${step.name})`
+    : `step ${steps.length} of ${steps.length}`;
 }
 
 /** Combines the running or failed step's message with the reason code: `munged is not installed (munge-missing)`. */

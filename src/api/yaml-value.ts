@@ -2,8 +2,8 @@
 import { parseDocument, visit } from 'yaml';
 
 /**
- * Parses a YAML document. Keeps a number as a string if parsing would change its text, so that rack 010 does not become rack 10 and
- * version 1.10 does not become 1.1.
+ * Parses a YAML document. Keeps a number as a string if parsing would change how it is written. For example, rack 010 must not become
+ * rack 10, and version 1.10 must not become 1.1.
  * @throws Error with the line and column if the text is not valid YAML
  */
 export function yamlValue(text: string): unknown {

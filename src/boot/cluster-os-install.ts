@@ -73,7 +73,7 @@ Exit codes:
   .option('--yes', 'do not ask for confirmation. If the disk is not blank, --yes works only with --disk');
 
 const host = realHost();
-/** Path of this program in a source checkout. An installed program is on the PATH. */
+/** Path of this program in a source checkout. When installed, the program is found on the PATH instead. */
 const checkoutPath = fileURLToPath(new URL('../../bin/cluster-os-install', import.meta.url));
 
 async function main(): Promise<number> {
@@ -128,7 +128,8 @@ async function runInNamespaces(): Promise<number> {
     '--kill-child=KILL',
     '--mount-proc',
   ];
-  // --pdeathsig and --kill-child kill each process when its parent dies. When PID 1 of the namespace exits, the kernel kills the rest.
+  // --pdeathsig and --kill-child kill each process when its parent dies. When PID 1 of the namespace exits, the kernel kills all other
+  // processes in the namespace.
   const self = existsSync(checkoutPath) ? checkoutPath : 'cluster-os-install';
   const argv = ['--pdeathsig=KILL', 'unshare', ...namespaces, self, ...process.argv.slice(2)];
   const child = spawn('setpriv', argv, { stdio: 'inherit' });
@@ -146,7 +147,7 @@ async function lockDisk({ path }: Device): Promise<void> {
   // Use an abstract socket as the lock, because it leaves no stale file behind.
   const server = createServer().listen(`\0cluster-os-install ${path}`);
   await once(server, 'listening').catch(() => {
-    throw BootError.refused(`another cluster-os-install is using ${path}`, 'wait for it to finish');
+    throw BootError.refused(`another cluster-os-install process is using ${path}`, 'wait for it to finish');
   });
   server.unref();
 }

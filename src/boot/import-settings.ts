@@ -9,7 +9,7 @@ import { mountTimeoutMs } from './import/limits.ts';
 
 const program = newProgram(
   'import-settings',
-  `Import keys and settings from the FAT partition ${partitionLabel} on the system disk: ${importedFiles.join(', ')}. Checks each file, installs it with mode 0600, then overwrites and deletes the original. An invalid file stays on the partition, and ${problemsFile} explains the error. Never reads other disks.`,
+  `Import keys and settings from the FAT partition ${partitionLabel} on the system disk: ${importedFiles.join(', ')}. The command checks each file, installs it with mode 0600, then overwrites and deletes the original. An invalid file stays on the partition, and ${problemsFile} explains the error. Other disks are never read.`,
   `
 Exit codes:
   0    success, or nothing to do

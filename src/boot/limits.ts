@@ -6,7 +6,7 @@
 export const signInTimeoutMsDefault = 120_000;
 /** Default timeout for `wait-for-tailscale`. Long enough for a machine on a slow network. */
 export const waitTimeoutMsDefault = 120_000;
-/** Polling interval for `tailscale-auth`, and the initial one for `wait-for-tailscale`. A longer interval would delay the boot. */
+/** Polling interval for `tailscale-auth`, and the initial polling interval for `wait-for-tailscale`. A longer interval would delay the boot. */
 export const stagePollMs = 500;
 /** Maximum polling interval for `wait-for-tailscale`. A machine without an auth key can wait for days, and frequent polls would slow down a small board. */
 export const stagePollMsMax = 5000;
@@ -21,7 +21,7 @@ export const signInRetriesMax = 5;
  * response is lost, so the next attempt needs a new key.
  */
 export const mintedKeysMax = 3;
-/** Value of `tailscale up --timeout`, in seconds. tailscaled keeps trying after this timeout, and reports the result in its state. */
+/** Value of `tailscale up --timeout`, in seconds. After this timeout, tailscaled keeps trying to sign in, and its status shows the result. */
 export const upTimeoutS = 20;
 /** Delay before retrying `tailscale up`, because tailscaled may still be reporting the error from an earlier attempt. */
 export const formerErrorMs = 2000;
@@ -49,9 +49,9 @@ export const netplanTimeoutMs = 120_000;
 export const wifiTrialTimeoutMsDefault = 120_000;
 /** Interval at which `wifi-setup set` checks the tailnet. */
 export const wifiTrialPollMs = 1000;
-/** How long the tailnet must stay up before new WiFi settings are saved, because the old connection can briefly keep working. */
+/** How long the tailnet must stay up before new WiFi settings are saved. The delay is needed because the old connection can keep working briefly. */
 export const wifiTrialSettleMs = 5000;
-/** How long systemd waits past the `wifi-setup set` timeout before restoring the old WiFi settings, in case the command was killed. */
+/** Grace period after the `wifi-setup set` timeout. If the command was killed, a systemd timer restores the old WiFi settings when this period ends. */
 export const wifiDeadManGraceMs = 60_000;
 /** Timeout for systemctl and systemd-run. */
 export const systemctlTimeoutMs = 10_000;
@@ -63,7 +63,7 @@ export const reachTimeoutMs = 4000;
 export const peerPortDefault = 7443;
 /** Timeout for lsblk, blkid and similar programs. They read only a few sectors, but a disk may need to spin up first. */
 export const probeTimeoutMs = 30_000;
-/** Timeout for each GRUB command. Most take a few seconds, but many disks or a slow USB stick can increase this to two minutes. */
+/** Timeout for each GRUB command. Most commands take a few seconds, but they can take two minutes on a machine with many disks or a slow USB stick. */
 export const grubTimeoutMs = 300_000;
 /** How long `first-boot` waits for network cards, in seconds. It needs a card's MAC address to derive the host name. */
 export const udevSettleS = 15;

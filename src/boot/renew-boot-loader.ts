@@ -1,5 +1,5 @@
-// `renew-boot-loader`: reinstalls shim and GRUB on the disk that the system runs from. dpkg runs this program after an upgrade of shim or
-// GRUB, because the upgrade replaces files in /usr, but not the boot loader on the ESP.
+// `renew-boot-loader`: reinstalls shim and GRUB on the disk that the system runs from. Upgrading shim or GRUB replaces files in /usr but
+// not the boot loader on the ESP, so dpkg runs this program after each such upgrade.
 import { stat } from 'node:fs/promises';
 import { textOf } from '../integrations/file-text.ts';
 import { realHost } from '../integrations/host.ts';

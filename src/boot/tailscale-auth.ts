@@ -13,7 +13,7 @@ import { SignIn } from './tailnet/sign-in.ts';
 
 const program = newProgram(
   'tailscale-auth',
-  'Sign this machine in to its tailnet. Does nothing if the machine is already signed in with the right tags. If an OAuth client is configured, uses it to create a single-use key. Otherwise, or if that fails, uses TAILSCALE_AUTHKEY.',
+  'Sign this machine in to its tailnet. Does nothing if the machine is already signed in with the right tags. If an OAuth client is configured, the command uses it to create a single-use key. If there is no OAuth client, or if that attempt fails, the command uses TAILSCALE_AUTHKEY.',
   `
 Settings in the file (mode 0600), one NAME=VALUE per line:
   TAILSCALE_OAUTH_CLIENT_ID      ID of an OAuth client that has the auth_keys
@@ -33,8 +33,8 @@ Exit codes:
   4    retrying will not help, for example because the key was rejected or this
        disk is a copy; the hint says what to do`,
 )
-  // Do not call this option --env-file: Node.js handles that option itself, even after the script name, and would pass the secrets
-  // to all child processes as environment variables.
+  // Do not name this option --env-file. Node.js handles that option itself, even when it follows the script name, and would pass the
+  // secrets to all child processes as environment variables.
   .option(
     '--settings <FILE>',
     `read settings from this file (default: the systemd credential tailscale.env, then ${defaultSettingsFile})`,

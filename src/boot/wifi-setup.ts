@@ -1,5 +1,5 @@
-// `wifi-setup`: configures WiFi on this machine from wifi.env at boot (`apply`), or on a running machine with automatic rollback
-// (`set`). Never prints secrets.
+// `wifi-setup`: configures WiFi on this machine. `apply` applies wifi.env at boot. `set` changes the settings on a running machine, with
+// automatic rollback. Never prints secrets.
 import { text as textOf } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { realHost } from '../integrations/host.ts';
@@ -133,7 +133,7 @@ interface SetFlags {
   readonly port: string;
 }
 
-/** Also reads the current settings, so that their secrets can be redacted from the output. */
+/** Returns the machine to configure. Also reads the current settings, so that their secrets can be redacted from the output. */
 async function machineFrom(flags: PlaceFlags): Promise<WifiMachine> {
   const text = await readPrivateFile(flags.settings, true);
   secrets.add(...secretsOf(wifiSettingsFrom(flags.settings, text)));

@@ -26,7 +26,7 @@ const kubeconfig = z.looseObject({
   clusters: entries,
   users: entries,
   contexts: entries,
-  // Some tools write an empty value.
+  // Some tools leave this field empty.
   'current-context': z
     .string()
     .nullish()
@@ -93,7 +93,7 @@ export async function mergeKubeconfig(
   // Resolve symbolic links so that the target is replaced, not the link.
   const file = content ? await realpath(path) : path;
   const [next, before] = [`${file}.new`, `${path}.before`];
-  // Replace the file atomically, because an interrupted write would lose the credentials of all clusters.
+  // Replace the file atomically, because an interrupted write would lose the credentials for all clusters.
   await rm(next, { force: true });
   await writeFile(next, stringify(merged), { mode: 0o600, flag: 'wx', flush: true });
   if (content) {

@@ -46,7 +46,7 @@ export async function printList<Row>(
   else await print(output, value, '');
 }
 
-/** Prints `value` as indented JSON or as YAML if the user has chosen that format, and `text` otherwise. */
+/** Prints `value` if the output format is JSON or YAML. Otherwise, prints `text`. */
 export async function print({ shell, format }: Output, value: unknown, text: string): Promise<void> {
   if (format === 'json') shell.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
   else if (format === 'yaml') shell.stdout.write((await import('yaml')).stringify(value));

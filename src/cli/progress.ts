@@ -37,7 +37,7 @@ export async function withProgress<T>(
   poll: () => Promise<string>,
 ): Promise<T> {
   const timer = setInterval(async () => {
-    // If the agent fails, `work` reports the error.
+    // Ignore polling errors. If the agent fails, `work` rejects with the error.
     const state = await poll().catch(() => '');
     if (state !== '') note(shell, state);
   }, progressIntervalMs);

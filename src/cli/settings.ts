@@ -23,7 +23,9 @@ export interface ChangeFlags {
   readonly yes: boolean;
   /** Apply the settings even if this ends running jobs. */
   readonly force?: boolean;
-  /** Whether the new settings replace all current ones. If so, a conflict is not retried, because that would overwrite the other change. */
+  /**
+   * Replace all current settings. The request is not retried after a conflict, because a retry would overwrite another operator's change.
+   */
   readonly replacesAll?: boolean;
 }
 
@@ -51,7 +53,7 @@ export async function changeSettings<Settings>(
     note(shell, `${same}Nothing was changed.`);
     return exitCode.done;
   }
-  // With `yes`, print the changes only after they are applied.
+  // If `yes` is set, skip the preview. The changes are printed after they are applied.
   if (!yes) for (const line of ['Planned changes:', ...linesOf(plan)]) note(shell, line);
   await confirm(shell, what, expected, yes);
   try {
@@ -92,7 +94,8 @@ export function reportUse(
   { followed, detail }: SettingsReply__Output,
 ): number {
   if (followed) return exitCode.done;
-  note(shell, `The settings are saved but not in use yet. Status of ${detail}`);
+  note(shell, 'The settings have been saved, but are not in use yet.');
+  note(shell, detail);
   hint(shell, `run "clusterctl service show ${service}" to see the progress`);
   return exitCode.unhealthy;
 }

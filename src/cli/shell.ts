@@ -38,7 +38,10 @@ export function plain(text: string): string {
  */
 export async function confirm(shell: Shell, what: string, expected: string, yes: boolean): Promise<void> {
   if (yes) return;
-  if (!shell.ask) throw usageError(`confirmation required: ${what}`, 'add --yes to confirm');
+  if (!shell.ask) {
+    note(shell, what);
+    throw usageError('confirmation required', 'add --yes to confirm');
+  }
   const answer = await shell.ask(`${what}\nType "${expected}" to continue: `);
   if (answer.trim() !== expected) throw new CliError(exitCode.failed, 'not confirmed; nothing was changed');
 }

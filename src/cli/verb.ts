@@ -95,7 +95,7 @@ export class Verb extends Command {
     return add('--timeout <DURATION>', `time limit, such as 500ms, 10s, 2m or 1h (default: ${usual})`);
   }
 
-  /** Ignores the selected cluster. Used by commands that manage the list of clusters. */
+  /** Makes this command ignore the selected cluster. Used by commands that manage the list of clusters. */
   withoutCluster(): this {
     this.#choosesCluster = false;
     return this;

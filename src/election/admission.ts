@@ -34,8 +34,8 @@ export function createTicket(
 }
 
 /**
- * A ticket works only for the first node that uses it. That node can reuse the ticket until it expires, so that it can retry if the reply
- * is lost.
+ * A ticket works only for the first node that uses it. Until the ticket expires, that node can use it again, in case the first reply was
+ * lost.
  */
 export function useTicket(state: ClusterState, { ticket, node, atMs }: CommandOf<'use-ticket'>): Change {
   const { tickets, removed } = state;

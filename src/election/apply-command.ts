@@ -13,7 +13,7 @@ interface Applied {
   readonly refused: string | undefined;
 }
 
-/** The fields that a command changes, or the reason it was refused. */
+/** The fields that a command changes, or the reason for refusing the command. */
 type Change = Partial<ClusterState> | string;
 
 /**
@@ -114,7 +114,7 @@ function admitNode(
   if (Object.hasOwn(state.removed, id)) return 'removed';
   // Add the new node before removing the old one, because the last node of a cluster cannot be removed.
   const nodes = { ...state.nodes, [id]: { id, name: id, admittedAt: index } };
-  // `admit` carries no timestamp, so use the latest start time of any operation as the end time of the replaced node's operations.
+  // The replaced node's operations need an end time, but `admit` has no timestamp. Use the start time of the most recent operation.
   const lastMs = Math.max(0, ...state.operations.map(({ openedAtMs }) => openedAtMs));
   const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
   const change = typeof removal === 'string' ? {} : removal;

@@ -31,7 +31,7 @@ export class Discovery {
   readonly #id: string;
   readonly #policy: FoundingPolicy;
   #members: readonly MemberAdvice[] = [];
-  /** Whether this node has yet to reach an address that might belong to a peer. */
+  /** True if there is a possible peer address that this node has not reached yet. */
   #awaitsStrangers = false;
   /** IDs of the members without a cluster, and when that set last changed. */
   #newMembers = '';
@@ -40,9 +40,9 @@ export class Discovery {
   #withoutClusterSinceMs: number;
   /** When this node became leaderless; infinity while it has a leader or belongs to no cluster. */
   #leaderlessSinceMs: number;
-  /** Time of the next check for whether another cluster has replaced this node's cluster. */
+  /** When to check again whether another cluster has replaced this node's cluster. */
   #yieldAtMs: number;
-  /** Clusters that this node has left. It never rejoins them, because it no longer knows how it voted in them. */
+  /** Clusters that this node has left. It never rejoins them, because it has no record of the votes it cast there. */
   readonly #abandoned = new Set<string>();
 
   constructor(id: string, policy: FoundingPolicy, nowMs: number) {
@@ -75,8 +75,8 @@ export class Discovery {
   }
 
   /**
-   * True if this node has left cluster `clusterId`, or if that cluster and `own` are related by a recovery. Messages from such a cluster do
-   * not indicate a conflict.
+   * True if this node has left cluster `clusterId`, or if that cluster was recovered from `own` or vice versa. Messages from such a cluster
+   * do not indicate a conflict.
    */
   isRelated(own: string, recoveries: readonly Recovery[], sender: string, clusterId: string): boolean {
     return (
@@ -198,9 +198,9 @@ export class Discovery {
 
   /**
    * True if cluster `one` is preferred over `two`. All nodes must reach the same result; otherwise, each cluster could join the other.
-   * Prefers a cluster that runs services (its nodes never leave), then a large one, then the one with the lower ID. A cluster is large if
-   * it has several known members, or if a member reports a size above two. A reported size of two is not enough, because one of those two
-   * nodes may already have switched clusters.
+   * A cluster that runs services ranks highest, because its nodes never leave. Large clusters rank next. In a tie, the lower ID wins. A
+   * cluster is large if it has several known members, or if a member reports a size above two. A reported size of two is not enough,
+   * because one of those two nodes may already have switched clusters.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

@@ -47,7 +47,7 @@ export interface Operation {
 export interface Drain {
   /** For display only. */
   readonly reason: string;
-  /** Wall-clock time at which the remaining work moves to other nodes, if possible; 0 for never. */
+  /** Wall-clock time at which the remaining work moves to other nodes, if possible. If 0, the work is never moved. */
   readonly requeueAtMs: number;
 }
 
@@ -130,8 +130,8 @@ export interface ClusterState {
   };
   readonly assignments: readonly Assignment[];
   /**
-   * Exclusive assignments that ended without a new holder. They are kept because the next holder must wait for the previous one, which
-   * might not know yet that it has lost the role.
+   * Exclusive assignments that ended without a new holder. The previous holder might not know yet that it has lost the role, so the next
+   * holder needs this record to wait for it.
    */
   readonly vacant: readonly Assignment[];
   /** The drained nodes, keyed by node ID. */

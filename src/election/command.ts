@@ -50,8 +50,8 @@ const commands = {
   /** An operator removes a node permanently. The leader never admits a node with this ID again. */
   remove: z.object({ node: text, atMs: count }),
   /**
-   * An operator drains a node so that it stops accepting new work. At `requeueAtMs` (wall clock; 0 for never), its remaining work moves to
-   * other nodes.
+   * An operator drains a node so that it stops accepting new work. Its remaining work moves to other nodes at the wall-clock time
+   * `requeueAtMs`. If that time is 0, the work is never moved.
    */
   drain: z.object({ node: text, reason: drainReason, requeueAtMs: count }),
   /** An operator ends a drain. */
@@ -108,7 +108,7 @@ const commands = {
   assign: z.object({ service: text, role: text, node: text }),
   /** Removes a non-exclusive role from a node if the assignment's fencing token is still `token`. */
   revoke: z.object({ service: text, role: text, node: text, token: count }),
-  /** An operator discards all of a service's data. The service loses its role assignments and secrets and starts from scratch. */
+  /** An operator discards all of a service's data. The service's role assignments and secrets are deleted, and it starts from scratch. */
   'forget-service': z.object({ service: text, atMs: count }),
   /** Moves an exclusive role to a node if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
@@ -166,7 +166,7 @@ const operatorCommandKinds = [
   'approve',
 ] as const;
 
-/** Parses a JSON command from an operator or a member; undefined if it is malformed or not allowed. */
+/** Parses a JSON command from an operator or a member. Returns undefined if the command is malformed or not allowed. */
 export function operatorCommandFrom(bytes: Uint8Array): OperatorCommand | undefined {
   let command: unknown;
   try {
@@ -177,7 +177,7 @@ export function operatorCommandFrom(bytes: Uint8Array): OperatorCommand | undefi
   const payload = payloadFrom({ kind: 'command', command });
   if ('refused' in payload || payload.kind !== 'command') return undefined;
   const { command: given } = payload;
-  // The leader opens all other operations itself.
+  // Only the leader may open operations other than `recover`.
   if (given.kind === 'open-operation' && given.operation !== 'recover') return undefined;
   return operatorCommandKinds.some(kind => kind === given.kind) ? (given as OperatorCommand) : undefined;
 }
@@ -198,7 +198,7 @@ export interface Entry {
 const sessionShape = z.object({ client: text, seq: count, by: text.optional(), atMs: count.optional() });
 const configurationShape = z.object({ voters: texts, outgoing: texts, learners: texts });
 
-/** Parses a configuration; undefined if it is malformed. */
+/** Parses a Raft configuration. Returns undefined if it is malformed. */
 export function configurationFrom(value: unknown): Configuration | undefined {
   return configurationShape.safeParse(value).data;
 }

@@ -56,7 +56,7 @@ export class Election {
   readonly #notices = new Notices(this.#effects);
   #restored = false;
   #isExpelled = false;
-  /** Peers that refuse this node's connections because an operator has removed it. */
+  /** Peers that refuse connections from this node because an operator has removed the node. */
   readonly #refusedBy = new Set<string>();
   #reported: Extract<ElectionEffect, { kind: 'role' }> | undefined;
   #leaseNoticeMs = Number.NEGATIVE_INFINITY;
@@ -306,7 +306,7 @@ export class Election {
     return this.#leaderTasks.reasons(this.raft, this.state, nowMs);
   }
 
-  /** Converts the output to effects: first the save, then the messages, then the committed entries. */
+  /** Converts the outbox to effects, in this order: early messages, the `save`, the remaining messages, and the committed entries. */
   #collect(): void {
     const { early, save, sends, committed, answers } = this.#outbox.take(this.raft.replica);
     for (const { to, message } of early) this.#effects.push({ kind: 'send', to, message });

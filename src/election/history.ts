@@ -43,7 +43,7 @@ function withEntries({ history }: ClusterState, entries: readonly HistoryEntry[]
   return { history: [...history, ...entries].slice(-historyMax) };
 }
 
-/** Describes an operator's command. The caller prepends the operator's name. Empty for commands that operators do not send. */
+/** Describes an operator's command. The caller prepends the operator's name. Returns an empty string for non-operator commands. */
 function actionText(command: Command, member: string): string {
   switch (command.kind) {
     case 'drain':

@@ -21,7 +21,7 @@ export type LeaderAction =
   | { readonly kind: 'step-aside' };
 
 /** Placeholder for a node without a member record. */
-const unknown = { alive: false, problem: '', handicap: '', site: '' };
+const unknown = { alive: false, problem: '', weakLink: '', site: '' };
 
 export class LeaderTasks {
   readonly #own: string;
@@ -59,7 +59,7 @@ export class LeaderTasks {
   }
 
   /**
-   * Returns the leader's next action; undefined if there is nothing to do, or while a configuration change is in progress. All earlier
+   * Returns the leader's next action. Returns undefined if there is nothing to do or a configuration change is in progress. All earlier
    * actions must have been committed.
    */
   next(raft: Raft, state: ClusterState, nowMs: number): LeaderAction | undefined {
@@ -139,7 +139,7 @@ export class LeaderTasks {
     );
   }
 
-  /** The highest cluster version that all nodes support, including offline ones; 0 while the version of any node is unknown. */
+  /** The highest cluster version that all nodes support, including offline nodes. Returns 0 if any node's version is unknown. */
   #commonVersion({ nodes }: ClusterState): number {
     const versions = new Map(this.#members.map(({ id, clusterVersion }) => [id, clusterVersion]));
     versions.set(this.#own, this.#clusterVersion);
@@ -149,12 +149,12 @@ export class LeaderTasks {
   #candidates(raft: Raft, state: ClusterState, nowMs: number): VoterCandidate[] {
     const members = new Map(this.#members.map(member => [member.id, member]));
     return Object.keys(state.nodes).map(id => {
-      const { alive, problem, handicap, site } = members.get(id) ?? unknown;
+      const { alive, problem, weakLink, site } = members.get(id) ?? unknown;
       return {
         id,
         alive: alive || id === this.#own,
         problem,
-        handicap,
+        weakLink,
         site,
         forMs: nowMs - (this.#conditions.get(id)?.sinceMs ?? nowMs),
         caughtUp: id === this.#own || (raft.leading?.lagOf(id) ?? Number.POSITIVE_INFINITY) <= caughtUpLagMax,

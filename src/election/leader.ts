@@ -52,7 +52,7 @@ export class Leader {
   get ready(): boolean {
     return this.#replica.commitIndex >= this.#termStartIndex;
   }
-  /** True once a configuration without this node is committed. This node must then step down (Raft dissertation, section 4.2.2). */
+  /** True once this node's removal from the voters is committed. This node must then step down (Raft dissertation, section 4.2.2). */
   get isRemoved(): boolean {
     const { id, configuration, reconfiguring } = this.#replica;
     return this.ready && !reconfiguring && !isVoter(configuration, id);
@@ -63,7 +63,7 @@ export class Leader {
     return this.#transfer !== undefined;
   }
 
-  /** Number of entries by which follower `id` lags behind; infinity if it has not acknowledged any. */
+  /** Returns how many entries follower `id` is behind the leader, or infinity if the follower has not acknowledged any entries. */
   lagOf(id: string): number {
     const matchIndex = this.#matchOf(id);
     return matchIndex === 0 ? Number.POSITIVE_INFINITY : this.#replica.log.lastIndex() - matchIndex;
@@ -75,8 +75,8 @@ export class Leader {
   }
 
   /**
-   * Sends heartbeats and cancels a leadership transfer that has timed out. Returns false if this node must step down because a quorum has
-   * not replied within `silentMs` (check-quorum).
+   * Sends heartbeats and cancels a leadership transfer that has timed out. Returns false if this node must step down because it has not
+   * heard from a quorum within `silentMs` (check-quorum).
    */
   tick(silentMs: number, nowMs: number): boolean {
     if (this.#transfer && this.#transfer.untilMs <= nowMs) {
@@ -173,8 +173,8 @@ export class Leader {
   }
 
   /**
-   * Completes all pending requests when this node steps down. Proposals and reads get `leadership-lost`, because their outcome is unknown.
-   * A pending leadership transfer counts as successful.
+   * Completes all pending requests when this node steps down. Proposals and reads fail with `leadership-lost`, because their outcome is
+   * unknown. A pending leadership transfer counts as successful.
    */
   end(): void {
     for (const request of [...this.#proposals.values(), ...this.#reads.map(read => read.request)])
@@ -277,7 +277,7 @@ export class Leader {
     this.#reads = this.#reads.filter(({ round }) => round > answered);
   }
 
-  /** Tells the target of a leadership transfer to start an election if it has the whole log. Otherwise, sends it the missing entries. */
+  /** If the target of a leadership transfer has the whole log, tells it to start an election. Otherwise, sends it the missing entries. */
   #continueTransfer(target: string, nowMs: number): void {
     const { clusterId, term, log } = this.#replica;
     if (this.#matchOf(target) === log.lastIndex())

@@ -1,11 +1,13 @@
-// Tracks the last time at which this node's log was known to be up to date. The holder of an exclusive role needs this time, because an
-// entry that it has not yet received could have moved the role to another node. The clocks of different nodes are never compared.
+// Tracks the last time at which this node's log was known to be up to date. A node that holds an exclusive role checks this timestamp,
+// because the role may have been reassigned in an entry that the node has not received yet. The clocks of different nodes are never
+// compared.
 import { leaseRoundsMax } from './limits.ts';
 
 /**
- * If a quorum acknowledges a heartbeat round, the sender was still the leader at the start of that round. Followers do not know when a
- * round started, but each heartbeat carries `echo`, the last round for which the leader has received the follower's reply. The follower
- * sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound for when the heartbeat was sent.
+ * If a quorum acknowledges a heartbeat round, the node that sent the heartbeats was still the leader at the start of that round. Followers
+ * do not know when a round started, but each heartbeat carries `echo`, the last round for which the leader has received the follower's
+ * reply. The follower sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound for when the
+ * heartbeat was sent.
  */
 export class Lease {
   /** This node has applied every entry that was committed up to this time (on its own clock). Never decreases. */

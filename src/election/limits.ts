@@ -6,17 +6,17 @@ export const heartbeatMs = 300;
 export const electionTimeoutMinMs = 1000;
 /** Maximum election timeout. The range between the minimum and the maximum spans about ten pre-vote rounds, so two followers rarely campaign at the same time (Raft, section 5.2). */
 export const electionTimeoutMaxMs = 1700;
-/** Maximum time between two leader losses for them to count as consecutive. Consecutive losses suggest that the machines are overloaded, so they increase the election backoff (see `backoffStepsMax`). */
+/** Two leader losses count as consecutive if they occur within this interval. Consecutive losses suggest that the machines are overloaded, so they increase the election backoff (see `backoffStepsMax`). */
 export const silentInARowMs = 60_000;
 /** Maximum number of election backoff steps. Starting with the third consecutive leader loss, each loss doubles the election timeouts. The timeouts are capped at four times their normal value, so that a failed leader is still replaced within seconds. */
 export const backoffStepsMax = 3;
-/** Time without a leader loss after which the election backoff decreases by one step. */
+/** The election backoff decreases by one step each time this interval passes without a leader loss. */
 export const backoffResetMs = 300_000;
 /** Base delay before a candidate retries an inconclusive election. The actual delay is chosen at random between this value and twice this value. */
 export const campaignTimeoutMs = 700;
 /** How long a voter waits before requesting pre-votes after its stream to the leader is reset. This gives the other voters time to notice the failure. */
 export const lostLeaderMs = 50;
-/** Additional time a voter waits for each voter with a lower ID. This staggers campaigns after the leader is lost. The delay is long enough for several round trips, even through a relay. */
+/** Staggers campaigns after the leader is lost: a voter adds this delay once for every voter with a lower ID. The delay is long enough for several round trips, even through a relay. */
 export const lostLeaderTurnMs = 100;
 /** Leadership transfer timeout. When it expires, the leader cancels the transfer and remains leader (Raft dissertation, section 3.10). */
 export const transferTimeoutMs = 1000;
@@ -58,7 +58,7 @@ export const aloneMaxMs = 10_000;
 export const votersWanted = 3;
 /** How long a voter must be unresponsive or degraded before a standby replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
 export const replaceVoterAfterMs = 60_000;
-/** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must be healthy throughout. */
+/** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must stay healthy during the delay. */
 export const spreadVotersAfterMs = 300_000;
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */
 export const steadyAfterMs = 30_000;
@@ -72,13 +72,13 @@ export const noticeRepeatMs = 5000;
 export const fetchTimeoutMs = 1000;
 /** How long a node must be without a leader before it joins a recovered cluster (one that an operator rebuilt from another node's log). This is enough time for several elections. */
 export const leaderlessBeforeYieldMs = 10_000;
-/** Maximum number of conflicts that a node remembers so that it does not report them twice. This allows for one conflict per member in the largest supported cluster. */
+/** Maximum number of conflicts that a node tracks to avoid duplicate reports. The limit allows for one conflict per member in the largest supported cluster. */
 export const conflictsRememberedMax = 5000;
 /** Maximum number of entries by which a learner can lag behind the leader and still be considered up to date. */
 export const caughtUpLagMax = 16;
-/** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so older requests are not needed. */
+/** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so there is no need to keep older requests. */
 export const sessionsMax = 256;
-/** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments, so the gap ensures that new assignments get higher fencing tokens than the missing ones. */
+/** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments. The gap ensures that new assignments get higher fencing tokens than the missing ones. */
 export const recoveryIndexGap = 1_000_000;
 /** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
 export const endedOperationsMax = 200;
@@ -100,7 +100,7 @@ export const admissionRefillMs = 60_000;
 export const admissionProofMs = 10_000;
 /** Minimum interval between admissions of nodes that have stayed connected for `admissionProofMs`. */
 export const provenAdmissionMs = 500;
-/** Time without a leader after which a node assumes that its cluster state is outdated and starts accepting messages from unknown nodes. */
+/** If a node has had no leader for this long, it assumes that its cluster state is outdated and starts accepting messages from unknown nodes. */
 export const strangerTrustMs = 30_000;
 /** Maximum number of unexpired tickets for new machines. */
 export const ticketsMax = 256;

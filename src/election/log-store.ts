@@ -11,7 +11,7 @@ import { nothingSaved, type Saved } from './replica.ts';
 import { NewerFormat, type Snapshot, snapshotContent } from './snapshot.ts';
 import { checksumOf } from './snapshot-transfer.ts';
 
-/** Durable storage for the election. The simulator has an in-memory fake. */
+/** Durable storage for the Raft state. The simulator uses an in-memory fake. */
 export interface LogStore {
   load(): Promise<Saved>;
   /** Resolves when the data is durable. If a save fails, the process must exit, because the contents of the disk are unknown. */
@@ -51,16 +51,16 @@ const fix =
   'this node must not vote with an incomplete log. Stop the agent, move the data folder aside, and start the agent again. The machine then joins as a new node';
 
 /**
- * Opens the log in `folder`. Only one process can open it at a time. A marker file outside the folder records that a log was created, so
- * that a deleted or emptied folder can be detected.
+ * Opens the log in `folder`. Only one process can have the log open at a time. A marker file outside the folder records that a log was
+ * created, so that a deleted or emptied folder can be detected.
  * @throws LogStoreError if the log is missing, damaged or written by a newer version
  */
 export async function openLogStore(folder: string): Promise<LogStore> {
   const marker = `${folder}.begun`;
   let begun = existsSync(marker);
   const db = await openLevel(folder, begun).catch(async error => {
-    // If there is no marker, this node has not voted or acknowledged anything yet, so a corrupt database can safely be recreated. Such
-    // corruption is caused by a power cut while LevelDB is creating its first files, which it does not sync.
+    // If there is no marker, this node has not voted or acknowledged anything yet, so a corrupt database can safely be recreated. LevelDB
+    // does not sync its initial files, so a power cut while it is creating them can cause such corruption.
     if (begun || codeOf(error) !== 'LEVEL_CORRUPTION')
       throw new LogStoreError(`cannot open the log in ${folder} (${causeOf(error)}): ${fix}`);
     await rm(folder, { recursive: true });

@@ -1,5 +1,5 @@
 // Decides whether to accept a message from another node. Raft trusts its members, but any machine with the cluster key can connect. A
-// message is therefore accepted only if it comes from a member and a well-behaved member could have sent it.
+// message is therefore accepted only if it comes from a member and is consistent with the protocol.
 import type { ClusterState } from './cluster-state.ts';
 import { strangerTrustMs, termJumpMax } from './limits.ts';
 import type { ElectionMessage } from './messages.ts';
@@ -17,7 +17,7 @@ export function isTermTooFarAhead(message: ElectionMessage, { clusterId, term }:
 }
 
 /**
- * Returns the reason this node must ignore `message`; empty if the message is acceptable.
+ * Returns the reason this node must ignore `message`, or an empty string if the message is acceptable.
  * @param leaderlessForMs how long this node has been without a leader; 0 while it has one
  */
 export function rejectionReason(
@@ -33,15 +33,15 @@ export function rejectionReason(
   if (message.kind === 'fetch-request' || message.kind === 'snapshot-request')
     return isStranger && state.approval.required ? 'the sender is not a member' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';
-  // The cluster state may be missing current members if this node has not yet applied its own admission, or has been without a leader for a
-  // long time. The second case does not apply to a sole voter, which has every committed entry.
+  // The cluster state may be missing current members if this node has not yet applied the entry that admitted it, or has been without a
+  // leader for a long time. The second case does not apply to a sole voter, which has every committed entry.
   const isOutdated =
     !Object.hasOwn(state.nodes, raft.id) ||
     (leaderlessForMs >= strangerTrustMs && !isQuorum(raft.configuration, new Set([raft.id])));
   return isStranger && !isOutdated ? 'the sender is not a member' : contradictionIn(message, raft);
 }
 
-/** Returns the reason `message` cannot have come from a well-behaved member; empty if it is plausible. */
+/** Returns the reason `message` cannot have come from a well-behaved member, or an empty string if the message is plausible. */
 function contradictionIn(message: ElectionMessage, raft: Raft): string {
   const { term, role, commitIndex, lastIndex } = raft;
   if (isTermTooFarAhead(message, raft)) return "the message's term is too far ahead";

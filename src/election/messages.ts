@@ -120,7 +120,7 @@ export interface MemberAdvice {
   /** A problem affecting a live member, such as `degraded` or `disk-full`; empty if the member is healthy. */
   readonly problem: string;
   /** A long-term reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
-  readonly handicap: string;
+  readonly weakLink: string;
   /** Highest cluster version that the member's agent supports. */
   readonly clusterVersion: number;
   /** IDs of the clusters from which the member's cluster was recovered. */
@@ -139,7 +139,7 @@ export type ElectionInput =
   | { readonly kind: 'advice'; readonly members: readonly MemberAdvice[]; readonly awaitsStrangers: boolean }
   /** The members to which this node has an open stream. Replaces the previous list. */
   | { readonly kind: 'neighbours'; readonly ids: ReadonlySet<string> }
-  /** The peer `by` reports that an operator has removed this node, and refuses its connections. */
+  /** The peer `by` refuses connections from this node, reporting that an operator has removed this node from the cluster. */
   | { readonly kind: 'refused-as-removed'; readonly by: string }
   /** Asks the leader to commit `command`. */
   | {
@@ -152,12 +152,12 @@ export type ElectionInput =
   | { readonly kind: 'fitness'; readonly fit: boolean }
   /** Asks for confirmation that this node is still the leader (read index). */
   | { readonly kind: 'read'; readonly request: number }
-  /** The stream to a member was reset: its process has exited, or the connection broke. */
+  /** The stream to a member was reset, because the member's process exited or the connection broke. */
   | { readonly kind: 'lost'; readonly id: string }
   /** Transfers leadership to `target`, or to the most up-to-date voter if `target` is empty. */
   | { readonly kind: 'transfer'; readonly request: number; readonly target: string };
 
-/** Outcome of a proposal, a read or a leadership transfer. `request` is the number from the input. */
+/** Outcome of a proposal, a read or a leadership transfer. `request` is the request number from the corresponding input. */
 export interface Answer {
   readonly request: number;
   /** Index of the committed entry, or the read index; 0 if the request was refused. */
@@ -167,13 +167,13 @@ export interface Answer {
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** State that must be written atomically and be durable before any later effect is performed. */
+/** State to write atomically. The write must be durable before any later effect is performed. */
 export interface Save {
   readonly clusterId: string;
   readonly term: number;
   readonly votedFor: string;
   readonly commitIndex: number;
-  /** Entries from this index onwards are deleted before `entries` are added; 0 if there is nothing to delete. */
+  /** Entries from this index onwards are deleted before `entries` are added. A value of 0 means that nothing is deleted. */
   readonly truncateFrom: number;
   readonly entries: readonly Entry[];
   /** A new snapshot, and the new base of the log. The store deletes the entries up to that base. */
@@ -213,7 +213,7 @@ export type ElectionEffect =
       readonly text: string;
     };
 
-/** A problem between nodes that only an operator can fix. */
+/** A conflict between nodes. Only an operator can resolve it. */
 export type Conflict =
   | 'two-clusters'
   | 'foreign-cluster'

@@ -20,7 +20,7 @@ import { offerSnapshot } from './snapshot-transfer.ts';
 const noLeader = { term: 0, leader: '' };
 
 export class ObserverSync {
-  /** The latest term that neighbours have reported, and its leader. */
+  /** The latest term that neighbours have reported, and the leader of that term. */
   heard = noLeader;
   readonly #outbox: Outbox;
   #neighbours: ReadonlySet<string> = new Set();
@@ -88,9 +88,7 @@ export class ObserverSync {
     } else if (nextIndex <= (snapshot?.index ?? 0)) offerSnapshot(this.#outbox, from, replica, 0);
   }
 
-  /**
-   * Accepts a snapshot offer and extends the timeout for the transfer. Returns false if this node has not asked that neighbour for entries.
-   */
+  /** Accepts a snapshot offer and extends the timeout for the transfer. Returns false if this node has not asked the sender for entries. */
   offered(from: string, nowMs: number): boolean {
     if (this.#asked?.id !== from) return false;
     this.#asked = { id: from, untilMs: nowMs + snapshotRetryMs * snapshotTriesMax };

@@ -5,8 +5,8 @@ import type { Replica } from './replica.ts';
 
 export interface Output {
   /**
-   * Append requests that may be sent before `save` is durable, because the leader counts its own log towards a quorum only after the save
-   * (Raft dissertation, section 10.2.1).
+   * Append requests that may be sent before `save` is durable. This is safe because the leader counts its own log towards a quorum only
+   * after the save (Raft dissertation, section 10.2.1).
    */
   readonly early: readonly Send[];
   readonly save: Save | undefined;

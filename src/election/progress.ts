@@ -1,6 +1,6 @@
 // Tracks one follower's log: how far it matches the leader's log, and which messages are unacknowledged. The leader sends several messages
-// without waiting for acknowledgements, even to a new follower, because waiting would delay writes by a round trip. After a conflict, it
-// sends one message at a time until it knows where the logs match.
+// without waiting for acknowledgements, even to a new follower, because waiting would delay writes by a round trip. After a conflict, the
+// leader sends one message at a time until it knows where the logs match.
 import { appendsInFlightMax, bytesInFlightMax } from './limits.ts';
 
 /** Fields are read-only outside this class. */
@@ -15,9 +15,9 @@ export class Progress {
   ackedAtMs: number;
   /** True after a conflict, until the leader knows where the logs match. */
   #probing = false;
-  /** Last entry index and size of each unacknowledged message, excluding heartbeats. */
+  /** For each unacknowledged message except heartbeats, the index of its last entry and its size in bytes. */
   #inFlight: { readonly last: number; readonly bytes: number }[] = [];
-  /** First entry index and heartbeat round of the last message sent while `#probing` was true. */
+  /** Describes the last message sent while `#probing` was true: the index of its first entry, and its heartbeat round. */
   #probe = { nextIndex: 0, round: 0 };
   /** The heartbeat round in which `matchIndex` last changed. */
   #matchedRound = 0;
@@ -70,9 +70,9 @@ export class Progress {
   }
 
   /**
-   * Handles a conflict: the follower rejected an append sent in `round` because it lacks the preceding entry. The next append starts
-   * further back in the log, at `conflictIndex` if possible. Returns true if the leader should send that append now, or false if an earlier
-   * reply has already reported this conflict.
+   * Handles a conflict: the follower rejected an append sent in `round` because the preceding entry is missing from its log. The next
+   * append starts further back in the log, at `conflictIndex` if possible. Returns true if the leader should send that append now, or false
+   * if an earlier reply has already reported this conflict.
    */
   conflicted(conflictIndex: number, round: number): boolean {
     const nextIndex = Math.max(this.matchIndex + 1, Math.min(conflictIndex, this.nextIndex - 1));

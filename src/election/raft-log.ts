@@ -40,7 +40,7 @@ export class RaftLog {
     return this.#base.index + this.#entries.length;
   }
 
-  /** Term of the entry at `index`; undefined before the base and after the last entry. */
+  /** Returns the term of the entry at `index`, or undefined if `index` is before the base or after the last entry. */
   termAt(index: number): number | undefined {
     return index === this.#base.index ? this.#base.term : this.#entries[index - 1 - this.#base.index]?.term;
   }
@@ -100,7 +100,7 @@ export class RaftLog {
     this.#base = base;
   }
 
-  /** Discards the whole log and restarts it at `base`, the end of a snapshot received from another node. */
+  /** Discards all entries and restarts the log at `base`, the last position covered by a snapshot received from another node. */
   restart(base: LogBase): void {
     this.#truncatedFrom = this.#base.index + 1;
     this.#base = base;
@@ -109,7 +109,7 @@ export class RaftLog {
     this.#unsavedFrom = base.index + 1;
   }
 
-  /** The latest configuration in the log, committed or not (Raft, section 6), and its index. */
+  /** Returns the log's latest configuration and its index. The configuration may not be committed yet (Raft, section 6). */
   configuration(): { readonly index: number; readonly configuration: Configuration } {
     return this.#configurations.at(-1) ?? this.#base;
   }

@@ -183,7 +183,7 @@ export class Raft {
     this.#stepDown(this.term + termJumpMax, nowMs);
   }
 
-  /** Called after every input, because any input can commit a configuration without this node. */
+  /** Called after every input, because any input can commit a configuration change that removes this node from the voters. */
   stepDownIfRemoved(nowMs: number): void {
     if (this.leading?.isRemoved) this.#stepDown(this.term, nowMs);
   }
@@ -252,7 +252,7 @@ export class Raft {
 
   #onVoteRequest(from: string, message: MessageOf<'vote-request'>, nowMs: number): void {
     // Ignore vote requests while the leader is alive, even those with a higher term (Raft dissertation, section 4.2.3), so that a
-    // partitioned node cannot depose it.
+    // partitioned node cannot depose the leader.
     const isLed = this.leader !== '' && this.hearsLeader(electionTimeoutMinMs, nowMs);
     if (isLed && !message.transfer) return;
     const { clusterId } = this;
@@ -266,7 +266,7 @@ export class Raft {
       return;
     }
     if (message.term > this.term) {
-      // By joining this election, this node also loses its leader. Count the loss so that the backoff grows at the same rate on all
+      // Joining another node's election also counts as losing the leader. Record the loss so that the backoff grows at the same rate on all
       // nodes.
       if (!message.transfer) this.#loseLeader(nowMs);
       this.#stepDown(message.term, nowMs);

@@ -1,5 +1,5 @@
 // Builds a new cluster from one node's log. This is the last resort when a majority of the voters is permanently lost. The caller makes a
-// backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses it with the old one.
+// backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses the two clusters.
 import { applyCommand } from './apply-command.ts';
 import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
 import { recoveryIndexGap } from './limits.ts';

@@ -158,8 +158,8 @@ export class Replica {
   }
 
   /**
-   * Called when the leader reports that this node previously acknowledged the entries up to `index`. Sets `lostFrom` if any are now
-   * missing.
+   * Called when the leader reports that this node previously acknowledged the entries up to `index`. Sets `lostFrom` if any of those
+   * entries are now missing.
    */
   hadAcknowledged(index: number): void {
     if (index > this.log.lastIndex()) this.lostFrom = this.log.lastIndex() + 1;
@@ -193,8 +193,7 @@ export class Replica {
   }
 
   /**
-   * Returns the unsaved changes since the last call. A new commit index alone does not justify an fsync, so it is saved with the next
-   * change.
+   * Returns the changes made since the last call. A new commit index alone does not justify an fsync, so it is saved with the next change.
    */
   takeSave(): Save | undefined {
     const { truncateFrom, entries } = this.log.takeUnsaved();
@@ -221,8 +220,8 @@ export class Replica {
   }
 
   /**
-   * A node becomes a voter only after it has acknowledged an entry. If a voter has no record of doing so, it must have lost its log, along
-   * with the record of its votes.
+   * A node becomes a voter only after it has acknowledged an entry. If a voter has no record of any acknowledgement, it must have lost its
+   * log, along with the record of its votes.
    */
   #detectLostLog(): void {
     if (!this.#hasAcknowledged && isVoter(this.configuration, this.id)) this.lostFrom = 1;

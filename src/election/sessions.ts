@@ -7,9 +7,9 @@ export interface Session {
   /** Random ID of the client. */
   readonly client: string;
   readonly seq: number;
-  /** The operator who sent the request, for the history; absent if a program sent it. */
+  /** The operator who sent the request, as shown in the cluster history. Absent if a program sent the request. */
   readonly by?: string;
-  /** Wall-clock time of the request, for the history. */
+  /** Wall-clock time of the request, as shown in the cluster history. */
   readonly atMs?: number;
 }
 

@@ -1,5 +1,5 @@
-// Transfers snapshots between nodes. A node that needs compacted entries is offered a snapshot, and requests it chunk by chunk. An
-// interrupted transfer can resume, even with a different sender.
+// Transfers snapshots between nodes. If a node needs entries that have been compacted, it is offered a snapshot, which it requests chunk by
+// chunk. An interrupted transfer can resume, even with a different sender.
 import { crc32 } from 'node:zlib';
 import { snapshotBytesMax, snapshotChunkBytes, snapshotRetryMs, snapshotTriesMax } from './limits.ts';
 import type { MessageOf } from './messages.ts';

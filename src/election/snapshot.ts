@@ -1,5 +1,5 @@
-// A snapshot contains the cluster state as of a given log entry, which allows the node to delete older entries. The same entries produce
-// the same snapshot on every node.
+// A snapshot contains the cluster state as of a given log entry, so the node can delete older entries. The same entries produce the same
+// snapshot on every node.
 import { type ClusterState, emptyState, isClusterState } from './cluster-state.ts';
 import { configurationFrom } from './command.ts';
 import type { Configuration } from './quorum.ts';

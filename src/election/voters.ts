@@ -13,8 +13,8 @@ export interface VoterCandidate {
   /** A problem affecting a live node, such as `disk-full`; empty if the node is healthy. */
   readonly problem: string;
   /** A long-term reason to prefer other nodes as voters, such as `wireless`; empty if there is none. */
-  readonly handicap: string;
-  /** Milliseconds since the node became healthy, developed its current problem, or stopped responding. */
+  readonly weakLink: string;
+  /** Milliseconds that the node has spent in its current state (healthy, affected by its current problem, or not responding). */
   readonly forMs: number;
   /** True if the node's log is at most a few entries behind. */
   readonly caughtUp: boolean;
@@ -88,7 +88,7 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
 function voterScore(id: string, self: string, known: Known): number {
   const node = known.get(id);
   if (!node) return 0;
-  const health = node.alive ? (node.problem !== '' ? 2 : node.handicap !== '' ? 3 : 4) : 0;
+  const health = node.alive ? (node.problem !== '' ? 2 : node.weakLink !== '' ? 3 : 4) : 0;
   const overrideScore = node.override === 'always' ? 16 : node.override === 'never' ? -16 : 0;
   return 1 + health + overrideScore + (id === self ? 8 : 0);
 }
@@ -123,8 +123,8 @@ function replacedBy(
     if (better.override === 'always') return true;
     // The remaining reasons for a replacement are not urgent, so wait until both nodes are stable.
     if (better.problem !== '' || Math.min(better.forMs, node.forMs) < spreadVotersAfterMs) return false;
-    const avoidsHandicap = node.handicap !== '' && better.handicap === '';
-    return avoidsHandicap || spreadsSites(better, node, voters, known);
+    const avoidsWeakLink = node.weakLink !== '' && better.weakLink === '';
+    return avoidsWeakLink || spreadsSites(better, node, voters, known);
   });
 }
 
@@ -137,7 +137,7 @@ function spreadsSites(
 ): boolean {
   const sites = voters.map(id => known.get(id)?.site ?? '');
   const crowded = sites.filter(site => site === node.site).length > 1;
-  const asGood = better.handicap === '' || node.handicap !== '';
+  const asGood = better.weakLink === '' || node.weakLink !== '';
   return asGood && crowded && better.site !== '' && !sites.includes(better.site);
 }
 
@@ -161,7 +161,7 @@ function chooseStandbys(
 
 /**
  * Scores a node as a potential voter. An operator's override counts most, followed by health, a direct wired connection, stability, and
- * being at a site without a voter.
+ * whether the node's site still lacks a voter.
  */
 function preference(id: string, voters: readonly string[], known: Known): number {
   const node = known.get(id);
@@ -171,7 +171,7 @@ function preference(id: string, voters: readonly string[], known: Known): number
   return (
     (node.override === 'always' ? 64 : 0) +
     (node.problem === '' ? 32 : 0) +
-    (node.handicap === '' ? 16 : 0) +
+    (node.weakLink === '' ? 16 : 0) +
     (node.forMs >= steadyAfterMs ? 8 : 0) +
     (elsewhere ? 4 : 0)
   );
@@ -193,7 +193,7 @@ export function explainVoter(
   if (!node.alive) parts.push(`silent for ${seconds} s`);
   else if (node.problem !== '')
     parts.push(`${textOfProblem[node.problem] ?? node.problem} (for ${seconds} s)`);
-  if (node.handicap !== '') parts.push(`${node.handicap} connection, so other nodes are preferred`);
+  if (node.weakLink !== '') parts.push(`${node.weakLink} connection, so other nodes are preferred`);
   if (present.voters.includes(id)) {
     if (node.override === 'never' || node.problem !== '' || !node.alive)
       parts.push('will be replaced once a healthy, up-to-date standby is available');

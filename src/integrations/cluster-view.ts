@@ -16,11 +16,11 @@ export interface ServiceReport {
    * not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
   readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
-  /** The current or failed step; empty when ready. */
+  /** The step that is running or has failed; empty when the role is ready. */
   readonly step: string;
   /**
-   * Reason code, such as `slurmctld-missing`; empty if there is no problem. Even a ready role can have a reason code if the problem is not
-   * fatal.
+   * Reason code, such as `slurmctld-missing`; empty if there is no problem. A ready role can also have a reason code, which then indicates
+   * a non-fatal problem.
    */
   readonly reason: string;
   /** One-line description of the problem and how to fix it; may be empty. */
@@ -50,8 +50,8 @@ export interface ViewNode {
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];
   /**
-   * Set while an operator is draining the node, so that it stops accepting new work. Work that is still running at `requeueAtMs` (wall
-   * clock; 0 for never) moves to other nodes.
+   * Set while an operator is draining the node. A draining node accepts no new work. Work that is still running at the wall-clock time
+   * `requeueAtMs` moves to other nodes. A value of 0 means that there is no deadline.
    */
   readonly drain?: { readonly reason: string; readonly requeueAtMs: number };
 }
@@ -108,11 +108,11 @@ export interface OperationView {
 export interface ClusterView {
   readonly clusterId: string;
   /**
-   * IDs of the clusters that this cluster was recovered from. If a machine still has data from one of those clusters, the data belongs to
-   * this cluster.
+   * IDs of the clusters that this cluster was recovered from. Any data that a machine still has from those clusters is treated as this
+   * cluster's data.
    */
   readonly formerClusters: readonly string[];
-  /** For each service, the log index at which an operator last discarded its data. */
+  /** Maps each service to the log index at which an operator last discarded the service's data. */
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
   /** The cluster version, which every member's agent supports. */
@@ -136,9 +136,9 @@ export interface ClusterView {
   /** Names of the encrypted secrets in the log. */
   readonly secretNames: readonly string[];
   readonly roleLease: RoleLeaseView;
-  /** Decrypts a secret from the log; undefined if there is no secret with that name. */
+  /** Decrypts a secret from the log. Returns undefined if there is no secret with that name. */
   readonly secret: (name: string) => Uint8Array | undefined;
-  /** Public ID of the secret with that name, which changes when the secret is replaced; empty if there is no such secret. */
+  /** Returns a secret's public ID, or an empty string if there is no such secret. The ID changes when the secret is replaced. */
   readonly secretId: (name: string) => string;
 }
 
@@ -167,7 +167,7 @@ export type Decision =
       readonly node: string;
       readonly token: number;
     }
-  /** Moves an exclusive role to another node. `from` is the token of the role's last assignment; 0 if there is none. */
+  /** Moves an exclusive role to another node. `from` is the token of the role's last assignment, or 0 if there is no such assignment. */
   | {
       readonly kind: 'move';
       readonly service: string;

@@ -19,7 +19,7 @@ export interface Copies {
   release(): Promise<unknown>;
   /** Starts copying each new version of the folder from `holder`; pass undefined to stop copying. */
   follow(holder: Counterpart | undefined): void;
-  /** Identifies this node's newest copy, whether saved locally or fetched from another node; undefined if there is none. */
+  /** Identifies this node's newest copy, whether saved locally or fetched from another node. Returns undefined if there is no copy. */
   newest(): CopyName | undefined;
   /** Fetches the newest copy from `peers` and updates the local copy. Stops trying after the timeout. */
   newestFrom(

@@ -1,5 +1,5 @@
-// Lets an integration query its counterpart: the same integration running on another node. Used for data that only one node needs, or that
-// is too large for gossip and the log. The agent implements this interface.
+// Lets an integration query its counterpart: the same integration running on another node. Use these queries for data that only one node
+// needs, or that is too large for gossip or the log. The agent implements this interface.
 
 export interface Counterpart {
   readonly id: string;

@@ -26,13 +26,16 @@ export interface Definition {
 export interface Software {
   /** Description of the `enabled` setting. */
   readonly aboutEnabled: string;
-  /** Error text, including the fix, shown if `enabled` is true but the software is missing (no capability starts with `NAME-`). */
+  /**
+   * The error message and fix to show if `enabled` is true but the software is missing. The software counts as missing if no capability
+   * starts with `NAME-`.
+   */
   readonly notInstalled: string;
   /** Join steps that the service depends on, such as `munge`. `clusterctl doctor` checks them first and shows them separately. */
   readonly prerequisites?: readonly string[];
   /** Returns the installed version; undefined if it is unknown. */
   version(host: Host): Promise<string | undefined>;
-  /** Returns problems on this machine that do not stop the service. `clusterctl doctor` reports them in a note. */
+  /** Returns problems on this machine that do not prevent the service from running. `clusterctl doctor` reports them in a note. */
   warnings?(host: Host, timeoutMs: number): Promise<readonly Warning[]>;
 }
 

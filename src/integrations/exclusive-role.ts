@@ -1,12 +1,12 @@
-// Calculates when the new holder of an exclusive role can safely start, which is only once the previous holder is certain to have stopped.
-// Has no side effects.
+// Calculates when the new holder of an exclusive role can safely start. The new holder must wait until the previous holder is certain to
+// have stopped. Has no side effects.
 import type { Assignment, ClusterView } from './cluster-view.ts';
 import { roleLeaseMarginMs, roleLeaseMs } from './limits.ts';
 
 /**
  * Milliseconds until the holder of `assignment` is allowed to start; infinity if it must not start at all. The previous holder stops within
- * `roleLeaseMs` after the new assignment has been committed. This node learns of the assignment only after the commit, so it is safe to
- * start the wait when the assignment arrives.
+ * `roleLeaseMs` after the new assignment has been committed. This node learns of the assignment only after the commit, so it can safely
+ * measure the delay from when the assignment arrives.
  */
 export function beginsInMs({ roleLease }: ClusterView, assignment: Assignment): number {
   // The role may have moved to another node since the current pass began.

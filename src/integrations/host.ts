@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { outputBytesMax, outputDrainMs } from './limits.ts';
 
 export interface Outcome {
-  /** 127 if the program does not exist, -1 if it was killed or timed out. */
+  /** 127 if the program does not exist, or -1 if it was killed or timed out. */
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -45,8 +45,8 @@ export interface Host {
   /** Creates a folder and its parents. Sets the permissions even if the folder already exists. */
   ensureFolder(path: string, ownership: Ownership): Promise<void>;
   /**
-   * Disk space available to non-root users in a folder, in bytes. 0 if the file system is out of inodes; undefined if unknown,
-   * for example because the folder does not exist.
+   * Disk space available to non-root users in a folder, in bytes. Returns 0 if the file system is out of inodes. Returns undefined if the
+   * amount is unknown, for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
   /** Reads a PID file. Returns undefined if the process no longer exists, or if another program has reused its PID. */
@@ -60,7 +60,7 @@ export interface Host {
   interfaceWith(ip: string): string | undefined;
   /** Whether a TCP connection to this address succeeds within `timeoutMs`. */
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
-  /** Sends a signal; false if the process no longer exists. */
+  /** Sends a signal. Resolves with false if the process no longer exists. */
   signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGCONT'): Promise<boolean>;
   pause(durationMs: number): Promise<void>;
 }
@@ -112,7 +112,7 @@ export function realHost(): Host {
     async roomIn(folder) {
       const size = await statfs(folder).catch(() => undefined);
       if (size === undefined) return undefined;
-      // Some file systems always report 0 inodes, both free and total, which does not mean that they are full.
+      // Some file systems always report 0 free and 0 total inodes, even when they are not full.
       return size.ffree === 0 && size.files > 0 ? 0 : size.bavail * size.bsize;
     },
     async runningPid(pidFile, program) {

@@ -36,7 +36,7 @@ export interface SettingsChecker {
   /** Set if every member applies the settings. Otherwise, only the holder of the exclusive role applies them. */
   readonly onEveryMember?: true;
   /**
-   * Returns the settings from the log, with defaults filled in; undefined if this version of ClusterOS cannot read them. Unreadable
+   * Returns the settings from the log with defaults filled in, or undefined if this version of ClusterOS cannot read them. Unreadable
    * settings must not be edited, because changing one would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
@@ -78,8 +78,9 @@ export interface Integration {
    */
   stop?(host: Host, view: ClusterView): Promise<void>;
   /**
-   * Stops all of the service's processes on this node, and deletes its keys and settings. Called after the node has been removed from
-   * the cluster, when no pass is running. Resolves with a description of anything left behind; empty if the clean-up was complete.
+   * Stops all of the service's processes on this node, and deletes its keys and settings. Called after the node has been removed from the
+   * cluster, when no pass is running. Resolves with a description of anything left behind, or with an empty string if the clean-up was
+   * complete.
    */
   withdraw(host: Host): Promise<string>;
   /**
@@ -89,7 +90,10 @@ export interface Integration {
   answer?(host: Host, question: string, asker: string): Promise<string>;
   /** Absent if the service has no operator commands. */
   readonly commands?: ServiceCommands;
-  /** Explains why a member should not be removed now and what to do about it; empty if removal is safe. Has no side effects. */
+  /**
+   * Explains why a member should not be removed now and what to do about it. Returns an empty string if removal is safe. Has no side
+   * effects.
+   */
   removalHarm?(view: ClusterView, node: string): string;
   /** The groups are reconciled in parallel, so a role that is waiting delays only its own group. */
   readonly roleGroups: readonly RoleGroup[];

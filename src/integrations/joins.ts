@@ -72,7 +72,7 @@ export function reportOf(
     ?.reports.find(each => each.service === service && each.role === role && each.token === token);
 }
 
-/** Whether the node has joined. This is also true for a node that an operator has drained. */
+/** Whether the node has joined. A draining or drained node still counts as joined. */
 export function hasJoined(report: ServiceReport | undefined): boolean {
   return report !== undefined && ['ready', 'draining', 'drained'].includes(report.state);
 }

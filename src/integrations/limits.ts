@@ -1,8 +1,8 @@
 // Shared limits for the integrations, with units and rationale. Integration-specific limits belong in that integration's folder.
 
-/** How long a node may keep an exclusive role after its log was last confirmed to be up to date. Long enough to survive a few lost heartbeats, and short enough that users hardly notice when the role moves. */
+/** How long a node may keep an exclusive role after its log was last confirmed to be up to date. The lease is long enough to survive a few lost heartbeats, and short enough that users hardly notice when the role moves. */
 export const roleLeaseMs = 2500;
-/** Role lease duration in a single-member cluster. No other node can take the role, so the lease is long enough not to expire when a heavy job stalls the agent. */
+/** Role lease duration in a single-member cluster. No other node can take the role, so a long lease is safe. It keeps the role from expiring when a heavy job stalls the agent. */
 export const roleLeaseAloneMs = 60_000;
 /** Minimum interval between role lease renewals. This is much shorter than the lease, so that a late renewal on a busy machine does not let the lease expire. */
 export const roleLeaseRenewMs = 700;
@@ -14,7 +14,7 @@ export const exclusiveRolePollMs = 50;
 export const commandTimeoutMs = 10_000;
 /** How long to wait for a daemon's PID file after starting the daemon in the background (measured for slurmctld: 4 to 20 ms). */
 export const daemonAppearTimeoutMs = 3000;
-/** How long to keep reading a program's output after it exits. A daemon started by the program may keep the pipe open indefinitely. */
+/** How long to keep reading output after a program exits. A daemon started by the program may keep the pipe open indefinitely. */
 export const outputDrainMs = 100;
 /** Minimum number of finished operations retained in the log after pruning. If the log contains fewer, no join operation can have been pruned yet. */
 export const joinHistoryMin = 100;
@@ -22,7 +22,7 @@ export const joinHistoryMin = 100;
 export const outputBytesMax = 1024 * 1024;
 /** Maximum number of steps per role in a single pass. A normal plan is far shorter. */
 export const stepsPerPassMax = 20;
-/** Maximum number of attempts per pass when a step fails with a temporary error. The next pass tries again. */
+/** Maximum number of attempts per pass when a step fails with a temporary error. If all attempts fail, the step is retried in the next pass. */
 export const attemptsMax = 5;
 /** Initial delay before retrying a failed step. The delay doubles after each failure. */
 export const attemptWaitMs = 100;
@@ -34,7 +34,7 @@ export const gpuQueryTimeoutMs = 5000;
 export const versionQueryTimeoutMs = 2000;
 /** Maximum number of capabilities that a machine reports: half of what a member record can hold (see `capabilitiesMax` in the membership module). */
 export const machineCapabilitiesMax = 32;
-/** Maximum length of one capability, in characters. This keeps all capabilities together within a quarter of a member record. */
+/** Maximum length of one capability, in characters. This limits the combined size of all capabilities to a quarter of a member record. */
 export const machineCapabilityLengthMax = 128;
 /** Interval between checks for changes in a state folder. The interval is short because changes that have not yet been copied are lost if the machine fails. */
 export const statePollMs = 100;
@@ -44,29 +44,29 @@ export const stateRestShare = 5;
 export const stateScanMs = 5000;
 /** Maximum number of times to recheck a file that is missing from a state folder. SLURM briefly removes a file before it renames the new version into place. */
 export const missingChecksMax = 8;
-/** Delay between checks for a missing file. Together, the checks last far longer than SLURM needs to replace a file, but end well before its next save. */
+/** Delay between checks for a missing file. In total, the checks take far longer than SLURM needs to replace a file, but finish well before SLURM saves its state again. */
 export const missingCheckMs = 4;
-/** Resolution of file timestamps: one 10 ms timer tick plus a margin. A file read within this time of being modified is reread on the next scan, because a second write in the same tick would not update its timestamp. */
+/** Resolution of file timestamps: one 10 ms timer tick plus a margin. If a file was modified less than this long before a scan, the next scan reads it again, because a second write in the same tick would not change the timestamp. */
 export const changeTimeGrainMs = 12;
 /** Number of files to read or write in parallel in a state folder. Node.js has only four I/O threads, so this leaves one free for the Raft log. */
 export const stateFilesAtOnce = 3;
 /** Maximum size of a state folder's file list, in bytes. This is ample for 200 000 files. */
 export const fileListBytesMax = 64 * 1024 * 1024;
-/** Maximum number of files in one state copy. This is ample for 50 000 jobs with two files each. It also keeps the manifest below 50 MB. */
+/** Maximum number of files in one copy of a state folder. This is ample for 50 000 jobs with two files each. It also keeps the manifest below 50 MB. */
 export const copyFilesMax = 200_000;
-/** Maximum size of one file in a state copy, in bytes. A file is held in memory while it is sent. The state file for 100 000 queued jobs is less than half this size. */
+/** Maximum size of one file in a copy of a state folder, in bytes. A file is held in memory while it is sent. The state file for 100 000 queued jobs is less than half this size. */
 export const copyFileBytesMax = 256 * 1024 * 1024;
-/** Maximum total size of the files in a state copy, in bytes. A standby node may need up to three times this much disk space. */
+/** Maximum total size of the files in a copy of a state folder, in bytes. A standby node may need up to three times this much disk space. */
 export const copyBytesMax = 1024 * 1024 * 1024;
-/** Maximum length of a path in a state copy, in bytes. SLURM's paths are far shorter. */
+/** Maximum length of a path in a copy of a state folder, in bytes. SLURM's paths are far shorter. */
 export const copyPathBytesMax = 255;
 /** Files up to this size are hashed on the agent's main thread, which takes at most a few milliseconds. Larger files are hashed on another thread. */
 export const pieceBytes = 1024 * 1024;
 /** Number of list entries to process per batch, so that a long list does not block the agent's event loop. */
 export const pieceEntries = 1000;
-/** Number of bytes that the copy store buffers in memory before writing, so that one sync covers many files. */
+/** Number of bytes of copied files to buffer in memory before writing them to disk, so that one sync covers many files. */
 export const storeBatchBytes = 4 * 1024 * 1024;
-/** Minimum free disk space for reopening the copy store after a failed write, in bytes. When it reopens, LevelDB flushes its log (about 4 MiB) to a new table and runs a compaction. */
+/** Minimum free disk space, in bytes, needed to reopen the database of copied files after a failed write. When it reopens, LevelDB flushes its log (about 4 MiB) to a new table and runs a compaction. */
 export const storeRoomBytesMin = 16 * 1024 * 1024;
 /** Maximum number of files to sync individually. Above this limit, the entire file system is synced instead, which is faster but also waits for other programs' writes. */
 export const syncEachMax = 256;

@@ -10,7 +10,7 @@ import type { MaintenanceStep, Step } from './step.ts';
 export interface Reconciler<Desired, Observed> {
   readonly service: string;
   readonly role: string;
-  /** The stages of joining in this role, in order. Each step belongs to one of them (`Step.part`). */
+  /** The stages that a node goes through to join the service in this role, in order. Each step belongs to one of them (`Step.part`). */
   readonly parts: readonly string[];
   /** Returns the desired state, or `Waiting` if it is not known yet. */
   desired(view: ClusterView, assignment: Assignment): Desired | Waiting;

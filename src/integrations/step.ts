@@ -20,7 +20,7 @@ export interface MaintenanceStep {
   readonly problem: string;
   /** If set, a failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
   readonly warns?: true;
-  /** Optionally resolves with changes to the report. */
+  /** Runs the step. May resolve with fields to update in the report. */
   readonly run:
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>>)
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<void>);

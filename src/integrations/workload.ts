@@ -28,7 +28,7 @@ const allocation = z.object({ name: z.string(), cores: count, memoryMib: count, 
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
 const jobCount = z.object({ partition: z.string(), state: z.string(), count });
 const workload = z.object({
-  /** Running jobs first. */
+  /** Running jobs are listed first. */
   jobs: z.array(job).default([]),
   /** Counts of all jobs, including those that `jobs` omits. */
   jobCounts: z.array(jobCount).default([]),

@@ -32,7 +32,7 @@ export function bucketOf(id: string): number {
 export class TableDigest {
   readonly #buckets: number[] = Array.from({ length: digestBuckets }, () => 0);
 
-  /** The digest of each bucket, in [0, 2^52). It does not depend on the order in which records were added. */
+  /** The digest of each bucket, in [0, 2^52). The digests do not depend on the order in which records were added. */
   get buckets(): readonly number[] {
     return this.#buckets;
   }

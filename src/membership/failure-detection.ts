@@ -17,7 +17,8 @@ export function heard(node: LocalNode, from: string, nowMs: number): void {
   node.heardAtMs.set(from, nowMs);
   node.heardAnyoneAtMs = nowMs;
   node.streams.used(from, nowMs);
-  // Vouch for a suspect that is still sending messages. It might never have received the accusations, so it could not refute them.
+  // Vouch for a suspect that is still sending messages. The suspect might never have received the accusations, in which case it cannot
+  // refute them.
   if ((node.table.suspectedForMs(from, nowMs) ?? 0) > vouchAfterMs) accuse(node, from, 'heard', nowMs);
   for (const action of node.prober.heard(from, nowMs)) perform(node, action, nowMs);
 }

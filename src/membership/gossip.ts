@@ -134,7 +134,7 @@ export class Gossip {
     for (const message of this.#lacking(due, sent)) this.#streams.send(neighbour, message);
   }
 
-  /** Returns all records in the buckets whose digests differ from those of a neighbour. */
+  /** Returns all records in each bucket for which this node and a neighbour have different digests. */
   differing(digests: readonly number[]): MembershipMessage[] {
     const own = this.#table.digest.buckets;
     const buckets = own.flatMap((digest, bucket) => (digest === digests[bucket] ? [] : [bucket]));

@@ -49,7 +49,7 @@ export const relaysMax = 64;
 export const tcpProbeTimeoutMs = 500;
 /** Retry interval for unacknowledged pings. If the pings arrive but the replies are lost, the retries let the peer know that this node is still alive. */
 export const pingAgainMs = 500;
-/** Time without any message from a member before it is reported as `silent`. A running member sends at least two messages in this period, even if it cannot receive traffic. */
+/** A member is reported as `silent` if no message has been received from it for this long. A running member sends at least two messages in this period, even if it cannot receive traffic. */
 export const silentAfterMs = 1500;
 /** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine might just be overloaded: when 48 agents start on two cores, for example, they take 3 s to respond. */
 export const stalledAfterMs = 5000;
@@ -103,11 +103,11 @@ export const stalledHoldMs = 8000;
 export const degradedHoldMs = 60_000;
 /** Members whose suspicion timeouts expire within this window are declared dead together. The window is about one probe interval long. */
 export const verdictBatchMs = 2000;
-/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The result is half of the minimum in the Lifeguard paper, because probes here run over reliable streams. */
+/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The resulting timeout is half the minimum used in the Lifeguard paper, because probes here run over reliable streams. */
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
-/** How long a node waits before vouching for a suspect that is still sending it messages. A refutation takes only a few round trips, so a suspect that has not refuted the accusation by then probably never received it. */
+/** How long a node waits before vouching for a suspect that is still sending it messages. A refutation takes only a few round trips. If none has arrived by then, the suspect probably never received the accusation. */
 export const vouchAfterMs = 1000;
 /** A node considers itself deaf (unable to receive traffic reliably) if more than half of its neighbours have been silent for this long. */
 export const deafAfterMs = 4000;
@@ -118,7 +118,7 @@ export const accusationsMax = 8;
 
 // --- local health ---
 
-/** Maximum tolerated timer delay. If a timer fires later than this, the node assumes that it was stalled and does not count the delay against other members. */
+/** Maximum tolerated timer delay. If a timer fires later than this, the node assumes that its own process was stalled and does not count the delay against other members. */
 export const lateToleranceMs = 150;
 /** Highest (worst) local health score. Timeouts grow with the score (Lifeguard, section IV-A). */
 export const awarenessMax = 8;
@@ -148,7 +148,7 @@ export const dialRetryMaxMs = 3000;
 export const dialGiveUpMs = 25_000;
 /** Delay before connecting to a new ring neighbour. This avoids needless connections when many members join at once and the neighbours keep changing. */
 export const edgeSettleMs = 500;
-/** When two members need a stream, the member with the higher ID waits this long for its peer to connect before dialling. */
+/** How long a member waits for a peer with a lower ID to open a stream before opening one itself. */
 export const higherIdDialDelayMs = 400;
 /** Maximum number of handshakes a node starts per second, after an initial burst (see `dialBurst`). */
 export const dialsPerSecond = 5;

@@ -1,5 +1,5 @@
-// Measures a link's quality: its round-trip time (RFC 6298, section 2), its smoothed loss rate, and whether it is lossy. `lossy` changes
-// slowly in both directions, so that links do not flap.
+// Measures a link's quality: its round-trip time (RFC 6298, section 2), its smoothed loss rate, and whether it is lossy. `lossy` is set and
+// cleared only after a delay, so that links do not flap.
 import {
   lossResetMissesMax,
   lossResetProbes,
@@ -24,7 +24,7 @@ export class LinkQuality {
   #lossy = false;
   /** Consecutive successful probes still needed to reset the loss rate. */
   #successesNeeded = 0;
-  /** Failed probes still tolerated before the pending reset is cancelled. */
+  /** Number of probes that can still fail without cancelling the pending reset of the loss rate. */
   #missesLeft = 0;
   #relapses = 0;
   #lastRelapseMs = Number.NEGATIVE_INFINITY;
@@ -55,7 +55,7 @@ export class LinkQuality {
     this.#measure(rttMs);
     this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
-    // Decay the peer's last reported loss rate, because the peer rarely sends probes while this end is probing.
+    // The peer rarely sends probes while this node is probing, so its last reported loss rate goes stale. Decay that rate too.
     this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 
@@ -96,7 +96,7 @@ export class LinkQuality {
     this.#loss -= this.#loss * lossWeight;
   }
 
-  /** Called after the path was probably interrupted. The loss rate is reset once enough consecutive probes succeed. */
+  /** Called after a suspected network outage. The loss rate is reset once enough consecutive probes succeed. */
   scheduleLossReset(): void {
     this.#successesNeeded = lossResetProbes;
     this.#missesLeft = lossResetMissesMax;

@@ -1,6 +1,5 @@
-// Detects when this node stalls (blocked event loop, SIGSTOP, suspend) and maintains its local health score. During a stall, messages from
-// other members remain unread, so the stall must not count against those members. A poor score lengthens all timeouts (Lifeguard, section
-// IV-A).
+// Detects when this node stalls (blocked event loop, SIGSTOP, suspend) and maintains its local health score. A stalled node cannot read
+// messages, so it must not blame other members for their apparent silence. A poor score lengthens all timeouts (Lifeguard, section IV-A).
 import { awarenessMax, lateToleranceMs } from './limits.ts';
 
 export class LocalHealth {
@@ -25,8 +24,8 @@ export class LocalHealth {
   }
 
   /**
-   * Converts `nowMs` to "attended time", a clock that excludes this node's stalls and never goes backwards. If the tick for `wakeMs` is
-   * late by more than `lateToleranceMs`, attended time stops until the tick arrives.
+   * Converts `nowMs` to "attended time", a clock that excludes this node's stalls and never goes backwards. If the tick due at `wakeMs` is
+   * more than `lateToleranceMs` late, attended time stops until the tick arrives.
    * @param wakeMs attended time at which the next tick is due
    */
   attend(nowMs: number, wakeMs: number): number {

@@ -1,4 +1,4 @@
-// Counts how many members report lossy links to each member.
+// For each member, counts how many other members report that their link to it is lossy.
 import { isEnded, type MemberRecord } from './member.ts';
 
 export class LossyReports {

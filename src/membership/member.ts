@@ -58,7 +58,7 @@ export interface MemberDescription {
   readonly clusterVersion: number;
   /** Sorted list of problems on the machine, such as `disk-full` and `disk-slow`. */
   readonly problems: readonly string[];
-  /** IDs that the member's cluster had before earlier recoveries. */
+  /** Previous IDs of the member's cluster, each of which was replaced during a recovery. */
   readonly formerClusters: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export interface Claim extends MemberDescription {
   readonly state: 'alive' | 'left';
 }
 
-/** A claim with its signature. The text is kept exactly as it was signed, so that a node can forward fields it does not recognise. */
+/** A claim with its signature. The signed text is kept unchanged, so that a node can forward fields that it does not recognise. */
 export interface SignedClaim {
   /** JSON of a Claim. */
   readonly body: string;
@@ -88,7 +88,7 @@ export interface SignedClaim {
 /**
  * The evidence that an observer can report about a member, weakest first.
  * - `heard`: the observer still receives messages from the member, and vouches for it.
- * - `stalled`: the member is silent, but its machine accepts connections, or the link was already lossy.
+ * - `stalled`: the member is silent, but either its machine accepts connections or the link was already lossy.
  * - `silent`: neither the member nor its machine responds.
  * - `gone`: the machine refuses connections, so the process has exited.
  */
@@ -120,7 +120,7 @@ export function accusationText({ id, epoch, incarnation }: Claim | MemberRecord,
 
 /**
  * Compares two claims from the same member, for `sort`. Orders them by epoch, then incarnation, then state (`alive` before `left`), and
- * finally by the signed text. A well-behaved member never signs claims that differ only in their text.
+ * finally by the signed text. A well-behaved member never signs two claims that need this last tie-breaker.
  */
 export function compareClaims(a: OrderedClaim, b: OrderedClaim): number {
   if (a.epoch !== b.epoch) return a.epoch - b.epoch;
@@ -149,7 +149,7 @@ export function accusersOf(accusations: readonly Accusation[]): string[] {
   return accusations.filter(({ evidence }) => evidence !== 'heard').map(({ observer }) => observer);
 }
 
-/** A member is a suspect while more observers accuse it than vouch for it. If it was already declared dead, it stays dead. */
+/** While more observers accuse a member than vouch for it, the member is a suspect, or stays dead if it was already declared dead. */
 export function accusedState(state: MemberState, accusations: readonly Accusation[]): MemberState {
   const accusers = accusersOf(accusations).length;
   if (state === 'left') return state;

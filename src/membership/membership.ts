@@ -34,7 +34,7 @@ export interface Contact {
   /** Fraction of late or lost replies, 0 to 1. */
   readonly loss: number;
   readonly lossy: boolean;
-  /** Milliseconds since the last sign of life, received directly or through an indirect probe; undefined if there has been none. */
+  /** Milliseconds since the last sign of life (a message or a successful indirect probe). Undefined if there has been none. */
   readonly heardAgoMs: number | undefined;
   /** Milliseconds since the last message from the member itself; infinity if none has arrived since monitoring began. */
   readonly directAgoMs: number;

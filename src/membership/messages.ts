@@ -29,8 +29,8 @@ export type MembershipMessage =
       readonly reached: boolean;
     }
   /**
-   * Gossip, or an anti-entropy response. `buckets` lists the buckets for which all records have now been sent; the receiver replies with
-   * the records that the sender lacks. In gossip messages, `buckets` is empty.
+   * Gossip, or an anti-entropy response. `buckets` lists the buckets whose records have all been sent. The receiver replies with any
+   * records in those buckets that the sender lacks. In gossip messages, `buckets` is empty.
    */
   | {
       readonly kind: 'records';
@@ -39,7 +39,7 @@ export type MembershipMessage =
     }
   /** Starts anti-entropy. Carries the per-bucket digests of the sender's table. */
   | { readonly kind: 'buckets'; readonly digests: readonly number[] }
-  /** Warns the receiver that another process is using its identity, with an earlier boot epoch. */
+  /** Warns the receiver that a process with an earlier boot epoch is using the receiver's identity. */
   | { readonly kind: 'duplicate-identity'; readonly epoch: number; readonly address: string };
 
 export type MembershipInput =
@@ -49,7 +49,7 @@ export type MembershipInput =
   | { readonly kind: 'up'; readonly id: string; readonly address: string; readonly epoch: number }
   /** The stream to `id` has ended. The reason is `reset` if the stream failed, or `closed` if either side closed it deliberately. */
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
-  /** A second process is using the identity `id`, with an earlier boot epoch than the process that is already connected. */
+  /** A second process is using the identity `id`. Its boot epoch is earlier than that of the process that is already connected. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
   /** A dial failed. `refused` means that the machine is up but nothing is listening on the port. */
   | { readonly kind: 'unreachable'; readonly address: string; readonly refused: boolean }

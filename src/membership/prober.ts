@@ -39,7 +39,7 @@ interface Probe {
   probeTcp: TcpProbeOutcome | undefined;
   /** Time at which an unanswered ping is sent again (see `pingAgainMs`). */
   againAtMs: number;
-  /** When monitoring started. Treated as a sign of life, so that a new neighbour gets the full timeout. */
+  /** When monitoring started. Silence is measured from this time at the earliest, so that a new neighbour gets the full timeout. */
   readonly watchedSinceMs: number;
   /** Time of the last message from the member. */
   heardAtMs: number;
@@ -79,7 +79,7 @@ export type ProbeAction =
       readonly kind: 'silent';
       readonly subject: string;
       readonly evidence: Evidence;
-      /** Number of helpers that have not replied, not even with a NACK. Missing replies suggest that this node is at fault (Lifeguard). */
+      /** Number of helpers that sent no reply, not even a NACK. Missing replies suggest that this node is at fault (Lifeguard). */
       readonly silentHelpers: number;
     };
 
@@ -104,7 +104,7 @@ export class Prober {
     return this.#probes.get(id)?.quality;
   }
 
-  /** Time of the last message from a monitored member; negative infinity if there was none. */
+  /** Time of the last message from a monitored member, or negative infinity if none has arrived. */
   heardAtMs(id: string): number {
     return this.#probes.get(id)?.heardAtMs ?? Number.NEGATIVE_INFINITY;
   }
@@ -148,7 +148,7 @@ export class Prober {
   heard(from: string, nowMs: number): ProbeAction[] {
     const probe = this.#probes.get(from);
     if (probe) {
-      // A good link that was silent for this long was probably interrupted, so its recent losses can be forgotten. This does not apply to a
+      // A good link that was silent for this long was probably interrupted, so its recent losses can be ignored. This does not apply to a
       // lossy link, which can be silent for just as long because of TCP retransmissions.
       const wasGood = probe.lossWhenHeard < doubtfulLoss;
       if (wasGood && nowMs - probe.heardAtMs > brokenAfterMs) probe.quality.scheduleLossReset();
@@ -333,8 +333,8 @@ export class Prober {
   }
 
   /**
-   * Returns the interval between two probes of a member. The interval grows with the number of links to keep the total probe rate constant.
-   * A link with recent losses or stalls is always probed at the minimum interval.
+   * Returns the interval between two probes of a member. To keep the total probe rate constant, the interval grows with the number of
+   * links. A link with recent losses or stalls is always probed at the minimum interval.
    */
   #intervalMs(probe: Probe): number {
     const doubtful = probe.stalls > 0 || probe.quality.loss > doubtfulLoss;

@@ -25,7 +25,7 @@ interface Stream {
 }
 
 export class Streams {
-  /** True after the streams or the table have changed, until `plan` is called. */
+  /** True if the streams or the table have changed since the last call to `plan`. */
   isPlanDue = true;
   readonly #table: Table;
   readonly #effects: MembershipEffect[];
@@ -144,7 +144,7 @@ export class Streams {
       for (const id of others) {
         const record = table.get(id);
         if (!record || this.#open.has(id) || wanted.has(record.address)) continue;
-        // Also dial dead or departed members. If one is back, it could reconnect this node to another part of the cluster.
+        // Also dial dead or departed members. If such a member is reachable again, it may reconnect this node to another partition.
         if (this.#sought.has(id) || !table.present.has(id)) wanted.set(record.address, nowMs);
       }
       for (const address of this.#candidates) {

@@ -30,7 +30,7 @@ const savedShape = z.object({
   dead: z.boolean().default(false),
 });
 
-/** Parses a saved record; undefined if it is malformed. The caller checks its signature. */
+/** Parses a saved record. Returns undefined if the record is malformed. The caller must check the signature. */
 function savedRecordFrom(text: string): SavedRecord | undefined {
   try {
     return savedShape.parse(JSON.parse(text)) as SavedRecord;

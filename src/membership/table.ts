@@ -45,7 +45,7 @@ export interface MergeResult {
   readonly subject: string;
   /** True if the sender's record is now identical to this node's record. */
   readonly same: boolean;
-  /** Set if the record describes this node and contains accusations, or a newer or conflicting claim. */
+  /** Set if the record describes this node and contains either accusations or a claim that is newer or conflicting. */
   readonly ofSelf?: { readonly claim: Claim | MemberRecord; readonly accusers: readonly string[] };
   /** Set if two processes have the same identity and epoch but different `boot` strings. */
   readonly duplicate?: Claim;
@@ -183,9 +183,9 @@ export class Table {
   }
 
   /**
-   * When to call `expireSuspects` next; infinity if there are no suspects. Deaths are batched so that a failed network switch causes a
-   * single event, not one per member (Rapid, section 4.2). The first death is delayed by up to `verdictBatchMs` if other suspects are about
-   * to time out or have only just become silent.
+   * Returns when to call `expireSuspects` next, or infinity if there are no suspects. Deaths are batched so that a failed network switch
+   * causes a single event, not one per member (Rapid, section 4.2). The first death is delayed by up to `verdictBatchMs` if other suspects
+   * are about to time out or have only just become silent.
    */
   nextDeathMs(): number {
     if (this.#suspectedAtMs.size === 0) return Number.POSITIVE_INFINITY;
@@ -253,7 +253,7 @@ export class Table {
     return reaped;
   }
 
-  /** Returns how long this node has suspected a member; undefined if the member is not a suspect. */
+  /** Returns how long this node has suspected a member, or undefined if the member is not a suspect. */
   suspectedForMs(id: string, nowMs: number): number | undefined {
     const sinceMs = this.#suspectedAtMs.get(id);
     return sinceMs === undefined ? undefined : nowMs - sinceMs;
@@ -351,8 +351,8 @@ export class Table {
   }
 
   /**
-   * Derives the state `alive`, `suspect` or `degraded` from the reports of other members. `dead` and `left` do not change. A degraded
-   * member is never shown as a suspect, because silence is normal on its links.
+   * Derives the state `alive`, `suspect` or `degraded` from the reports of other members. A `dead` or `left` record is returned unchanged.
+   * A degraded member is never shown as a suspect, because silence is normal on its links.
    */
   #settled(record: MemberRecord): MemberRecord {
     if (isEnded(record.state)) return record;

@@ -16,7 +16,7 @@ export class TokenBucket {
     this.#atMs = nowMs;
   }
 
-  /** Returns the number of whole tokens that are available now. The refill rate since the last call is divided by `slowdown`. */
+  /** Returns the number of whole tokens that are available now. Tokens earned since the last call are divided by `slowdown`. */
   available(nowMs: number, slowdown = 1): number {
     const fresh = ((nowMs - this.#atMs) / 1000) * (this.#perSecond / slowdown);
     this.#tokens = Math.min(this.#burst, this.#tokens + fresh);

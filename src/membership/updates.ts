@@ -20,7 +20,7 @@ export function hearRecords(
     announce(node, changes, nowMs, same ? from : undefined);
     if (same) node.gossip.knows(from, subject);
     for (const { after } of changes) {
-      // Other members suspect this member, so probe it immediately.
+      // Other nodes suspect the member, so probe it immediately.
       if (after.state === 'suspect' && after.accusations.every(({ observer }) => observer !== node.id))
         node.prober.hurry(after.id, nowMs);
     }
@@ -52,7 +52,7 @@ function hearOfSelf(
 
 /**
  * Reports that the process at `address` shares its identity with another process. Each duplicate is reported only once. If this node has a
- * stream to either process, it also warns that process.
+ * stream to one of the two processes, it also sends a warning on that stream.
  */
 export function reportDuplicate(
   node: LocalNode,

@@ -8,14 +8,14 @@ import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
 type View = ReturnType<typeof html>;
 type Job = Overview['jobs'][number];
 
-/** How long the page waits for data before warning that it is out of date. The agent sends data every two seconds. */
+/** How long the page waits for data before showing an out-of-date warning. The agent sends data every two seconds. */
 const staleMs = 8000;
 
 const find = (id: string) => document.getElementById(id) as HTMLElement;
 const dialog = find('dialog') as HTMLDialogElement;
 
 let overview: Overview | undefined;
-/** The current user. `account` is their account on the cluster machines; empty if it is unknown. */
+/** The current user. `account` is their account on the cluster machines, or an empty string if the account is unknown. */
 let me = { name: '', role: 'viewer', account: '' };
 let isMineOnly = false;
 let heardAtMs = Date.now();

@@ -100,7 +100,7 @@ test('a second agent with the same data folder or socket does not start', async 
 test('if SLURM is enabled but not installed, the error contains the fix', async t => {
   const { flags } = await bench(t);
   const node = new URL('../../node_modules/.bin', import.meta.url).pathname;
-  const expected = /integrations.slurm.enabled is true, but .* are not installed: run "apt-get install/;
+  const expected = /integrations.slurm.enabled is true, but .* are not installed\. Run "apt-get install/;
   const env = { PATH: `${node}:/bin` };
   await refused(2, expected, [...flags, '--set=integrations.slurm.enabled=true'], { env });
 });

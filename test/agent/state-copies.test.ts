@@ -207,7 +207,10 @@ test('if no member is reachable, the search for copies ends in time and finds no
   const [alone, gone] = agents;
   await gone.stop();
   assert.deepEqual(await alone.copies.newestFrom([gone], 1000), { copy: undefined, missed: [] });
-  await assert.rejects(alone.copies.materialise(alone.folder, undefined), /has no state copy/);
+  await assert.rejects(
+    alone.copies.materialise(alone.folder, undefined),
+    /has no copy of the service's state/,
+  );
 });
 
 test('a damaged copy is fetched again', async t => {

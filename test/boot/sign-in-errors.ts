@@ -62,7 +62,7 @@ export const permanent: readonly Case[] = [
     4,
     /authkey expired \(hidden\)\nhint: create a new key/,
   ],
-  ['a machine without its tag', untagged, 4, /without tag:cluster\nhint: run "tailscale-auth --renew"/],
+  ['a machine without its tag', untagged, 4, /without tag:cluster\nhint: .* run "tailscale-auth --renew"/],
   [
     'a machine that has no tag after signing in',
     bench => {

@@ -208,7 +208,7 @@ test('a second change at the same time is refused, and "wifi-setup apply" ends a
   bench.onCheck = () => {
     if (bench.network === 'other') void bench.host.removeFile(trial);
   };
-  await assert.rejects(bench.set('other'), /another "wifi-setup apply" ended the trial/);
+  await assert.rejects(bench.set('other'), /the change was cancelled by "wifi-setup apply"/);
   assert.equal(bench.network, 'home');
 });
 

@@ -57,7 +57,11 @@ function brokenKubernetes() {
   const detail = 'listing its nodes failed: connect ECONNREFUSED 127.0.0.1:6443';
   Object.assign(coordinator?.report ?? {}, { state: 'failing', reason: 'api-unreachable', detail });
   Object.assign(server ?? {}, { memberState: 'dead' });
-  Object.assign(ceres?.report ?? {}, { role: 'agent', state: 'draining', detail: 'still running: web-1' });
+  Object.assign(ceres?.report ?? {}, {
+    role: 'agent',
+    state: 'draining',
+    detail: 'pods are still on the node: default/web-1',
+  });
   return replies;
 }
 
@@ -146,7 +150,7 @@ const removal = {
 };
 const died = { ...withMembers(member('borea', { state: 'dead' })), ...removal };
 const drain = { drainMember: {} };
-const draining = report('slurm', 'worker', 'draining', 'still running: job 17 (games)');
+const draining = report('slurm', 'worker', 'draining', 'job 17 (games) is still running');
 const drained = withMembers(
   member('atlas', {
     services: [
@@ -266,7 +270,13 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['service settings slurm', { showSettings: settings }],
     [
       'service settings slurm -o json',
-      { showSettings: { ...settings, followed: false, detail: 'atlas: no confirmation yet' } },
+      {
+        showSettings: {
+          ...settings,
+          followed: false,
+          detail: 'atlas has not yet reported that it is using the latest settings',
+        },
+      },
     ],
     ['service configure slurm --file /dev/null --dry-run', { showSettings: settings, configure: changed }],
     ['service configure slurm --file /dev/null', { showSettings: settings, configure: changed }],

@@ -31,7 +31,7 @@ const cases: readonly (readonly [
       cluster.members.members[1] = runs('borea', report('slurm', 'worker', 'starting'));
     },
     'SETTLING',
-    'operations    running    slurm worker setup on borea is at step start-slurmd 2/2',
+    'operations    running    slurm worker setup on borea is at step 2 of 2 (start-slurmd)',
     'slurm         starting   borea: starting',
   ],
   [
@@ -84,7 +84,7 @@ const cases: readonly (readonly [
       status.operationsFailed = 1;
     },
     'DEGRADED',
-    'operations    failed     slurm worker setup on borea failed in step 0/0: munge-missing',
+    'operations    failed     slurm worker setup on borea failed at step 0 of 0: munge-missing',
   ],
   [
     'a leader without a majority needs attention',
@@ -118,7 +118,7 @@ const cases: readonly (readonly [
       cluster.status.votersAnswering = 1;
     },
     'DEGRADED',
-    'members       dead       atlas: high message loss; borea: no contact for 2h; ceres: no contact for 9s',
+    'members       dead       atlas has high message loss; borea has not responded for 2h; ceres has not responded for 9s',
     'voters        lost       1 of 3 reachable, 2 needed',
   ],
   [

@@ -30,7 +30,7 @@ test('--merge creates a missing file with mode 0600', async t => {
   assert.deepEqual([code, stdout], [0, '']);
   assert.equal(
     stderr,
-    `Added context lab to ${file}: administrator access for 30d through atlas.\nhint: run "kubectl --context lab get nodes"\n`,
+    `Added context lab to ${file}. The context connects to atlas and grants administrator access for 30d.\nhint: run "kubectl --context lab get nodes"\n`,
   );
   assert.deepEqual(parse(await readFile(file, 'utf8')), parse(kubeconfig()));
   assert.deepEqual([await modeOf(file), await modeOf(join(HOME, '.kube'))], [0o600, 0o700]);

@@ -27,7 +27,7 @@ for (const [condition, change, detail] of [
   [
     'healthy',
     { members: ailing().members },
-    'members: ceres: no contact for 9s; slurm: borea: slurmd exited.*',
+    'members: ceres has not responded for 9s; slurm: borea: slurmd exited.*',
   ],
   ['operations', { status: { operationsRunning: 2 } }, '2 running, 0 about to start'],
   ['operations', { status: { decisionsDue: 1 } }, '0 running, 1 about to start'],
@@ -79,13 +79,13 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
   assert.equal(late.code, 7);
   assert.match(
     late.stderr,
-    /\nstart-slurmd 2\/2 \.\.\.\nerror: the recovery is still running after 200ms\nhint: run "clusterctl operations -w" to see its progress\n$/,
+    /\nstep 2 of 2 \(start-slurmd\) \.\.\.\nerror: the recovery is still running after 200ms\nhint: run "clusterctl operations -w" to see its progress\n$/,
   );
   const answers = [operations, [operation(40, 'atlas', 'done')]];
   const finishing = { ...replies, operations: () => ({ operations: answers.shift() }) };
   const done = await clusterctlWith(finishing, 'k3s recover', { ask: async () => ' atlas ' });
   assert.deepEqual([done.code, done.requests.length], [0, 1]);
-  assert.match(done.stderr, /\nstart-slurmd 2\/2 \.\.\.\nhint: /);
+  assert.match(done.stderr, /\nstep 2 of 2 \(start-slurmd\) \.\.\.\nhint: /);
 });
 
 test('a change of settings prints its progress, and stops when it is finished', async t => {

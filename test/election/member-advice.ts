@@ -14,7 +14,7 @@ export function member(id: string, clusterId: string, rest: Partial<MemberAdvice
     clusterSize: clusterId === '' ? 0 : 1,
     isServing: false,
     problem: '',
-    handicap: '',
+    weakLink: '',
     clusterVersion: 2,
     formerClusters: [],
     site: '',

@@ -13,7 +13,7 @@ function node(id: string, change: Partial<VoterCandidate> = {}): VoterCandidate 
     id,
     alive: true,
     problem: '',
-    handicap: '',
+    weakLink: '',
     forMs: longMs,
     caughtUp: true,
     site: '',
@@ -66,7 +66,7 @@ test('a healthy node replaces a degraded voter, and a degraded standby is the la
 });
 
 test('wireless, relayed or unstable nodes are the last choice, and are eventually replaced by better ones', () => {
-  const wireless = { handicap: 'wireless' };
+  const wireless = { weakLink: 'wireless' };
   const growing = [node('a'), node('b', wireless), node('c'), node('d')];
   assert.equal(chosen(voting('a'), growing), 'a cd', 'the wireless node does not vote');
   assert.equal(chosen(voting('a'), growing.slice(0, 3)), 'a bc', 'it votes when there is no other node');
@@ -77,7 +77,7 @@ test('wireless, relayed or unstable nodes are the last choice, and are eventuall
   const young = growing.map(each => ({ ...each, forMs: spreadVotersAfterMs - 1 }));
   assert.equal(chosen(present, young), 'abc d', 'it is not urgent');
   const apart = [...'abc'].map(id => node(id, { site: 'n' }));
-  apart.push(node('d', { site: 's', handicap: 'relayed' }));
+  apart.push(node('d', { site: 's', weakLink: 'relayed' }));
   assert.equal(chosen(present, apart), 'abc d', 'another site does not outweigh a bad connection');
   assert.match(
     explainVoter('b', present, young, 3, true),
@@ -141,7 +141,7 @@ test('property: there are always 1, 3 or 5 voters and at most two standbys, and 
       id: fc.constant(id),
       alive: fc.boolean(),
       problem: fc.constantFrom('', 'degraded', 'disk-full'),
-      handicap: fc.constantFrom('', 'wireless'),
+      weakLink: fc.constantFrom('', 'wireless'),
       caughtUp: fc.boolean(),
       forMs: fc.constantFrom(0, replaceVoterAfterMs, longMs),
       site: fc.constantFrom('', 'n', 's', 'w'),

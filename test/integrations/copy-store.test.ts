@@ -193,7 +193,10 @@ test('a damaged copy is reported and not used, and the next commit replaces it',
     if (store.manifest) await assertHolds(store, first);
     else {
       assert.match(store.damage ?? '', /cannot be used/);
-      await assert.rejects(store.materialise(join(folder, 'target'), undefined), /has no state copy/);
+      await assert.rejects(
+        store.materialise(join(folder, 'target'), undefined),
+        /has no copy of the service's state/,
+      );
       assert.ok(!existsSync(join(folder, 'target')));
     }
     await commit(store, second);

@@ -99,7 +99,7 @@ test('a drained worker first reports its running jobs and then that it is draine
   bench.drains.set(b.id, { reason: 'new fans', requeueAtMs: 5000 });
   await bench.settle(a);
   assert.deepEqual(states(b), ['standby ready', 'worker draining']);
-  assert.match(reportOf(b, 'worker').detail, /still running: job 17 \(games\)/);
+  assert.match(reportOf(b, 'worker').detail, /job 17 \(games\) is still running/);
   assert.match(slurmNode(a, 'borea'), /Reason=ClusterOS: new fans/);
   bench.wallMs = 5000;
   await bench.settle(a);

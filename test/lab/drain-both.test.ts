@@ -65,8 +65,8 @@ test('draining a member waits for its jobs and pods, and lists those that are st
   const drain = ['member', 'drain', worker.name, '--reason', 'new fans'];
   const late = await ctl(cluster.first, [...drain, '--deadline', '20s'], 60_000);
   assert.equal(late.exitCode, 7, late.stderr);
-  assert.match(late.stderr, new RegExp(`slurm still running: job ${job} \\(games\\)`));
-  assert.match(late.stderr, /k3s pods still on this node: .*default\/lone/);
+  assert.match(late.stderr, new RegExp(`SLURM jobs? ${job} \\(games\\).* still running`));
+  assert.match(late.stderr, /k3s pods are still on the node: .*default\/lone/);
   assert.deepEqual(await fares(), ['k3s:draining', 'slurm:draining']);
   const { stdout } = await cluster.first.run(['scontrol', '-o', 'show', 'node', worker.name]);
   assert.match(stdout, /State=\S*DRAIN.* Reason=ClusterOS: new fans /);

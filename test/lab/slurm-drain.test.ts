@@ -53,7 +53,7 @@ test('draining a member waits for its jobs and lists them, --requeue moves them,
   await untilDraining(other, worker.name, job);
   const late = await other.run([...drain, '--deadline', '3s'], { timeoutMs: 60_000 });
   assert.equal(late.exitCode, 7, late.stderr);
-  assert.match(late.stderr, new RegExp(`slurm still running: job ${job} \\(games\\)`));
+  assert.match(late.stderr, new RegExp(`SLURM jobs? ${job} \\(games\\).* still running`));
   assert.match(await slurmSays(other, worker.name), /State=\S*DRAIN.* Reason=ClusterOS: new fans /);
   const tied = await submit(other, 'true', '-w', worker.name);
   const status = await other.run([clusterctlProgram, 'status']);

@@ -33,7 +33,7 @@ export function endJob(hosts: readonly Host[], job: string): void {
 /** Waits until the agent on `on` knows that this job keeps a member from being drained. */
 export async function untilDraining(on: Host, member: string, job: string): Promise<void> {
   const work = () => clusterctlText(on, ['member', 'drain', member, '--dry-run']);
-  await waitFor(async () => (await work()).includes(`still running: job ${job} `), {
+  await waitFor(async () => new RegExp(`SLURM jobs? ${job} .* still running`).test(await work()), {
     what: `${member} to report that it is draining`,
     explain: work,
   });

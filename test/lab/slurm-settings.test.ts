@@ -136,7 +136,7 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   const settings = { partitions: [main, fast], extra: ['PriorityType=priority/none'] };
   const { exitCode, stderr } = await configure(settings, '--yes');
   assert.equal(exitCode, 6, stderr);
-  assert.match(stderr, /The settings are saved but not in use yet\. Status of .*slurmctld rejected/);
+  assert.match(stderr, /The settings have been saved, but are not in use yet\.\n.*slurmctld rejected/);
   assert.equal((await must(holder, ['srun', '-p', 'fast', '--mem=10', 'hostname'])).trim().length, 6);
   const back = await configure({ partitions: [main, fast] }, '--yes');
   assert.equal(back.exitCode, 0, back.stderr);
@@ -148,7 +148,7 @@ test('a partition with a running job is only removed with --force', async () => 
   const refused = await configure({ partitions: [main] }, '--yes');
   assert.match(
     refused.stderr,
-    /these settings would terminate running work: 1 job in partition fast, which is being removed.*--force/,
+    /these settings would terminate 1 job in partition fast, which is being removed.*--force/,
   );
   const dry = await configure({ partitions: [main] }, '--dry-run');
   assert.equal(

@@ -226,14 +226,14 @@ inCluster('S25: a leader with a full disk transfers leadership in time', 3, 25, 
 
 inCluster('S74: the only voter of two machines can be demoted', 2, 10, async world => {
   const former = world.leader();
-  const [heir] = world.machines.filter(each => each !== former);
-  assert.ok(former && heir);
+  const [successor] = world.machines.filter(each => each !== former);
+  assert.ok(former && successor);
   await decideThrough(world, { kind: 'override-voter', node: former.id, override: 'never' });
-  const isReplaced = () => heir.leads && heir.voters.length === 1 && haveVoters(world.machines, 1);
-  await world.runUntil(isReplaced, 10_000, `${heir.name} leads`);
+  const isReplaced = () => successor.leads && successor.voters.length === 1 && haveVoters(world.machines, 1);
+  await world.runUntil(isReplaced, 10_000, `${successor.name} leads`);
   await decideThrough(world, { kind: 'remove', node: former.id, atMs: 1 });
   await world.run(5000);
-  assert.ok(heir.leads);
+  assert.ok(successor.leads);
 });
 
 const recoveredId = 'e'.repeat(32);

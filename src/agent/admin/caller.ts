@@ -25,7 +25,10 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }
 
-/** An unidentified user on a member's machine. The caller gets only the viewer role, because all users on the machine share its address. */
+/**
+ * An unidentified user on a member's machine. The caller gets only the viewer role, because all users on that machine connect from the same
+ * address.
+ */
 export const anonymousUserOn = (member: string): Caller => ({
   name: `a user on ${member}`,
   grantee: '',

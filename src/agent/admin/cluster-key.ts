@@ -36,7 +36,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
   if (!isQuorum(agent.configuration, new Set(ids)))
     throw unavailable(
       'not-stored',
-      `${namesOf(present.filter(each => !holders.includes(each))).join(', ')} could not store the new key. The cluster key was not replaced because a majority of the voters must store the new key first. Run "clusterctl members" to check the voters, then try again`,
+      `cannot replace the cluster key: too few voters stored the new key (failed on ${namesOf(present.filter(each => !holders.includes(each))).join(', ')}). Run "clusterctl members" to check the voters, then try again`,
     );
   const former = Buffer.concat([keys.current, ...keys.former()].slice(0, formerKeysMax));
   await decide(admin, {
@@ -96,7 +96,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
     if (agent.isRemoved(node))
       throw new KeyRefusal('an operator has removed this node from the cluster', true);
     if (agent.isAdmitted(node)) {
-      // Until this agent's own key is confirmed, its state could be out of date and miss the caller's removal.
+      // Until this agent's own key is confirmed, its cluster state may be too old to show that the caller was removed.
       if (!keys.isConfirmed) throw new Error('this agent is still checking its own cluster key');
       return;
     }

@@ -36,7 +36,7 @@ export function watch<Request, Reply>(
   });
 }
 
-/** Sends the cluster history, or the events that this agent has recorded. */
+/** Sends the cluster history or, with `local`, this agent's recent events. */
 export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
   const { request } = call;
   let last: ClusterEvent | HistoryEntry | undefined;
@@ -46,7 +46,7 @@ export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
       ? agent.events.recent()
       : (agent.state.history ?? []);
     if (call.writableNeedDrain || stored.at(-1) === last) return;
-    // If a snapshot from another node has replaced the state, `last` is no longer in the list, so fall back to comparing timestamps.
+    // If a snapshot from another node has replaced the state, `last` is no longer in the list. In that case, compare timestamps.
     const at = last ? stored.lastIndexOf(last) : -1;
     for (const event of stored.slice(at + 1))
       if (at >= 0 || event.atMs >= fromMs) call.write(wireEvent(event));

@@ -33,7 +33,7 @@ export class KeyFollower {
     if (keys.isOnTrial) {
       // This node asks all its peers at once, so several of them may send the key.
       if (keys.id === keyIdOf(key)) return;
-      // This peer's key differs from the trial key, so revert to the stored key for the next attempt.
+      // Two peers sent different keys, so revert to the stored key before the next attempt.
       this.#revert();
       throw new Error('two peers offered different cluster keys');
     }

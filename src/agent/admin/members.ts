@@ -39,7 +39,7 @@ export const showMember: Handler<'ShowMember'> = async (admin, request) => {
   };
 };
 
-/** Returns the link to `member`. Its state is `unknown` if the node that was asked for `links` did not respond. */
+/** Returns the link to `member` from a node's reply. If the node did not respond, the link's state is `unknown`. */
 const linkIn = (links: readonly Link__Output[] | undefined, member: string): Link =>
   links?.find(each => each.member === member) ?? { member, state: 'unknown' };
 
@@ -78,7 +78,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   if (isReachable(state) && !force)
     throw rejected(
       'still-alive',
-      `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
+      `cannot remove ${name} while it is online: use --force to remove it anyway. To let its jobs finish, drain it first`,
     );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
@@ -110,7 +110,10 @@ async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> 
   );
 }
 
-/** Prevents services from starting new work on a member. With `requeue`, running work restarts on other members after a delay. */
+/**
+ * Prevents services from starting new work on a member. With `requeue`, any work that is still running after a delay restarts on other
+ * members.
+ */
 export const drainMember: Handler<'DrainMember'> = async (
   admin,
   { member, reason, requeue, requeueAfterMs },

@@ -30,7 +30,7 @@ export const configure: Handler<'Configure'> = async (
     if (harms.length > 0 && !force)
       throw rejected(
         'jobs-would-end',
-        `these settings would terminate running work: ${harms.join('; ')}. To apply them anyway, use --force`,
+        `these settings would terminate ${harms.join('; ')}. To apply them anyway, use --force`,
       );
     const summary = changes.join('; ').slice(0, historyMessageMax);
     await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });
@@ -41,8 +41,8 @@ export const configure: Handler<'Configure'> = async (
 };
 
 /**
- * Returns whether a service has applied its current settings, and if not, why. Some services need the settings on every reachable member,
- * while others need them only on the node that holds the exclusive role.
+ * Returns whether a service has applied its current settings and, if it has not, the reason. Some services need the settings on every
+ * reachable member, while others need them only on the node that holds the exclusive role.
  */
 function progressOf(agent: Agent, service: string) {
   const { version = 0 } = agent.state.settings[service] ?? {};
@@ -53,13 +53,16 @@ function progressOf(agent: Agent, service: string) {
       ? version > 0 && isReachable(state) && agent.isAdmitted(id)
       : id === exclusive?.node;
     if (!mustFollow) return [];
-    // A member can have several roles, but only one role's report confirms the settings.
+    // A member sends a report for each of its roles, but only one of these reports confirms the settings.
     const reports = services.filter(
       each => each.service === service && (onEveryMember || each.token === exclusive?.token),
     );
     if (reports.some(each => each.settingsVersion === version)) return [];
-    const detail = reports.find(each => each.detail !== '')?.detail ?? 'no confirmation yet';
-    return [`${agent.nameOf(id)}: ${detail}`];
+    const detail = reports.find(each => each.detail !== '')?.detail;
+    const name = agent.nameOf(id);
+    return [
+      detail ? `${name}: ${detail}` : `${name} has not yet reported that it is using the latest settings`,
+    ];
   });
   return {
     version,

@@ -230,7 +230,7 @@ export const forgetService: Handler<'ForgetService'> = async (admin, { service }
   return {};
 };
 
-/** Saves a service's records in the cluster state. Resolves with false if the records were not committed. Safe to retry. */
+/** Saves a service's records in the cluster state. Resolves with false if they were not committed. The call is safe to retry. */
 export async function saveRecords(
   admin: AdminContext,
   service: string,

@@ -1,5 +1,5 @@
-// Collects the cluster's workload and each member's load. The holders of the exclusive SLURM and Kubernetes roles report jobs and pods, and
-// each member reports its own load.
+// Collects the cluster's workload and each member's load. The members that hold the exclusive SLURM and Kubernetes roles report the jobs
+// and pods. Each member reports its own load.
 
 import { freemem, loadavg } from 'node:os';
 import { type ServiceError, status } from '@grpc/grpc-js';

@@ -11,7 +11,7 @@ import { writeDurably } from '../storage/durable-file.ts';
 
 const markerName = 'found-at-next-start';
 
-/** Returns the path of the marker file that `init --found` writes; undefined if the file does not exist. */
+/** Returns the path of the marker file that `init --found` writes, or undefined if the file does not exist. */
 export async function foundingMarker(dataDir: string): Promise<string | undefined> {
   const path = join(dataDir, markerName);
   return access(path).then(
@@ -21,7 +21,7 @@ export async function foundingMarker(dataDir: string): Promise<string | undefine
 }
 
 /**
- * Prepares the data folder. If `found` is true, the agent creates a new cluster when it next starts, unless a peer already belongs to one.
+ * Prepares the data folder. If `found` is true, the agent creates a new cluster when it next starts, unless a peer is already in a cluster.
  * Returns the text to print.
  */
 export async function init({ values }: Config, found: boolean): Promise<string> {

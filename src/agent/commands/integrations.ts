@@ -46,7 +46,9 @@ export async function enabledIntegrations(config: Config, parts: AgentParts): Pr
     if (software && config.values[setting] === true) {
       const found = await integration.capabilities(realHost());
       if (!found.some(capability => capability.startsWith(`${name}-`)))
-        throw usageError(`${setting} is true, but ${software.notInstalled}, or change the setting to auto`);
+        throw usageError(
+          `${setting} is true, but ${software.notInstalled}. Alternatively, change the setting to auto`,
+        );
     }
     integrations.push(integration);
   }

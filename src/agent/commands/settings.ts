@@ -29,7 +29,7 @@ export function withSettings(command: Command): Command {
     )
     .option(
       '--bind <HOST:PORT>',
-      'address to listen on for peers (default: the Tailscale address, port 7443)',
+      'listen address for connections from peers (default: the Tailscale address, port 7443)',
     )
     .option(
       '--peer <HOST:PORT>',

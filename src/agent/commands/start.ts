@@ -188,9 +188,9 @@ function ownOptions({ values, sources }: Config, node: Node) {
 
 async function closeAfter(error: unknown, dataDir: string, transport: GrpcPeerTransport): Promise<void> {
   if (error instanceof IdentityConflict) {
-    // systemd restarts the agent, so write a marker that makes the next start fail. Otherwise, the conflict would recur.
+    // Write a marker file that blocks the next start. Otherwise, the conflict would recur when systemd restarts the agent.
     await writeDurably(conflictMarker(dataDir), `${error.message}\n`);
-    // Notify the other process that uses this identity. Otherwise, it could assume that this process was its own previous instance.
+    // Notify the other process that uses this identity. Otherwise, that process could mistake this one for an earlier run of itself.
     if (error.address !== '') {
       transport.dial(error.address);
       await new Promise(resolve => setTimeout(resolve, duplicateNoticeMs));
@@ -256,7 +256,7 @@ function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) =
 
 function setTimer(delayMs: number, run: () => void): () => void {
   let immediate: NodeJS.Immediate | undefined;
-  // Node.js reads its sockets between timers and immediates, so messages that have already arrived are handled before `run` is called.
+  // Node.js polls its sockets before it runs setImmediate callbacks, so messages that have already arrived are handled before `run`.
   const timer = setTimeout(() => {
     immediate = setImmediate(run);
   }, delayMs);
@@ -278,7 +278,7 @@ async function refuseAfterConflict(dataDir: string): Promise<void> {
   if (text === undefined) return;
   const [what] = text.split('\n');
   throw new StartError(
-    `${what}. If this cluster has no other member, delete ${marker} instead`,
+    `${what}. If this cluster has no other members, delete ${marker} instead`,
     exitCode.denied,
   );
 }

@@ -4,7 +4,7 @@ import type { StatusReply__Output } from '../../api/gen/clusteros/v1/StatusReply
 import { readTimeoutMs } from '../limits.ts';
 
 /**
- * Returns the status of the running agent; undefined if no agent is listening on `socket`. Rejects if access to the socket is denied.
+ * Returns the status of the running agent, or undefined if no agent is listening on `socket`. Rejects if access to the socket is denied.
  */
 export async function status(socket: string): Promise<StatusReply__Output | undefined> {
   const client = openAdminClient(`unix:${socket}`, readTimeoutMs);

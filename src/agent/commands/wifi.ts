@@ -17,7 +17,7 @@ const besideUs = fileURLToPath(new URL('../../../bin/wifi-setup', import.meta.ur
 export async function wifi({ values }: Config, verb: string, args: readonly string[]): Promise<number> {
   const program = existsSync(besideUs) ? besideUs : await realHost().which('wifi-setup');
   if (program === undefined) throw usageError('wifi-setup is not installed: install the clusteros package');
-  // Only `set` needs the tailnet settings, because it checks the tailnet after the change.
+  // Only `set` needs the tailnet settings, because it checks the tailnet connection after changing the WiFi settings.
   const tailnet = [
     `--socket=${values['integrations.tailscale.socket']}`,
     `--tag=${values['integrations.tailscale.tag']}`,

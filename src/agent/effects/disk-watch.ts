@@ -1,5 +1,5 @@
-// Monitors free space and write latency on the log disk. A node with a full or slow disk reports the problem and cannot be the leader. When
-// the disk is nearly full, the node deletes a reserve file, so that the log can still grow.
+// Monitors free space and write latency on the disk that stores the Raft log. A node with a full or slow disk reports the problem and
+// cannot be the leader. When the disk is nearly full, the node deletes a reserve file, so that the log can still grow.
 import { diskCheckMs, diskDeadlineMs, diskLowBytes, diskRecoveredBytes, diskSlowHoldMs } from '../limits.ts';
 import type { Environment } from '../runtime/environment.ts';
 

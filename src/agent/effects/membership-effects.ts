@@ -127,7 +127,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
   }
 
   /**
-   * Returns whether the service reports of another node that holds an exclusive role have changed. Ignores this node's own reports, because
+   * Returns whether another node holds an exclusive role and its service reports have changed. Ignores this node's own reports, because
    * the local reconcilers produce them and would otherwise trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
@@ -154,7 +154,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
 }
 
 /** Capabilities that make a node a poor voter, with the text shown to operators. */
-const handicaps: Readonly<Record<string, string>> = {
+const weakLinks: Readonly<Record<string, string>> = {
   'link=wireless': 'wireless',
   'link=relayed': 'relayed',
 };
@@ -187,6 +187,6 @@ function adviceFrom(record: MemberRecord): MemberAdvice {
     gone: state === 'dead' || state === 'left',
     machine: capabilities.find(each => each.startsWith('machine='))?.slice(8) ?? '',
     problem: state === 'degraded' ? 'degraded' : (record.problems[0] ?? ''),
-    handicap: capabilities.map(each => handicaps[each]).find(each => each !== undefined) ?? '',
+    weakLink: capabilities.map(each => weakLinks[each]).find(each => each !== undefined) ?? '',
   };
 }

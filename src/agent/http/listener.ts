@@ -1,4 +1,4 @@
-// A small HTTP server. It closes each connection after the response, except for streams.
+// A small HTTP server. It closes each connection after responding, unless the response is a stream.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

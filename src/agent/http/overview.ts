@@ -53,7 +53,7 @@ export class OverviewFeed {
     });
     // Handle the rejection so that it does not crash the agent. If the request fails, the page keeps the previous job list.
     asked.catch(() => {});
-    // Use the previous job list instead of waiting, so that an unresponsive member does not stop the page from showing failures promptly.
+    // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that show failures.
     const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }

@@ -1,5 +1,5 @@
-// Loads the web page's files from src/page. The packaged programs do not include these files, so the build replaces this module with one
-// that contains them (deploy/package/page-module.ts).
+// Loads the web page's files from src/page. That folder is not packaged, so the build replaces this module with a generated module that
+// embeds the files (deploy/package/page-module.ts).
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 

@@ -14,7 +14,7 @@ import { RemoteAccess } from './remote-access.ts';
 import { routesOf, type Site } from './site.ts';
 
 /**
- * Returns the local routes, and also serves the pages to authorised tailnet users until `close` is called.
+ * Returns the routes for the local HTTP server. Also serves the pages to authorised tailnet users until `close` is called.
  * @param tailnet undefined if the agent does not use a tailnet
  */
 export function openPages(

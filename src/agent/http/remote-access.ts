@@ -59,7 +59,7 @@ export class RemoteAccess {
     const { tailnet, admin } = this.#options;
     const { agent } = admin;
     const member = agent.records().find(({ address }) => hostOf(address) === ip);
-    // Any user on a member's machine can connect from this address, not just the device owner.
+    // Any user on a member's machine, not just the device owner, can connect from this address.
     if (member) return anonymousUserOn(agent.nameOf(member.id));
     const owner = await tailnet.ownerOf(ip).catch((error: unknown) => {
       if (!(error instanceof LocalApiError)) throw error;
@@ -111,7 +111,7 @@ export class RemoteAccess {
 
   async #listen(ip: string): Promise<Open> {
     const callerOf = (remote = '') => this.callerAt(remote);
-    /** The position of the caller's role in `accessRoles`; -1 if the caller has no access. */
+    /** The position of the caller's role in `accessRoles`, or -1 if the caller has no access. */
     const rankOf = (remote: string | undefined) =>
       callerOf(remote).then(
         ({ role }) => accessRoles.indexOf(role),
@@ -171,7 +171,7 @@ export class RemoteAccess {
   }
 }
 
-/** Reads the first bytes of a connection without consuming them; undefined if the connection ends first. */
+/** Reads the first bytes of a connection without consuming them. Resolves with undefined if the connection closes before they arrive. */
 function firstBytes(socket: Socket): Promise<Buffer | undefined> {
   return new Promise(resolve => {
     socket.once('close', () => resolve(undefined));

@@ -66,7 +66,9 @@ export class ClusterKeys implements Sealer {
   get isOnTrial(): boolean {
     return this.#trial !== undefined;
   }
-  /** True if this node has a ticket. Stays true until the cluster state confirms the key received in exchange. */
+  /**
+   * True if this node has a ticket. Stays true until the ticket has been exchanged for a key and the cluster state has confirmed that key.
+   */
   get hasTicket(): boolean {
     return this.#isTicket;
   }

@@ -41,7 +41,7 @@ function idOf(raw: Uint8Array): string {
 
 /**
  * Returns the node id derived from a certificate's key. Returns an empty string for non-Ed25519 keys, because the id depends only on the
- * last 32 bytes of the key, and an attacker could choose those bytes for other key types.
+ * last 32 bytes of the key. With other key types, an attacker could choose those bytes.
  */
 export function idIn({ publicKey }: X509Certificate): string {
   return publicKey.asymmetricKeyType === 'ed25519' ? idOf(rawPublicKey(publicKey)) : '';
@@ -71,7 +71,7 @@ export function recordSignerOf({ privateKey, publicKey: own }: Identity): Seal {
   };
 }
 
-/** Reads the identity in `dataDir`; undefined before the first start. */
+/** Reads the identity in `dataDir`. Returns undefined if the agent has never started. */
 export async function peekIdentity(dataDir: string): Promise<Identity | undefined> {
   const path = join(dataDir, 'node.key');
   const text = await readIfThere(path);
@@ -90,7 +90,7 @@ export async function loadIdentity(dataDir: string): Promise<Identity> {
   return identityFrom(seed);
 }
 
-/** Reads the last boot epoch; 0 before the first start. */
+/** Reads the last boot epoch. Returns 0 if the agent has never started. */
 export async function readEpoch(dataDir: string): Promise<number> {
   const path = join(dataDir, 'epoch');
   const text = await readIfThere(path);
@@ -105,7 +105,7 @@ const damaged = (file: string, dataDir: string) =>
     `${file} is damaged: move the data folder ${dataDir} aside. The node will then join as a new member`,
   );
 
-/** Increments the boot epoch, saves it to disk and returns it. The agent must call this before it sends a packet. */
+/** Increments the boot epoch, saves it to disk and returns it. The agent must call this before it sends its first packet. */
 export async function raiseEpoch(dataDir: string): Promise<number> {
   const epoch = (await readEpoch(dataDir)) + 1;
   await writeDurably(join(dataDir, 'epoch'), `${epoch}\n`);

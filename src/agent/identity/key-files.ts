@@ -18,9 +18,8 @@ const storedShape = z.object({ current: keyShape, former: z.array(keyShape), nex
 export const hasOwnKeys = (dataDir: string): boolean => existsSync(ownFile(dataDir));
 
 /**
- * Loads this node's keys. If `path` contains a key or ticket that this node has never used, an operator must have put it there, so it takes
- * precedence. If `path` contains an old key, for example because a configuration tool restored it, overwrites the file with the current
- * key.
+ * Loads this node's keys. A key or ticket in `path` takes precedence if this node has never used it, because an operator must have put it
+ * there. An old key in `path` (for example, one restored by a configuration tool) is overwritten with the current key.
  * @param onCopy called after an attempt to replace `path`, or when the file is invalid
  * @throws StartError if there is no valid key
  */
@@ -48,7 +47,7 @@ export async function openKeyFiles(
   const known = [stored.current, ...stored.former];
   const given = await readClusterKey(path).catch((error: Error) => error);
   if (given instanceof Error) {
-    // Do not replace an invalid file, so that the operator can correct it.
+    // Leave an invalid file in place so that the operator can correct it.
     if (existsSync(path))
       onCopy(
         `${given.message}. Until you fix this, the agent will use the copy of the key in its data folder`,

@@ -6,7 +6,7 @@ import nacl from 'tweetnacl';
 export interface Sealer {
   /** Returns the nonce and the ciphertext in base64. */
   seal(plaintext: Uint8Array): string;
-  /** Returns the plaintext; undefined if `sealed` is damaged or was encrypted with another key. */
+  /** Returns the plaintext, or undefined if `sealed` is damaged or was encrypted with another key. */
   open(sealed: string): Uint8Array | undefined;
   /** Re-encrypts the secret in `sealed` with the current key. Returns `sealed` unchanged if it cannot be decrypted. */
   renew(sealed: string): string;

@@ -8,7 +8,7 @@ export interface Caller {
   getPeer(): string;
 }
 
-/** Returns the id of the calling node; empty if it has no valid certificate. */
+/** Returns the id of the calling node, or an empty string if it has no valid certificate. */
 export function callerOf(call: Caller): string {
   const { sslPeerCertificate } = call.getAuthContext();
   return sslPeerCertificate ? idIn(new X509Certificate(sslPeerCertificate.raw)) : '';

@@ -45,7 +45,7 @@ export class PeerCalls {
     return this.#transport.client(address, id);
   }
 
-  /** Returns the links from `peer` to `members` (ids); undefined if `peer` does not respond. */
+  /** Returns the links from `peer` to the nodes whose ids are in `members`, or undefined if `peer` does not respond. */
   links(peer: PeerAddress, members: readonly string[]): Promise<readonly Link__Output[] | undefined> {
     return this.#ask(peer, service.Links, { members: [...members] }).then(
       ({ links }) => links,
@@ -53,7 +53,7 @@ export class PeerCalls {
     );
   }
 
-  /** Returns the resource usage of `peer`; undefined if it does not respond. */
+  /** Returns the resource usage of `peer`, or undefined if the peer does not respond. */
   usage(peer: PeerAddress): Promise<UsageReply__Output | undefined> {
     return this.#ask(peer, service.Usage, {}).catch(() => undefined);
   }
@@ -71,8 +71,8 @@ export class PeerCalls {
   }
 
   /**
-   * Asks the leader `peer` to transfer leadership to `target` (an id, or empty for the most up-to-date voter). Returns the reason for a
-   * refusal, or an empty string.
+   * Asks the leader `peer` to transfer leadership to `target` (an id, or empty for the most up-to-date voter). Returns the reason if the
+   * leader refuses, or an empty string otherwise.
    */
   async handOver(peer: PeerAddress, target: string): Promise<string> {
     return (await this.#ask(peer, service.HandOver, { target })).refused;
@@ -104,7 +104,7 @@ export class PeerCalls {
     return this.ask(peer, name, question, serviceCallTimeoutMs);
   }
 
-  /** Returns the token and generation of the state copy on `peer`. The token is 0 if there is no copy. */
+  /** Returns the token and generation of the copy of the service's state on `peer`. The token is 0 if there is no copy. */
   describeCopy(peer: PeerAddress): Promise<DescribeCopyReply__Output> {
     return this.#ask(peer, service.DescribeCopy, {});
   }

@@ -24,7 +24,7 @@ export class FrameError extends Error {
   }
 }
 
-/** Maximum length of a text field, so that a table of thousands of members fits in memory. */
+/** Maximum length of a text field. This ensures that a table of thousands of members fits in memory. */
 const textLengthMax = 512;
 const listLengthMax = 256;
 
@@ -111,7 +111,7 @@ export function decodeFrame(frame: Frame__Output): PeerMessage {
   const fields = Object.entries(content).map(([name, value]) => [name, fieldIn(name, value)]);
   const message = { kind, ...Object.fromEntries(fields) };
   checkOrder(message);
-  // Every election message carries a cluster id, and no membership message does.
+  // Election messages always carry a cluster id, and membership messages never do.
   return { layer: 'clusterId' in content ? 'election' : 'membership', message } as PeerMessage;
 }
 

@@ -1,5 +1,5 @@
 // Rate-limits handshakes. When all peers reconnect at once, for example after a switch has rebooted, their handshakes must not stall
-// existing streams. Each address is allowed to use only part of the limit, so that one machine cannot lock out other machines.
+// existing streams. Each address is limited to a fraction of the total rate, so that one machine cannot lock out other machines.
 import { TokenBucket } from '../../membership/token-bucket.ts';
 import { handshakeBurst, handshakeShare, handshakeSourcesMax, handshakesPerSecond } from '../limits.ts';
 

@@ -1,5 +1,5 @@
-// Gives the current cluster key to machines that have only an old key or a ticket. If this node itself has only an old key or a ticket,
-// fetches the current key from a peer. Connections for this exchange cannot be used for anything else.
+// Gives the current cluster key to machines that have only an old key or a ticket. Also fetches the current key from a peer when this node
+// has only an old key or a ticket. Connections for this exchange cannot be used for anything else.
 import type { TLSSocket } from 'node:tls';
 import { Server, ServerCredentials, type ServiceError, status } from '@grpc/grpc-js';
 import type { KeyServiceHandlers } from '../../api/gen/clusteros/v1/KeyService.ts';

@@ -13,13 +13,13 @@ export interface PeerGate {
   /** This node's device on the tailnet, sent to each peer; empty if it is unknown or if there is no tailnet. */
   readonly device: string;
   /**
-   * Returns why the device at `ip` is not allowed to be a peer, as a message for the operator; empty if it is allowed. Call this before
-   * sending anything to `ip`.
+   * Checks that the device at `ip` is allowed to be a peer. Returns an error message for the operator if not, or an empty string otherwise.
+   * Call this before sending anything to `ip`.
    */
   refusalOf(ip: string): Promise<string>;
   /**
-   * Checks that `ip` belongs to a member's `device`. Returns a description of the mismatch; empty if they match or `device` is empty. Call
-   * `refusalOf` first.
+   * Checks that `ip` belongs to a member's `device`. Returns a description of the mismatch, or an empty string if they match or `device` is
+   * empty. Call `refusalOf` first.
    */
   mismatchOf(ip: string, device: string): string;
 }
@@ -78,7 +78,7 @@ export class KnownMembers {
     return this.#directory.isRemoved(id);
   }
 
-  /** Returns the signed record of the node `id` (this node by default); undefined if the node is unknown. */
+  /** Returns the signed record of the node `id` (this node by default), or undefined if that node is unknown. */
   signedRecord(id = this.#own): SignedClaim | undefined {
     return this.#directory.record(id)?.signed;
   }
@@ -89,9 +89,9 @@ export class KnownMembers {
   }
 
   /**
-   * Returns the stable id of a member's tailnet device; empty if unknown. The newest record wins, because a member gets a new device id
-   * when it logs in to the tailnet again. Shortly after booting, a member can send a record without a device, but such a record does not
-   * clear the known device.
+   * Returns the stable id of a member's tailnet device, or an empty string if the device is unknown. The newest record wins, because a
+   * member gets a new device id when it logs in to the tailnet again. Shortly after booting, a member can send a record without a device,
+   * but such a record does not clear the known device.
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
@@ -112,14 +112,14 @@ export class KnownMembers {
     if (refusal !== '') throw new ForeignDevice(refusal);
   }
 
-  /** Returns why this node rejects a request for the cluster key; empty if it accepts the request. */
+  /** Returns the reason for rejecting a request for the cluster key, or an empty string if the request is allowed. */
   async refusalOfCaller(call: Caller): Promise<string> {
     // The tailnet may have changed since the connection was opened.
     const refusal = await this.gate.refusalOf(hostOf(call.getPeer()));
     return refusal || this.mismatchOf(call.getPeer(), callerOf(call));
   }
 
-  /** Returns why this node rejects a request other than a key request; empty if it accepts the request. */
+  /** Like `refusalOfCaller`, but for all other requests. The caller must also be a member. */
   async refusalOfRequest(call: Caller): Promise<string> {
     if (!this.isAdmitted(callerOf(call))) return 'only members of the cluster may send requests';
     return this.refusalOfCaller(call);

@@ -1,5 +1,5 @@
 // Listens for peers. Accepts TCP connections only from allowed addresses, and passes them to gRPC after the TLS handshake. The listener
-// runs the handshake instead of gRPC, so that it can report the reason for each rejection.
+// runs the handshake itself, rather than leaving it to gRPC, so that it can report the reason for each rejection.
 import { once } from 'node:events';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { createSecureContext, createServer as createTlsServer, type TLSSocket } from 'node:tls';
@@ -22,7 +22,7 @@ interface ListenOptions {
   readonly keys: ClusterKeys;
   readonly credentials: NodeCredentials;
   readonly nowMs: () => number;
-  /** Returns why the device at an IP address is not allowed to connect; empty if it is allowed. */
+  /** Returns the reason for rejecting the device at an IP address, or an empty string if the device is allowed to connect. */
   readonly refusalOf: (ip: string) => Promise<string>;
   /**
    * Called after a successful handshake. `limitedTo` is empty if the peer has the current key. Otherwise, it is the ID of the peer's old
@@ -66,7 +66,7 @@ export async function listen(address: string, options: ListenOptions): Promise<L
       return;
     }
     const refusal = await options.refusalOf(source);
-    // Skip the handshake if the connection has closed, because it would time out and be reported as a failure.
+    // If the connection has closed, skip the handshake, which would time out and be reported as a failure.
     if (socket.destroyed) return;
     if (refusal !== '') refuse('device', refusal);
     else if (!limit.admits(source)) socket.destroy();
@@ -99,7 +99,8 @@ export async function listen(address: string, options: ListenOptions): Promise<L
 
 /**
  * Runs the handshake on one connection. Creating a TLS server per connection costs about a millisecond, but lets the agent tell which
- * connection failed. With a shared server, Node.js reports a failure only after it has closed the socket and lost the peer's address.
+ * connection failed. With a shared server, Node.js reports a failure only after closing the socket, when the peer's address is no longer
+ * available.
  */
 async function shakeHands(
   socket: Socket,

@@ -1,4 +1,4 @@
-// Issues this node's certificates, one for each cluster key that it uses, and renews them when necessary.
+// Issues this node's certificates, one for each cluster key in use, and renews them when necessary.
 import { type Credentials, issueCredentials } from '../identity/certificates.ts';
 import { type ClusterKeys, keyIdOf } from '../identity/cluster-keys.ts';
 import type { Identity } from '../identity/identity.ts';

@@ -12,7 +12,7 @@ const codes: Partial<Record<UnreachableReason, status>> = {
   'old-key': status.UNAUTHENTICATED,
 };
 
-/** Metadata key for the signed record that proves a refusal. The value contains the record's fields, one per line. */
+/** Metadata key for the signed record that proves the reason for a rejection. The value contains the record's fields, one per line. */
 const proofKey = 'record-bin';
 
 /** Rejects a stream that the peer has opened. @param proof signed record that proves the reason */
@@ -28,7 +28,7 @@ export interface Refusal {
   readonly proof?: SignedClaim;
 }
 
-/** Returns why a dial failed. @param hasTicket whether this node has a ticket instead of a cluster key */
+/** Returns the reason why a connection attempt failed. @param hasTicket whether this node has a ticket instead of a cluster key */
 export function refusalFrom(error: Partial<ServiceError> & Error, hasTicket: boolean): Refusal {
   const { code, details = error.message, metadata } = error;
   if (error instanceof ForeignDevice) return { reason: 'device', detail: error.message };
@@ -61,7 +61,7 @@ export function checkedRefusal(refusal: Refusal, isLaterBoot: (proof: SignedClai
 }
 
 /**
- * Returns what is wrong with a peer's certificate; undefined if the TLS handshake failed for another reason.
+ * Returns the problem with a peer's certificate, or undefined if the TLS handshake failed for another reason.
  * @param error OpenSSL message or code
  */
 export function certificateProblem(error: string): Refusal | undefined {

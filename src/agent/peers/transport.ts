@@ -52,7 +52,7 @@ export interface PeerTransportOptions {
 export class GrpcPeerTransport implements PeerTransport {
   readonly #options: PeerTransportOptions;
   readonly #streams = new Map<string, PeerStream>();
-  /** Functions that cancel the dials in progress. */
+  /** Functions that cancel the connection attempts in progress. */
   readonly #dialling = new Set<() => void>();
   /** Total number of unsent bytes across all streams. */
   readonly #unsent = { bytes: 0 };
@@ -92,7 +92,7 @@ export class GrpcPeerTransport implements PeerTransport {
     Object.assign(this.#handlers, handlers);
   }
 
-  /** Returns a client for the agent at `address`, which must prove that it is `id`. The caller must close the client. */
+  /** Returns a client for the agent at `address`, which must authenticate as the node `id`. The caller must close the client. */
   async client(address: string, id: string): Promise<PeerClient> {
     await this.#options.members.beforeDial(address, id);
     return peerClient(await this.#credentials.current(), address, shown =>
@@ -337,7 +337,7 @@ export class GrpcPeerTransport implements PeerTransport {
       const own = boot === this.#greeting.boot;
       if (!dialledByUs && !own) call.write(this.#hello);
       if (dialledByUs) cut();
-      else fail('duplicate', own ? 'this node dialled itself' : 'both nodes have the same identity');
+      else fail('duplicate', own ? 'this node connected to itself' : 'both nodes have the same identity');
       if (own && dialledByUs) this.#onEvent({ kind: 'own-address', address });
       if (!own) this.#onEvent({ kind: 'duplicate-identity', address: listens, epoch });
       return;
@@ -352,7 +352,7 @@ export class GrpcPeerTransport implements PeerTransport {
       // This node is already connected to a newer instance of the same peer. If this node dialled, report `protocol`, because `superseded`
       // would mean that this node is the outdated one.
       const reason = dialledByUs ? 'protocol' : 'superseded';
-      fail(reason, `a later boot of the same node (${former.epoch}) is also running`);
+      fail(reason, `a newer instance of the same node (epoch ${former.epoch}) is also running`);
       this.#onEvent({ kind: 'outdated', id, address: listens, epoch });
       return;
     }

@@ -11,7 +11,7 @@ export interface RoleLeaseOptions {
   readonly self: string;
   readonly environment: Pick<Environment, 'nowMs' | 'setTimer'>;
   readonly membership: Pick<Membership, 'record'>;
-  /** Called when the lease expires, once per service for which this node holds or has just lost the exclusive role. */
+  /** Called when the lease expires, once for each exclusive role that this node holds or has just lost. */
   readonly onLapse: (service: string) => void;
   /** Called periodically while the lease is valid. `services` lists the services for which this node holds the exclusive role. */
   readonly onRenewed: (services: ReadonlySet<string>) => void;
@@ -29,7 +29,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
   const { self, environment, membership, onLapse, onRenewed } = options;
   const nowMs = () => environment.nowMs();
   const startedAtMs = nowMs();
-  /** When this process learnt of each exclusive assignment, by token. */
+  /** The time at which this process learnt of each exclusive role assignment, keyed by token. */
   const knownSinceMs = new Map<number, number>();
   /** Cancel functions for the lease expiry timers, keyed by service. */
   const timers = new Map<string, () => void>();
@@ -82,8 +82,8 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
       const before = held;
       held = new Set(exclusive.filter(({ node }) => node === self).map(({ service }) => service));
       // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader.
-      // Otherwise, two nodes could run the service, because the new holder waits only one lease period. Assume that the lease lasts at
-      // least one period after this process started, because the previous agent process could have renewed it just before exiting.
+      // Otherwise, two nodes could run the service, because the new holder waits only one lease period. The previous agent process could
+      // have renewed the lease just before exiting, so assume that the lease is valid for at least one period after startup.
       for (const service of before.symmetricDifference(held))
         watch(service, Math.max(untilMs, startedAtMs + lifeMs()));
     },

@@ -1,6 +1,6 @@
-// Runs the services that are assigned to this node, and stops exclusive roles as soon as their lease expires. On the leader, also asks each
-// integration which changes it needs, and proposes them. Uses only committed state, so that a new leader resumes where the old leader left
-// off.
+// Runs the services that are assigned to this node, and stops exclusive roles as soon as their lease expires. On the leader, this module
+// also proposes the changes that each integration needs. It uses only committed state, so that a new leader resumes where the old leader
+// left off.
 import type { ClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
@@ -198,7 +198,7 @@ export class ServiceReconciler {
 
   /**
    * Returns the earliest time at which the leader can assign the first role. A single node without assignments can still join another
-   * cluster, so it waits longer if there could be another cluster.
+   * cluster, so it waits longer if such a cluster might exist.
    */
   #firstAssignmentAtMs(): number {
     const { nodes, assignments } = this.#context.consensus.state;

@@ -1,4 +1,4 @@
-// Splits state copy manifests into parts below gRPC's size limit, and validates manifests from peers.
+// Splits the manifest of a service's state into parts that fit within gRPC's size limit, and validates manifests from peers.
 import type { ManifestPart, ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import type { StateFile as WireFile } from '../../api/gen/clusteros/v1/StateFile.ts';
 import { copyFilesMax } from '../../integrations/limits.ts';
@@ -26,7 +26,7 @@ export async function* partsOf(
 }
 
 /**
- * Reads a manifest; undefined if there are no parts. Rejects if the manifest is invalid.
+ * Assembles a manifest from its parts. Returns undefined if there are no parts. Rejects if the manifest is invalid.
  * @param base the manifest to which the changes apply, if the parts list only changes
  */
 export async function manifestFrom(

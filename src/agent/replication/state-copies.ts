@@ -25,11 +25,11 @@ export interface StateCopiesOptions {
   readonly nowMs: () => number;
   readonly wallMs: () => number;
   readonly setTimer: (delayMs: number, run: () => void) => () => void;
-  /** Receives the reason when a copy cannot be created, used or updated. */
+  /** Called with the reason when a copy cannot be created, used or updated. */
   readonly onProblem: (why: string) => void;
 }
 
-/** A state copy. `atMs` is the time at which the state was read, according to the role holder's wall clock. */
+/** A copy of the service's state. `atMs` is the time at which the state was read, according to the role holder's wall clock. */
 export type DatedCopy = CopyName & { readonly atMs: number };
 
 const noCopy: DatedCopy = { token: 0, generation: 0, atMs: 0 };
@@ -81,7 +81,7 @@ export class StateCopies implements Copies {
     return this.#store.content(sha256);
   }
 
-  /** The version that is served to the standbys; undefined if this node does not hold the role or has not read the folder yet. */
+  /** The version served to the standbys, or undefined if this node does not hold the role or has not read the folder yet. */
   get served(): CopyName | undefined {
     const newest = this.newest();
     return newest?.token === this.#source?.token ? newest : undefined;
@@ -131,7 +131,7 @@ export class StateCopies implements Copies {
     cancel();
   }
 
-  /** Starts serving `folder`. If a crash interrupted `materialise`, repairs the folder first. Resolves after the first scan. */
+  /** Starts serving `folder`. Repairs the folder first if a crash interrupted `materialise`. Resolves after the first scan. */
   hold(token: number, folder: string): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;

@@ -1,4 +1,4 @@
-// Fetches state copies from one peer over gRPC.
+// Fetches a copy of a service's state from one peer over gRPC.
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { ContentPiece__Output } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';

@@ -1,4 +1,5 @@
-// Serves state copies to peers over gRPC. As for all other requests, the caller must be an admitted member on its own tailnet device.
+// Serves a copy of a service's state to peers over gRPC. As with all other requests, the caller must be an admitted member and must connect
+// from its own tailnet device.
 import { type ServerWritableStream, status } from '@grpc/grpc-js';
 import type { ContentPiece } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { FetchContentsRequest__Output } from '../../api/gen/clusteros/v1/FetchContentsRequest.ts';

@@ -1,4 +1,4 @@
-// Reports changes to the members, the leader, the cluster state and operations as events. Each event has a message for the operator and
+// Reports an event when a member, the leader, the cluster state or an operation changes. Each event has a message for the operator and
 // fields for programs.
 import type { ClusterState, Operation, SavedRecord } from '../../election/cluster-state.ts';
 import { accusersOf, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
@@ -106,12 +106,12 @@ function reportNodes(log: EventLog, before: ClusterState, after: ClusterState): 
   }
   for (const { id, name } of Object.values(before.nodes)) {
     if (!Object.hasOwn(after.removed, id)) continue;
-    const heir = nodes.find(({ admittedAt }) => admittedAt === after.removed[id]);
-    if (heir)
+    const successor = nodes.find(({ admittedAt }) => admittedAt === after.removed[id]);
+    if (successor)
       log.report(
         'node.replaced',
-        `${heir.name} replaces ${name}: the machine was reinstalled and has a new identity`,
-        { member: heir.name, fields: { id, heir: heir.id } },
+        `${successor.name} replaces ${name}: the machine was reinstalled and has a new identity`,
+        { member: successor.name, fields: { id, successor: successor.id } },
       );
     else
       log.report('node.removed', `${name} was permanently removed by an operator`, {

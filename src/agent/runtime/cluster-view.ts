@@ -25,8 +25,8 @@ export function nameOf(id: string, state: ClusterState, record: MemberRecord | u
 }
 
 /**
- * Returns an ID for the current version of a secret: 8 hex digits, or empty if the secret does not exist. The ID stays the same when the
- * cluster key is replaced, so that no service restarts.
+ * Returns an ID (8 hex digits) for the current version of a secret, or an empty string if the secret does not exist. The ID stays the same
+ * when the cluster key is replaced, so that no service restarts.
  */
 export function secretIdOf({ secrets }: ClusterState, name: string): string {
   const sealed = secrets[name];

@@ -13,7 +13,7 @@ export type PeerMessage =
   | { readonly layer: 'membership'; readonly message: MembershipMessage }
   | { readonly layer: 'election'; readonly message: ElectionMessage };
 
-/** Why a connection to a peer failed. `refused` means that the machine responds, but nothing is listening on the port. */
+/** Why a connection to a peer failed. `refused` means that the remote machine is reachable, but nothing is listening on the port. */
 export type UnreachableReason =
   | 'no-answer'
   | 'refused'
@@ -78,7 +78,7 @@ export interface PeerTransport {
   open(greeting: Greeting, onEvent: (event: TransportEvent) => void): Promise<void>;
   /** Tries to connect once. The result arrives as an event. */
   dial(address: string): void;
-  /** Opens a TCP connection without a handshake and closes it. The result arrives as an event within `tcpProbeTimeoutMs`. */
+  /** Opens a TCP connection and closes it without starting a TLS handshake. The result arrives as an event within `tcpProbeTimeoutMs`. */
   probeTcp(address: string): void;
   /** Closes the stream to `id`. The peer sees `closed`, not `reset`; this side gets no event. */
   disconnect(id: string): void;
@@ -99,8 +99,8 @@ export interface Environment {
   random(): number;
   secretBytes(count: number): Uint8Array;
   /**
-   * Calls `run` once after `delayMs`, but first delivers all messages that have arrived by then. Otherwise, a peer would be considered
-   * unresponsive even though its response is already waiting in a socket. The returned function cancels the timer.
+   * Calls `run` once after `delayMs`, but first delivers all messages that have arrived by then. Otherwise, a peer could be considered
+   * unresponsive while its response is waiting in a socket. The returned function cancels the timer.
    */
   setTimer(delayMs: number, run: () => void): () => void;
   readonly seal: Seal;

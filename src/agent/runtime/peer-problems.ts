@@ -98,7 +98,8 @@ export class PeerProblems {
     this.#keyRefusals += 1;
     const { size } = this.#refusedBy.add(address);
     const listed = options.peers.length;
-    // One configured peer is enough, because the operator chose it. One discovered peer is not, because its own key could be the wrong one.
+    // Rejection by a single configured peer is enough, because the operator chose that peer. Rejection by a single discovered peer is not,
+    // because that peer could have the wrong key.
     const isEnough = size >= Math.max(listed, found) && (listed > 0 || size > 1);
     if (this.#keyRefusals < keyRefusalsMax || !isEnough) return;
     const reason =

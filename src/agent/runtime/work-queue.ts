@@ -1,5 +1,6 @@
-// The input queue of the membership core or the election core. Takes one input at a time and performs its effects in order. Awaits each
-// effect, so that data is on disk before the messages that depend on it are sent. Wakes the core when one of its deadlines has passed.
+// The input queue of the membership core or the election core. Passes one input at a time to the core and performs the resulting effects in
+// order. Awaits each effect, so that data is on disk before the messages that depend on it are sent. Wakes the core when one of its
+// deadlines has passed.
 import type { Election } from '../../election/election.ts';
 import type { Membership } from '../../membership/membership.ts';
 import { inputsMax } from '../limits.ts';
@@ -47,8 +48,8 @@ export class WorkQueue<Input, Effect = unknown> {
   }
 
   /**
-   * Sets the handler that performs the core's effects. Call this before the first input. The handler is not a constructor argument,
-   * because the handlers of the two cores need both queues.
+   * Sets the handler that performs the core's effects. Call this before the first input. The handler is not a constructor argument, because
+   * each core's handler needs both queues to exist first.
    */
   start(handler: EffectHandler<Effect>): void {
     this.#handler = handler;

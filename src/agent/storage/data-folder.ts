@@ -53,7 +53,7 @@ export function openLogIn(dataDir: string): Promise<LogStore> {
   });
 }
 
-/** Opens the table in `folder`. Replaces a damaged table with a new one, because other members can send the records again. */
+/** Opens the member table in `folder`. Replaces a damaged table with a new one, because other members can send the records again. */
 async function openTable(folder: string, onTable: (what: string) => void): Promise<TableStore> {
   const open = () =>
     openTableStore(folder, key =>

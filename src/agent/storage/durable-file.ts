@@ -24,7 +24,7 @@ export async function writeDurably(path: string, data: string): Promise<void> {
   }
 }
 
-/** Reads `path`; undefined if the file does not exist. @throws StartError if the file cannot be read */
+/** Reads `path`. Returns undefined if the file does not exist. @throws StartError if the file cannot be read */
 export async function readIfThere(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
@@ -37,7 +37,7 @@ export async function readIfThere(path: string): Promise<string | undefined> {
 }
 
 /**
- * Reads JSON from `path`; undefined if the file does not exist.
+ * Reads JSON from `path`. Returns undefined if the file does not exist.
  * @param fix what to do after deleting a damaged file
  * @throws StartError if the file is damaged
  */

@@ -14,7 +14,7 @@ export class TagError extends Error {
   readonly code = status.INVALID_ARGUMENT;
 }
 
-/** Changes by operators; `null` removes a configured tag. */
+/** Tag changes made by operators; `null` removes a configured tag. */
 const changesShape = z.record(z.string(), z.string().nullable());
 
 export interface TagStore {

@@ -26,7 +26,7 @@ export async function usesTailnet({ values, sources }: Config, host: Host): Prom
 }
 
 /**
- * Returns the watcher for tailscaled; undefined if the agent does not use a tailnet.
+ * Returns the watcher for tailscaled, or undefined if the agent does not use a tailnet.
  * @throws StartError if the settings require a tailnet and Tailscale is not installed
  */
 export async function detectTailnet(

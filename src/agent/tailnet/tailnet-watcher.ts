@@ -1,4 +1,5 @@
-// Polls tailscaled for this machine's address and device, potential members, and warnings. Also checks the device behind a peer's address.
+// Polls tailscaled for this machine's address and device ID, the addresses of potential members, and any warnings. Also checks which device
+// a peer's address belongs to.
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { EnrolmentVerdict } from '../../integrations/tailscale/enrolment.ts';
@@ -19,7 +20,7 @@ import type { Environment } from '../runtime/environment.ts';
 
 export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'> {
   readonly api: LocalApi;
-  /** Tag of the cluster's devices, such as `tag:cluster`. */
+  /** Tailscale tag that identifies the cluster's devices, such as `tag:cluster`. */
   readonly tag: string;
   /** Whether only devices with `tag` may be peers. */
   readonly requireTag: boolean;
@@ -30,7 +31,7 @@ export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wall
 }
 
 export interface TailnetState {
-  /** This machine's progress towards a working tailnet; undefined until tailscaled has been queried. */
+  /** How far this machine has got in connecting to the tailnet; undefined until tailscaled has been queried. */
   readonly stage?: Stage;
   /** The tailnet address of this machine; empty if there is none. */
   readonly ip: string;
@@ -121,7 +122,7 @@ export class TailnetWatcher implements PeerGate {
 
   mismatchOf(ip: string, device: string): string {
     const known = this.#whois.get(ip);
-    // The lookup can be missing if a host name has just started resolving to a different address.
+    // There may be no cached lookup if a host name has just started resolving to a different address.
     if (!known) return `tailscaled has not identified ${ip} yet`;
     const { found } = known;
     if (device === '' || !found || found.stableId === device) return '';
@@ -130,7 +131,7 @@ export class TailnetWatcher implements PeerGate {
     return `the member uses the tailnet device ${device}, but ${ip} belongs to ${found.stableId} (${found.name})`;
   }
 
-  /** Returns the device at `ip` and its owner; undefined if the tailnet has no such device. @throws LocalApiError */
+  /** Returns the device at `ip` and its owner, or undefined if the tailnet has no such device. @throws LocalApiError */
   async ownerOf(ip: string): Promise<WhoIs | undefined> {
     const { api, nowMs } = this.#options;
     const known = this.#whois.get(ip);

@@ -70,7 +70,8 @@ export function below(device: Device, devices: readonly Device[]): readonly Devi
 }
 
 /**
- * Maps the kernel name of each disk that holds part of the running system to a mount point on that disk, such as `/` or `/boot/efi`.
+ * Finds the disks that hold part of the running system. Maps each disk's kernel name to a mount point on that disk, such as `/` or
+ * `/boot/efi`.
  */
 export function systemDisks(devices: readonly Device[]): ReadonlyMap<string, string> {
   const disks = new Map<string, string>();
@@ -85,7 +86,7 @@ export function systemDisks(devices: readonly Device[]): ReadonlyMap<string, str
 export const isRootKnown = (devices: readonly Device[]) =>
   devices.some(({ mountpoints }) => mountpoints.includes('/'));
 
-/** Also true for eMMC storage, which cannot be distinguished from a removable memory card. */
+/** Treats eMMC storage as removable, because it cannot be distinguished from a memory card. */
 export const isRemovable = ({ rm, hotplug, tran }: Device) => rm || hotplug || tran === 'usb';
 
 /** Formats a size in a suitable unit, such as "7.3 GiB". */

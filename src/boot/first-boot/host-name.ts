@@ -51,7 +51,7 @@ export async function physicalCards(host: Host): Promise<Card[]> {
   for (const name of await host.listFolder(root)) {
     const entries = await host.listFolder(`${root}/${name}`);
     const mac = await read(`${name}/address`);
-    // Type 1 is Ethernet or WiFi. With addr_assign_type 0, the address is permanent; manually set or random addresses can change.
+    // Type 1 is Ethernet or WiFi. An addr_assign_type of 0 means that the address is permanent, rather than random or set manually.
     const isPermanent =
       (await read(`${name}/type`)) === '1' && (await read(`${name}/addr_assign_type`)) === '0';
     if (!entries.includes('device') || !isPermanent || !/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(mac)) continue;

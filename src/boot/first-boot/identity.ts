@@ -1,5 +1,5 @@
-// Creates this machine's identity on its first boot, and detects a disk that comes from another machine. The old identity is moved to
-// a subfolder on the same file system rather than deleted, so that an operator can restore it.
+// Creates this machine's identity on its first boot, and detects a disk that comes from another machine. The old identity files are not
+// deleted. They are moved to a subfolder on the same file system, so that an operator can restore them.
 import { z } from 'zod';
 import { textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host } from '../../integrations/host.ts';
@@ -34,10 +34,11 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
   ['/var/lib/dbus', /^machine-id$/],
   // A copy of a k3s server would use the original's identity in the etcd cluster.
   ['/var/lib/rancher/k3s', /^server$/],
-  // The old kubelet certificate would make the new node treat k3s as part of another cluster. Keep only the container images.
+  // The old kubelet certificate would make the new node assume that this k3s installation belongs to another cluster. Keep only the
+  // container images.
   ['/var/lib/rancher/k3s/agent', /^(?!images$|former-)/],
   ['/etc/rancher/node', /^(?!former-)/],
-  // If the original machine stores home folders, the copy would use its GlusterFS identity.
+  // If the original machine stores home folders, these files would give both machines the same GlusterFS identity.
   ['/var/lib/glusterd', /^(glusterd\.info|peers|vols|secure-access)$/],
 ];
 
@@ -175,7 +176,10 @@ interface Naming {
   readonly machine: string | undefined;
 }
 
-/** Replaces a default host name, or one derived for another machine. Keeps a name that an operator chose, even on a copied disk. */
+/**
+ * Replaces a default host name, or a name derived from another machine's hardware. Keeps a name that an operator chose, even on a copied
+ * disk.
+ */
 async function nameHost(
   host: Host,
   { requestedName, isCopy, machine }: Naming,

@@ -22,7 +22,7 @@ export const importedFiles = Object.keys(targets) as ImportedFile[];
 /** Files that contain secrets. */
 export const secretNames: ReadonlySet<ImportedFile> = new Set(['cluster.key', 'tailscale.env', 'wifi.env']);
 
-/** Reports that import-settings writes to the partition. */
+/** Names of the report files that import-settings writes to the partition. */
 export const takenFile = 'TAKEN.txt';
 export const problemsFile = 'PROBLEMS.txt';
 const ownFiles = new Set(['readme.txt', takenFile.toLowerCase(), problemsFile.toLowerCase()]);
@@ -44,7 +44,7 @@ export interface Sorted {
   readonly unknown: readonly string[];
 }
 
-/** Groups the names on a partition by kind. Folder names end in a slash. */
+/** Groups the file and folder names on a partition by kind. Folder names end in a slash. */
 export function sorted(names: readonly string[]): Sorted {
   const found = new Map<ImportedFile, string[]>();
   const leftovers: string[] = [];
@@ -96,7 +96,7 @@ export function contentProblem(name: Exclude<ImportedFile, 'node.yaml'>, text: s
     return undefined;
   } catch (error) {
     if (!(error instanceof BootError)) throw error;
-    // The message names lines and settings, but no values.
+    // The message contains line numbers and setting names, but no values.
     return { why: error.message.replace(`${name}, `, ''), fix: error.fix };
   }
 }

@@ -140,7 +140,9 @@ async function wipe(folder: string, name: string): Promise<void> {
   await rm(path);
 }
 
-/** Overwrites the free space, which may still contain old copies of the files that a text editor deleted when saving. */
+/**
+ * Overwrites the free space, which may still contain old copies of the files. Some text editors delete the old copy when they save a file.
+ */
 async function wipeFreeSpace(folder: string): Promise<void> {
   const path = join(folder, wipeRestFile);
   const zeros = Buffer.alloc(2 ** 20);

@@ -11,7 +11,10 @@ const types = [
   'sk-ssh-ed25519@openssh.com',
   'sk-ecdsa-sha2-nistp256@openssh.com',
 ];
-/** A line consists of options, type, key and comment. The options field can contain spaces only inside quotes, as in `command="ls -l"`. */
+/**
+ * The fields of a line are the options, the key type, the key and a comment. The options can contain spaces only inside quotes, as in
+ * `command="ls -l"`.
+ */
 const format = new RegExp(
   `^(?:(?:"(?:\\\\"|\\\\(?!")|[^"\\\\])*"|[^\\s"])+\\s+)?(${types.join('|')})\\s+(\\S+)`,
 );

@@ -76,7 +76,8 @@ export async function signatureOf(host: Host, path: string, place: readonly stri
 
 /**
  * Whether the system on the disk has ever booted. An installation that was interrupted near the end is bootable, so someone may have used
- * it. The installer leaves /etc/machine-id empty, and the first boot fills it. Reads the file without mounting the disk (debugfs(8)).
+ * it. The installer leaves /etc/machine-id empty, and the first boot fills it. This function reads that file with debugfs(8), without
+ * mounting the disk.
  * @param rootBytes offset of the root file system on the disk
  */
 async function hasBooted(host: Host, path: string, rootBytes: number): Promise<boolean> {

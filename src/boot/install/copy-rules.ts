@@ -1,5 +1,5 @@
-// Defines what the installation copies to the disk: everything except identities and files that belong to the stick. If two machines had
-// the same identity, the cluster would treat them as one node. Has no side effects.
+// Defines what the installation copies to the disk: everything except identity files and files that are specific to the USB stick. If two
+// machines had the same identity, the cluster would treat them as one node. Has no side effects.
 
 /** Identity files, which are excluded so that the installed system becomes a new node. */
 export const identities = [
@@ -9,7 +9,7 @@ export const identities = [
   '/etc/ssh/ssh_host_*',
   '/var/lib/clusteros/*',
   '/var/lib/tailscale/*',
-  // Old identities that first-boot has moved aside. They contain keys.
+  // Old identity files that first-boot has moved aside. They contain keys.
   '/etc/ssh/former-*',
   '/var/lib/dbus/former-*',
   '/var/lib/systemd/random-seed',
@@ -43,7 +43,7 @@ const others = [
   '/etc/rancher/k3s/config.yaml.d/10-clusteros.yaml',
   '/var/lib/kubelet/*',
   '/var/lib/cni/*',
-  // Temporary files, and files that belong to the stick or its users.
+  // Temporary files, and files that are specific to the USB stick or its users.
   '/proc/*',
   '/sys/*',
   '/dev/*',
@@ -73,7 +73,7 @@ const others = [
  */
 export function copyFilters(dataFolder: string): readonly string[] {
   return [
-    // Copy the container images, which machines without internet access need. Skip the state files in the same folder.
+    // Copy the container images, because machines without internet access need them. Skip the rest of the k3s agent folder.
     '+ /var/lib/rancher/k3s/agent/images/***',
     '+ /var/lib/rancher/k3s/agent/',
     ...[...identities, `${dataFolder}/*`, ...others].map(path => `- ${path}`),
@@ -84,7 +84,7 @@ export function copyFilters(dataFolder: string): readonly string[] {
   ];
 }
 
-/** Folders that contain keys. Every file in these folders is verified. */
+/** Folders that contain keys. The installer verifies its copy of every file in these folders. */
 export const keptFolders = ['etc/clusteros', 'root/.ssh'] as const;
 /** Boot-critical files, which are always verified. */
 export const vitalGlobs = [

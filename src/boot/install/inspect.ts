@@ -16,7 +16,9 @@ import {
 } from './limits.ts';
 import { contentText, type Disk, diskRefusals, type Machine, type TestMode } from './plan.ts';
 
-/** Set this variable to /dev/loopN:FOLDER to enable test mode. It is not a command-line option, so that nobody enables it by accident. */
+/**
+ * Set this variable to /dev/loopN:FOLDER to enable test mode. There is no command-line option, so nobody can enable test mode by accident.
+ */
 export const testModeVariable = 'CLUSTEROS_INSTALL_REHEARSAL';
 
 function testModeFrom(value: string | undefined): TestMode | undefined {
@@ -79,7 +81,7 @@ async function usedBytes(host: Host, folder: string | undefined): Promise<number
   return Number.parseInt((await host.run('du', args, { timeoutMs: installCommandTimeoutMs })).stdout, 10);
 }
 
-/** Describes all disks in the machine, and the loop device in test mode. */
+/** Describes all disks in the machine. In test mode, also describes the loop device. */
 export async function inspectDisks(host: Host, { devices, testMode }: Machine): Promise<readonly Disk[]> {
   const disks = devices.filter(
     ({ type, path, size }) => (type === 'disk' && size > 0) || path === testMode?.loop,
@@ -100,14 +102,14 @@ async function isFree(path: string): Promise<boolean> {
     await using _disk = await open(path, constants.O_RDONLY | constants.O_EXCL);
     return true;
   } catch (error) {
-    // Separate checks report missing permissions and other errors.
+    // Ignore other errors, such as missing permissions, because separate checks report them.
     return (error as NodeJS.ErrnoException).code !== 'EBUSY';
   }
 }
 
 /**
- * Waits for a busy disk with no visible mounts or volumes to become free, in case an earlier installation has just been killed. Resolves
- * with the disk's state after the wait.
+ * If the disk is busy but has no visible mounts or volumes, waits for it to become free. An installer that was just killed may still be
+ * using the disk. Resolves with the disk's state after the wait.
  */
 export async function afterEarlierRun(host: Host, disk: Disk, machine: Machine): Promise<Disk> {
   const { device, content } = disk;

@@ -1,5 +1,5 @@
-// Installs the running system to a disk. No other module writes to a disk. Runs in its own namespaces (cluster-os-install.ts), so the
-// kernel removes all mounts when the program ends.
+// Installs the running system to a disk. No other module writes to a disk. The installer runs in its own namespaces (see
+// cluster-os-install.ts), so the kernel removes the installer's mounts when it exits.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync } from 'node:fs';

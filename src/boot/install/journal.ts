@@ -1,5 +1,5 @@
-// Prints the progress of an installation and keeps a log. The log holds no secrets: programs get only paths and numbers as arguments, and
-// no program prints the content of a file.
+// Prints the progress of an installation and keeps a log. The log contains no secrets: the programs that the installer runs receive only
+// paths and numbers as arguments, and never print the contents of a file.
 import type { Host, Outcome } from '../../integrations/host.ts';
 import { BootError } from '../exit.ts';
 import { installCommandTimeoutMs } from './limits.ts';
@@ -38,8 +38,8 @@ export class Journal {
   async must(program: string, args: readonly string[], input?: string): Promise<string> {
     const { exitCode, stdout, stderr } = await this.run(program, args, input);
     if (exitCode === 0) return stdout;
-    const words = `${stdout}${stderr}`.trim().split('\n').slice(-5).join(' / ');
-    throw BootError.failed(`${program} failed with exit code ${exitCode}: ${words}`, startOver);
+    const output = `${stdout}${stderr}`.trim().split('\n').slice(-5).join(' / ');
+    throw BootError.failed(`${program} failed with exit code ${exitCode}: ${output}`, startOver);
   }
 }
 

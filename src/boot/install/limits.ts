@@ -32,10 +32,10 @@ export const busyNoticeMs = 5000;
 export const comparedFilesMax = 300;
 /** Number of samples read to decide whether an unpartitioned disk is blank. */
 export const blankSamples = 64;
-/** Size of each sample that is read to decide whether a disk is blank, in bytes. */
+/** Size in bytes of each sample that is read to decide whether a disk is blank. */
 export const blankSampleBytes = 4096;
 /**
- * A disk counts as blank only if this many bytes at its start are all zero. If a disk has lost only its partition table,
+ * Number of bytes at the start of a disk that must all be zero for the disk to count as blank. If a disk has lost only its partition table,
  * its first file system still starts in this area: at 31 KiB, at 1 MiB, or after a small partition.
  */
 export const blankStartBytes = 16 * 2 ** 20;

@@ -119,7 +119,7 @@ function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] 
 }
 
 /**
- * Returns the reasons why `--auto` does not select this disk. It never selects a disk that contains data. A disk with an interrupted
+ * Returns the reasons why `--auto` does not select this disk. `--auto` never selects a disk that contains data. A disk with an interrupted
  * installation is eligible even while busy, because the kernel may still be unmounting it.
  */
 function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
@@ -180,12 +180,12 @@ export function chosenDisk(selector: DiskSelector, disks: readonly Disk[], machi
   if (fit.length === 1 && fit[0]) return fit[0].device;
   const lines = disks.map(each => `  ${autoRefusals(each, machine)[0] ?? `${each.device.path} can be used`}`);
   throw BootError.refused(
-    `--auto found ${fit.length} disks that are blank, not removable and large enough, but needs exactly one`,
+    `--auto needs exactly one disk that is blank, not removable and large enough, but found ${fit.length}`,
     `select a disk explicitly. Disks in this machine:\n${lines.join('\n')}`,
   );
 }
 
-/** Describes each disk in one line: its content, or why it cannot be used. */
+/** Returns one line per disk, showing what the disk contains or why it cannot be used. */
 export function listText(disks: readonly Disk[], machine: Machine): string {
   const lines = disks.map(each => {
     const [refusal] = diskRefusals(each, machine);
@@ -222,7 +222,7 @@ export function consentFor(
   if (isHarmless || isStable) return 'none';
   throw BootError.usage(
     `--yes is not enough to erase this disk (content: ${contentText(content)})`,
-    'select the disk with --disk serial:NUMBER or --disk by-id:NAME, because names like /dev/sda can change; or omit --yes and confirm',
+    'select the disk with --disk serial:NUMBER or --disk by-id:NAME, because names like /dev/sda can change. Alternatively, omit --yes and confirm at the prompt',
   );
 }
 

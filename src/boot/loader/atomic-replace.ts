@@ -19,7 +19,8 @@ export async function replaceWhole({ staging, place, make, sync }: Placing): Pro
   // An interrupted run may have left this folder behind.
   await rm(staging, { recursive: true, force: true });
   await mkdir(staging);
-  // Because FAT has no journal, the old files' blocks must not be reused before the renames reach the disk. Keep those files open.
+  // Keep the old files open, so that their blocks are not reused before the renames reach the disk. This is needed because FAT has no
+  // journal.
   const formers: FileHandle[] = [];
   try {
     await make();

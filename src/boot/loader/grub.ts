@@ -23,8 +23,8 @@ export const efiTargets = { x64: 'x86_64-efi', arm64: 'arm64-efi' } as const;
 export const removableLoaders = { x64: 'BOOTX64.EFI', arm64: 'BOOTAA64.EFI' } as const;
 
 /**
- * Returns the name of the folder in EFI/ where the distribution's signed GRUB looks for grub.cfg. /etc/default/grub cannot change this
- * name.
+ * Returns the name of the folder in EFI/ where the distribution's signed GRUB looks for grub.cfg. This name cannot be changed in
+ * /etc/default/grub.
  */
 export async function loaderName(host: Host): Promise<string> {
   return /^ID="?ubuntu"?$/m.test(await textOrEmpty(host, '/etc/os-release')) ? 'ubuntu' : 'debian';

@@ -14,7 +14,7 @@ import {
 /** Temporary folder for the new EFI loaders, which are then moved into place. */
 export const stagingFolder = `${espFolder}/clusteros-new`;
 
-/** Packages that update a boot loader themselves. */
+/** Packages that manage the boot loader. If any of them is installed, renew-boot-loader does nothing. */
 const loaderPackages = ['grub-pc', 'grub-efi-amd64', 'grub-efi-arm64', 'grub-cloud-amd64'];
 
 export interface LoaderFacts {
@@ -29,7 +29,7 @@ export interface LoaderFacts {
 }
 
 export interface Renewal {
-  /** The command that writes the EFI loaders to `stagingFolder`; undefined if the disk has no EFI loaders. */
+  /** The command that writes the EFI loaders to `stagingFolder`. Undefined if the disk has no EFI loaders. */
   readonly efi: readonly string[] | undefined;
   readonly others: readonly (readonly string[])[];
 }

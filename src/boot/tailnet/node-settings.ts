@@ -1,5 +1,5 @@
-// Reads the few settings that boot programs need from the agent's settings file, /etc/clusteros/node.yaml. Ignores invalid settings because
-// the agent reports them.
+// Reads the agent's settings file, /etc/clusteros/node.yaml, and returns the few settings that the boot programs need. Ignores invalid
+// settings because the agent reports them.
 import { dottedSettings, yamlValue } from '../../api/yaml-value.ts';
 import { textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host } from '../../integrations/host.ts';

@@ -56,7 +56,10 @@ function acceptsConnection(host: Host, { hostname, port, protocol }: URL): Promi
   return host.accepts(hostname.replace(/^\[|\]$/g, ''), port === '' ? usual : Number(port), reachTimeoutMs);
 }
 
-/** Describes what has stopped working since `before`, or returns an empty string. Always reports a tailnet failure, even an old one. */
+/**
+ * Describes what has stopped working since `before`. Returns an empty string if nothing has. A tailnet failure is always reported, even if
+ * it was already present in `before`.
+ */
 export function lostSince(before: Reach, now: Reach): string {
   if (now.problem !== '') return now.problem;
   if (before.peers.length > 0 && now.peers.length === 0)

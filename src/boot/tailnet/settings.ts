@@ -14,11 +14,11 @@ export interface SignInSettings {
   readonly oauth: OAuthClient | undefined;
   /** TAILSCALE_AUTHKEY; undefined if not set. */
   readonly authKey: string | undefined;
-  /** `tag:cluster` by default; none if TAILSCALE_TAGS is empty. */
+  /** Defaults to `tag:cluster`. If TAILSCALE_TAGS is set but empty, there are no tags. */
   readonly tags: readonly string[];
-  /** Empty to use the machine's host name. */
+  /** If empty, the machine's host name is used. */
   readonly hostname: string;
-  /** Empty to use Tailscale's control server. */
+  /** If empty, Tailscale's control server is used. */
   readonly loginServer: string;
   /** File that the settings were read from. Used in messages. */
   readonly source: string;

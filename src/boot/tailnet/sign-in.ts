@@ -43,7 +43,7 @@ export interface SignInOptions {
   readonly host: Host;
   /** The `tailscale` command, by name or path. */
   readonly tailscale: string;
-  /** URL of the API that creates auth keys. If undefined, the login server is used, or Tailscale's API if no login server is set. */
+  /** URL of the API that creates auth keys. Defaults to the login server if one is set, and otherwise to Tailscale's API. */
   readonly apiUrl: string | undefined;
   /** File that records which machine signed in. */
   readonly enrolmentFile: string;
@@ -61,12 +61,12 @@ export interface SignInOptions {
 /** The control server rejected this machine. */
 class Refused extends BootError {
   readonly reason: SignInRefusal;
-  readonly words: string;
+  readonly output: string;
 
-  constructor(reason: SignInRefusal, fix: string, words: string) {
-    super(exitCode.refused, `the control server rejected this machine: ${oneLine(words)}`, fix);
+  constructor(reason: SignInRefusal, fix: string, output: string) {
+    super(exitCode.refused, `the control server rejected this machine: ${oneLine(output)}`, fix);
     this.reason = reason;
-    this.words = words;
+    this.output = output;
   }
 }
 
@@ -108,7 +108,7 @@ export class SignIn {
     if (this.#isRenewal && !mayRenew)
       throw BootError.refused(
         why,
-        'run "tailscale-auth --renew" to sign in again (this briefly disconnects the machine, and it stays disconnected if the key is rejected), or add the tags in the admin console',
+        'add the tags in the admin console, or run "tailscale-auth --renew" to sign in again. Signing in again briefly disconnects the machine. If the key is rejected, the machine stays disconnected',
       );
     if (isDryRun) return this.#plan(why);
     say(`${why}: signing in`);
@@ -138,7 +138,8 @@ export class SignIn {
   }
 
   /**
-   * Refuses to sign in from a copied disk. Both machines would be the same tailnet node, and signing in here would disconnect the original.
+   * Refuses to sign in from a copied disk. This machine and the original would be the same tailnet node, so signing in would disconnect the
+   * original.
    */
   async #refuseClone({ Self, HaveNodeKey }: Status): Promise<void> {
     const { host, enrolmentFile } = this.#options;
@@ -234,8 +235,8 @@ export class SignIn {
       try {
         return await this.#enrol(await this.#createKey(client));
       } catch (error) {
-        // If the response to a sign-in request is lost, tailscaled sends a second request with a new node key, but the first request has
-        // already used up the single-use auth key.
+        // If the response to a sign-in request is lost, tailscaled sends a second request with a new node key. That request fails because
+        // the first one has already used up the single-use auth key.
         if (!(error instanceof Refused) || error.reason !== 'key-used' || keysLeft === 1) throw error;
         this.#options.say('a sign-in attempt used up the key, but the response was lost: creating a new key');
       }
@@ -262,7 +263,7 @@ export class SignIn {
     try {
       await this.#up(key, tags);
     } catch (error) {
-      if (!(error instanceof Refused) || former === '' || !error.words.includes(former)) throw error;
+      if (!(error instanceof Refused) || former === '' || !error.output.includes(former)) throw error;
       await sleep(formerErrorMs);
       if ((await this.#status())?.BackendState !== 'Running') await this.#up(key, tags);
     }
@@ -275,13 +276,13 @@ export class SignIn {
    */
   async #up(key: string, tags: readonly string[] | undefined): Promise<void> {
     const args = this.#upArguments(tags);
-    let words = await this.#tailscale(args, key);
-    const kept = words === undefined ? [] : (settingsToKeep(words, args) ?? []);
+    let output = await this.#tailscale(args, key);
+    const kept = output === undefined ? [] : (settingsToKeep(output, args) ?? []);
     if (kept.length > 0) {
       this.#options.say(`keeping existing Tailscale settings: ${kept.join(' ')}`);
-      words = await this.#tailscale([...args, ...kept], key);
+      output = await this.#tailscale([...args, ...kept], key);
     }
-    await this.#untilRunning(words ?? '');
+    await this.#untilRunning(output ?? '');
   }
 
   #upArguments(tags: readonly string[] | undefined): readonly string[] {
@@ -300,8 +301,8 @@ export class SignIn {
   /** Runs the `tailscale` command. Resolves with the output on failure, or undefined on success. */
   async #tailscale(args: readonly string[], key = ''): Promise<string | undefined> {
     const { host, tailscale, api } = this.#options;
-    // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node.js gives the child a socket as standard
-    // input, which tailscale cannot open by its path.
+    // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node.js uses a socket for a child process's
+    // standard input, and tailscale cannot open a socket through /proc/self/fd/0.
     const command = ['-c', 'cat | "$0" "$@"', tailscale, '--socket', api.socket, ...args];
     const timeoutMs = upTimeoutS * 1000 + upGraceMs;
     const outcome = await host.run('sh', command, { timeoutMs, input: key });
@@ -313,12 +314,12 @@ export class SignIn {
     return outcome.exitCode === 0 ? undefined : `${outcome.stderr}\n${outcome.stdout}`.trim();
   }
 
-  /** Waits until tailscaled reports `Running`. tailscaled keeps trying after `tailscale up` exits. */
-  async #untilRunning(words: string): Promise<void> {
+  /** Waits until tailscaled reports `Running`. tailscaled keeps trying to connect after `tailscale up` exits. */
+  async #untilRunning(output: string): Promise<void> {
     for (;;) {
       const status = await this.#status();
       if (status?.BackendState === 'Running') return;
-      const why = lastLoginError(status?.Health ?? []) || words;
+      const why = lastLoginError(status?.Health ?? []) || output;
       const refusal = refusalIn(why);
       if (refusal) throw new Refused(refusal.reason, refusal.fix, why);
       if (status?.BackendState === 'NeedsMachineAuth') {

@@ -1,5 +1,5 @@
-// Applies wifi.env to this machine: converts it to netplan YAML, runs netplan to check the YAML, then installs and applies it. Does nothing
-// if the settings have already been applied.
+// Applies wifi.env to this machine. Converts the settings to YAML and checks the YAML with netplan before installing and applying it. Does
+// nothing if the settings have already been applied.
 import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host, Outcome } from '../../integrations/host.ts';
 import { BootError } from '../exit.ts';
@@ -19,7 +19,7 @@ export interface WifiMachine {
   /** Folder for temporary files: the YAML for netplan to check, and a marker for settings that have not been applied yet. */
   readonly runDir: string;
   readonly netplan: string;
-  /** Names of the cards to configure; undefined for all WiFi cards. */
+  /** Names of the cards to configure. If undefined, all WiFi cards are configured. */
   readonly card?: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export async function applyWifi(machine: WifiMachine): Promise<string> {
   return done;
 }
 
-/** Reads wifi.env. Returns no networks if the file does not exist. @throws BootError */
+/** Reads wifi.env. If the file does not exist, the list of networks is empty. @throws BootError */
 export async function currentSettings({ host, settings }: WifiMachine): Promise<WifiSettings> {
   return wifiSettingsFrom(settings, await textOrEmpty(host, settings));
 }
@@ -92,7 +92,7 @@ export async function cardsOf({ host, card }: WifiMachine): Promise<readonly str
   return card ?? wifiCards(await host.listFolder('/sys/class/net'));
 }
 
-/** Like {@link cardsOf}, but if networks are configured and there is no card yet, waits for one. */
+/** Like {@link cardsOf}, but waits for a card to appear if any networks are configured. */
 async function cardsFor(machine: WifiMachine, { networks }: WifiSettings): Promise<readonly string[]> {
   for (let waitedMs = 0; ; waitedMs += wifiCardPollMs) {
     const cards = await cardsOf(machine);

@@ -12,7 +12,7 @@ export function wifiCards(interfaces: readonly string[]): string[] {
   return interfaces.filter(name => /^wl[a-z0-9]+$/.test(name)).sort();
 }
 
-/** Returns undefined if there is no network or no card. */
+/** Returns the YAML, or undefined if there are no networks or no cards to configure. */
 export function wifiNetplan(
   { country, networks }: WifiSettings,
   cards: readonly string[],

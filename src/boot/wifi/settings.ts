@@ -16,8 +16,9 @@ const text: Check = value =>
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the check looks for control characters
   /[\x00-\x1f\x7f]/.test(value) ? 'contains a control character' : undefined;
 /**
- * Whether wpa_supplicant 2.10 would truncate this value. It treats any # that comes after a double quote in the value as the start of a
- * comment. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not escape the value.
+ * Whether wpa_supplicant 2.10 would truncate this value. If the value contains a # anywhere after a double quote, wpa_supplicant treats the
+ * # as the start of a comment. It then rejects the whole configuration file, so the card cannot connect to any network. netplan does not
+ * escape the value.
  */
 export const isCutByWpaSupplicant = (value: string) => /".*#/.test(value);
 const cut = 'contains # after a double quote, which wpa_supplicant cannot parse';

@@ -72,7 +72,8 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
     const { exitCode: code, fix } = error instanceof BootError ? error : BootError.failed(message, '');
     throw new BootError(code, `${message}; the old WiFi settings were restored`, fix);
   }
-  // Writing wifi.env commits the new settings. If the power fails before the trial file is removed, the rollback just reapplies them.
+  // Writing wifi.env commits the new settings. If the power fails before the trial file is removed, the rollback just reapplies the new
+  // settings.
   await host.writeFile(machine.settings, text, { mode: 0o600 });
   await host.removeFile(trialFile(machine));
   await stopTimer();
@@ -95,7 +96,7 @@ async function untilStable(
   for (;;) {
     const lost = lostSince(before, await look());
     if ((await textOf(machine.host, trialFile(machine))) === undefined)
-      throw BootError.failed('another "wifi-setup apply" ended the trial', '');
+      throw BootError.failed('the change was cancelled by "wifi-setup apply"', '');
     if (stop.aborted) throw BootError.failed('interrupted', '');
     const atMs = nowMs();
     heldSinceMs = lost === '' ? Math.min(heldSinceMs, atMs) : Number.POSITIVE_INFINITY;

@@ -85,7 +85,7 @@ export function addCompletion(program: Verb): void {
 function candidatesFor(program: Command, typed: readonly string[], last: string): readonly string[] {
   let command = program;
   let places = 0;
-  /** The option that is waiting for its value, if any. */
+  /** The option that expects the next word as its value, if any. */
   let option: Option | undefined;
   for (const word of typed) {
     const verb = places === 0 ? command.commands.find(each => each.name() === word) : undefined;
@@ -107,7 +107,7 @@ function candidatesFor(program: Command, typed: readonly string[], last: string)
 
 const optionsOf = (command: Command) => command.createHelp().visibleOptions(command);
 
-/** Returns no names if the agent does not respond quickly, because completion must not hang. */
+/** Returns an empty list if the agent does not respond quickly, because completion must not hang. */
 async function memberNames(endpoint: string): Promise<readonly string[]> {
   const client = openAdminClient(endpoint, completionTimeoutMs);
   try {

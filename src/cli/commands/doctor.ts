@@ -32,7 +32,8 @@ async function doctor(session: Session): Promise<number> {
   } finally {
     // Print partial results too, because they may explain why the agent stopped responding.
     if (rows.length > 0) await printList(session, findingNoun, rows);
-    for (const { stage, fix } of rows) if (fix !== '') note(session.shell, `fix for ${stage}: ${fix}`);
+    for (const { stage, fix } of rows)
+      if (fix !== '') note(session.shell, `hint for the "${stage}" check: ${fix}`);
   }
   return rows.at(-1)?.state === 'broken' ? exitCode.unhealthy : exitCode.done;
 }

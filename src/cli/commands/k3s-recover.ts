@@ -1,6 +1,6 @@
 // `clusterctl k3s recover` and `clusterctl k3s restore`: recover Kubernetes from one server's datastore or from a snapshot. `clusterctl
 // k3s forget`: starts an empty Kubernetes cluster after all servers are lost.
-import { stepText, whyText } from '../../api/operations.ts';
+import { stepPhrase, whyText } from '../../api/operations.ts';
 import { ageText, spanText } from '../../api/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { recoverTimeoutMsDefault } from '../limits.ts';
@@ -25,7 +25,10 @@ interface Flags {
 }
 
 interface RecoverFlags extends Flags {
-  /** Name or ID of the server. If empty, defaults to the server that has the snapshot or the newest datastore. */
+  /**
+   * Name or ID of the server. Defaults to the server that has the snapshot or, if no snapshot is given, the server with the newest
+   * datastore.
+   */
   readonly server: string;
   /** Snapshot name or name prefix. If undefined, the server's own datastore is used. */
   readonly snapshot?: string;
@@ -112,11 +115,11 @@ async function stepOf({ client }: Session, id: number): Promise<string | undefin
   if (found?.outcome === 'failed')
     throw new CliError(
       exitCode.failed,
-      `the recovery failed in step ${stepText(found)}: ${whyText(found)}`,
+      `the recovery failed at ${stepPhrase(found)}: ${whyText(found)}`,
       `run "clusterctl events --member ${found.member}"`,
     );
   if (found?.outcome === 'done') return undefined;
-  return found ? `${stepText(found)} ...` : 'starting ...';
+  return found ? `${stepPhrase(found)} ...` : 'starting ...';
 }
 
 async function forget(session: Session, flags: Flags): Promise<void> {
@@ -156,7 +159,7 @@ async function datastores(session: Session): Promise<readonly (Datastore & { rea
   for (const { member, term, index, changedAtMs, running } of stores)
     note(
       shell,
-      `${member}: datastore up to entry ${index} (term ${term}), last written ${ageText(shell.nowMs() - changedAtMs)} ago${running ? '' : '; k3s is not running'}`,
+      `The datastore on ${member} ends at entry ${index} (term ${term}) and was last updated ${ageText(shell.nowMs() - changedAtMs)} ago.${running ? '' : ` k3s is not running on ${member}.`}`,
     );
   return stores;
 }

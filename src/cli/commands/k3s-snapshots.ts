@@ -60,7 +60,7 @@ async function save(
   );
 }
 
-/** Returns the snapshots on all servers that respond, newest first. */
+/** Returns the snapshots from all servers that respond, with the newest snapshot first. */
 export async function snapshotsOn(
   session: Session,
 ): Promise<{ readonly snapshots: readonly Snapshot[]; readonly isComplete: boolean }> {

@@ -50,13 +50,13 @@ async function kubeconfig({ client, shell }: Session, { ttl, merge, server }: Fl
     member: server,
   });
   const { kubeconfig } = JSON.parse(answer) as { readonly kubeconfig: string };
-  const access = `administrator access for ${spanText(lifeMs)} through ${member}`;
+  const access = `connects to ${member} and grants administrator access for ${spanText(lifeMs)}`;
   if (!file) {
     shell.stdout.write(kubeconfig);
-    return note(shell, `This kubeconfig gives ${access}. Keep it secret.`);
+    return note(shell, `This kubeconfig ${access}. Keep it secret.`);
   }
   const { context, replacesOther } = await mergeKubeconfig(file, kubeconfig);
-  note(shell, `Added context ${context} to ${file.path}: ${access}.`);
+  note(shell, `Added context ${context} to ${file.path}. The context ${access}.`);
   if (replacesOther)
     note(
       shell,

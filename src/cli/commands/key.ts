@@ -72,7 +72,7 @@ export function addTicket(program: Verb): void {
     });
 }
 
-/** Writes a new key to the new file `out`, and explains how to copy it to the nodes. */
+/** Generates a key, saves it in a new file at `out`, and prints instructions for copying it to the nodes. */
 async function createKey(shell: Shell, out: string): Promise<void> {
   if (out === '' || out === '-')
     throw usageError(

@@ -34,6 +34,6 @@ async function printLeader(session: Session, reply: LeaderReply__Output): Promis
   if (isTable(session) && !reply.confirmed)
     note(
       session.shell,
-      `${reply.name} did not confirm in time that a majority of the voters still supports it.`,
+      `Timed out waiting for a majority of the voters to confirm that ${reply.name} is still the leader.`,
     );
 }

@@ -1,5 +1,5 @@
-// `clusterctl member drain`: stops a member from accepting new work and waits for running work to finish. `clusterctl member resume`: lets
-// the member accept work again.
+// `clusterctl member drain`: stops a member from accepting new work and waits for its current work to finish. `clusterctl member resume`:
+// lets the member accept work again.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { spanText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
@@ -26,18 +26,18 @@ export function addDrain(member: Verb): void {
   member
     .verb(
       'drain',
-      'Drain a member before maintenance. Prevents new work from starting on the member and waits for running work to finish.',
+      'Drain a member before maintenance. Prevents new jobs and pods from starting on the member, and waits until none are left.',
       detailFormats,
     )
     .argument('<NAME>', 'name or ID of the member')
     .option('--reason <TEXT>', 'reason shown to other users', 'drained by an operator')
     .option(
       '--deadline <DURATION>',
-      'maximum time to wait for running work, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the work on other members',
+      'maximum time to wait, such as 2h (default: no limit). After this time, the command exits with code 7 or, with --requeue, restarts the remaining work on other members',
     )
     .option(
       '--requeue',
-      'restart running work on other members after the deadline, or immediately without --deadline',
+      'restart the remaining jobs and pods on other members after the deadline, or immediately if there is no deadline',
       false,
     )
     .option('--no-wait', 'do not wait until the member is drained')
@@ -51,7 +51,9 @@ export function addDrain(member: Verb): void {
       const { drain } = memberNamed((await session.client.members()).members, name);
       const reply = await session.client.resumeMember({ member: name });
       const text =
-        drain === '' ? 'was not drained' : 'is no longer drained, and will accept new work shortly';
+        drain === ''
+          ? 'is not drained, so there is nothing to resume'
+          : 'is no longer drained, and will accept new work shortly';
       await print(session, reply, `${reply.name} ${text}.\n`);
     });
 }
@@ -71,7 +73,7 @@ async function drain(
     const then = requeue ? `restart on other members ${moved}` : 'continue';
     const work = plain(workOn(member, members));
     shell.stdout.write(
-      `${name} would stop accepting new work. Running work would ${then}.${work && ` Current state: ${work}.`}\n`,
+      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}\n`,
     );
     return note(shell, 'Nothing was changed.');
   }
@@ -103,7 +105,7 @@ async function remaining(
   if (now.state === 'dead' || now.state === 'left') {
     note(
       shell,
-      `${name} is offline and cannot report its running work. It stays drained until you resume it.`,
+      `${name} is offline, so it cannot report whether any jobs or pods are still running. It will stay drained until you resume it.`,
     );
     return undefined;
   }
@@ -117,18 +119,20 @@ async function remaining(
     );
   const moving = now.services
     .filter(({ state, service, role }) => state === 'released' && !isReady(service, role))
-    .map(({ service, role }) => `the ${service} ${role} is not ready on another member yet`);
+    .map(({ service, role }) => `the ${titleOf(service)} ${role} is not ready on another member yet`);
   return workOn(now, members) || moving.join('; ') || undefined;
 }
 
 /**
- * The services that a drain affects. `workers` lists the roles that run jobs or pods. Any other role moves to a member that has the
- * `successor` role. Services not listed here, such as users and home folders, keep running on a drained member.
+ * The services that a drain affects. `workers` lists the roles that run jobs or pods. Other roles move to a member that holds the role
+ * named in `successor`. Services not listed here, such as users and home folders, keep running on a drained member.
  */
 const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
   slurm: { workers: ['worker'], successor: 'standby' },
   k3s: { workers: ['server', 'agent'], successor: 'server' },
 };
+
+const titleOf = (service: string) => (service === 'slurm' ? 'SLURM' : service);
 
 /** Describes the work running on a member. Returns an empty string if there is none. Ignores roles that no other member can take over. */
 function workOn({ id, services }: Member__Output, members: readonly Member__Output[]): string {
@@ -140,12 +144,12 @@ function workOn({ id, services }: Member__Output, members: readonly Member__Outp
     .flatMap(({ service, role, state, detail }) => {
       const roles = workServices[service];
       if (!roles) return [];
-      if (state === 'draining') return `${service} ${detail}`;
-      if (roles.workers.includes(role)) return `waiting for ${service} to stop accepting new work`;
+      if (state === 'draining') return `${titleOf(service)} ${detail}`;
+      if (roles.workers.includes(role)) return `${titleOf(service)} is still accepting new work`;
       const canMove = available.some(
         each => each.service === service && [roles.successor, role].includes(each.role),
       );
-      return canMove ? `the ${service} ${role} has not moved to another member yet` : [];
+      return canMove ? `the ${titleOf(service)} ${role} has not moved to another member yet` : [];
     })
     .join('; ');
 }

@@ -53,7 +53,7 @@ async function remove(
   const isOff = ['dead', 'left'].includes(state);
   const rotates = rotate ?? isOff;
   const what = [
-    `This will permanently remove ${name} (${id}, ${state}).`,
+    `This will permanently remove ${name} (ID: ${id}, state: ${state}).`,
     ['voter', 'leader'].includes(role) &&
       'This member is a voter. If no other member can replace it, the cluster will continue with fewer voters.',
     services.length > 0 &&
@@ -76,13 +76,13 @@ async function remove(
   if (rotates) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
   const commands = [
-    !rotates && '"clusterctl key rotate" and "clusterctl service rotate-key slurm"',
+    !rotates && '"clusterctl key rotate", then "clusterctl service rotate-key slurm"',
     rotate !== true && runsK3s && '"clusterctl service rotate-key k3s"',
   ].filter(Boolean);
   if (commands.length > 0)
     hint(
       shell,
-      `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(' and ')}`,
+      `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(', then ')}`,
     );
 }
 
@@ -100,7 +100,7 @@ async function replaceKeys(client: AdminClient, name: string, withK3s: boolean):
       try {
         replaced.push((await client.rotateKey({ service, noWait: service === 'k3s' })).key);
       } catch (error) {
-        // Ignore a service that has no key yet.
+        // Skip the service if it does not have a key yet.
         if (!isMissing(error)) throw error;
       }
     return replaced;
@@ -108,7 +108,7 @@ async function replaceKeys(client: AdminClient, name: string, withK3s: boolean):
     throw new CliError(
       exitCode.failed,
       `${name} was removed, but it still holds valid keys because key rotation failed (${(error as AdminError).detail})`,
-      'run "clusterctl key rotate" and "clusterctl service rotate-key slurm"',
+      'run "clusterctl key rotate", then "clusterctl service rotate-key slurm"',
     );
   }
 }

@@ -53,7 +53,7 @@ function changeFrom(words: readonly string[]): { readonly set: Tags; readonly re
   const seen = new Set<string>();
   for (const word of words) {
     const [, key = '', value] = /^([^=]+)(?:=(.*)|-)$/s.exec(word) ?? [];
-    // Reject `__proto__`, because a plain object silently ignores this key.
+    // Reject `__proto__`, because a plain object silently ignores assignments to this key.
     if (key === '' || key === '__proto__')
       throw usageError(`invalid tag "${word}"`, 'use KEY=VALUE to set a tag, or KEY- to remove it');
     if (seen.has(key)) throw usageError(`tag "${key}" is specified more than once`, 'use each key once');

@@ -77,7 +77,7 @@ async function members(session: Session, { state, role, watch }: Flags, names: s
       rows.filter(each => states.includes(each.state)).map(({ name }) => name);
     const checkMachine = '"clusterctl events --member NAME", then run "systemctl status node-agent" on NAME';
     advise(shell, 'not responding', namesOf('suspect', 'dead'), checkMachine);
-    advise(shell, 'high message loss', namesOf('degraded'), '"clusterctl member show NAME"');
+    advise(shell, 'experiencing high message loss', namesOf('degraded'), '"clusterctl member show NAME"');
   }
   checkNames(reply.members, names);
 }
@@ -132,10 +132,13 @@ function summaryOf(reply: MembersReply__Output, rows: readonly Member__Output[])
 function advise(shell: Shell, problem: string, names: readonly string[], advice: string): void {
   const [first] = names;
   if (first !== undefined)
-    hint(shell, `${problem}: ${listed(names)}. Run ${advice.replaceAll('NAME', first)}`);
+    hint(
+      shell,
+      `${listed(names)} ${names.length === 1 ? 'is' : 'are'} ${problem}. Run ${advice.replaceAll('NAME', first)}`,
+    );
 }
 
-/** Lists a member's services, such as `slurm,k3s:failing`. Shows the reason code if a service is ready but has a problem. */
+/** Lists a member's services, such as `slurm,k3s:failing`. If a service is ready but has a problem, its reason code follows the colon. */
 function servicesText(member: Member__Output): string {
   return worstReports(member)
     .map(({ service, state, reason }) =>

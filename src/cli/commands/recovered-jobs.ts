@@ -1,6 +1,6 @@
 // `clusterctl slurm recovered`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
 import type { RecoveredJob__Output } from '../../api/gen/clusteros/v1/RecoveredJob.ts';
-import { ageText } from '../../api/text.ts';
+import { ageText, countText } from '../../api/text.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
@@ -32,6 +32,9 @@ async function recovered(session: Session): Promise<void> {
   await printList(session, jobNoun(shell.nowMs()), jobs);
   if (!isTable(session)) return;
   const held = jobs.filter(({ id }) => id !== 0).length;
-  note(shell, `Jobs resubmitted and held: ${held}. Jobs not recovered: ${jobs.length - held}.`);
+  note(
+    shell,
+    `ClusterOS resubmitted ${countText(held, 'job')} in the held state, and could not recover ${countText(jobs.length - held, 'job')}.`,
+  );
   if (held > 0) hint(shell, 'to start a held job, run "scontrol release NEW_ID" as root or as the job owner');
 }

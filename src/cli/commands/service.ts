@@ -136,7 +136,7 @@ function addSettings(service: Verb): void {
 
 const anyService = 'name of the service: slurm, k3s, home or users';
 
-/** The argument for services that have an exclusive role and their own key. */
+/** Creates a SERVICE argument that accepts only services with an exclusive role and their own key. */
 function movable(): Argument {
   const names = ['slurm', 'k3s'] as const;
   // `choices` is only for shell completion. The custom parser makes the error message match those of other arguments.

@@ -30,7 +30,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   await print(session, { ...status, healthy, checks }, table);
   if (!isTable(session)) return;
   const { name, address, version, uptimeMs } = status;
-  for (const { name, fix } of checks) if (fix !== '') note(shell, `fix for ${name}: ${fix}`);
+  for (const { name, fix } of checks) if (fix !== '') note(shell, `The "${name}" check did not pass. ${fix}`);
   const runs = (service: string) =>
     members.filter(member => activeReports(member).some(each => each.service === service)).length;
   if (runs('slurm') > 1 && runs('home') === 0)
@@ -41,7 +41,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
-/** Prints a one-sentence health summary, followed by the fix or the current workload. */
+/** Prints a one-sentence health summary, followed by the suggested fix if there is one, or by the current workload. */
 async function printShort({ client, shell }: Session, health: Health): Promise<void> {
   const { summary, fix } = summaryOf(health);
   const printLine = (line: string) => shell.stdout.write(`${plain(line)}\n`);

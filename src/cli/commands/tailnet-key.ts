@@ -89,7 +89,7 @@ function addCreate(keys: Verb): void {
       await print(session, reply, `${reply.key}\n`);
       note(
         shell,
-        `This key adds one machine to the tailnet, tagged ${reply.tags.join(', ')}. It expires in ${spanText(lifeMs)}.`,
+        `This key lets one machine join the tailnet, and expires in ${spanText(lifeMs)}. The machine will be tagged ${reply.tags.join(', ')}.`,
       );
       hint(
         shell,

@@ -111,7 +111,7 @@ async function add(session: Session, flags: AddFlags, name: string): Promise<num
   return code;
 }
 
-/** Replaces a user with the result of `edit`; an empty list removes the user. */
+/** Replaces a user with the result of `edit`. If `edit` returns an empty list, the user is removed. */
 function changeUser(
   session: Session,
   name: string,
@@ -124,7 +124,7 @@ function changeUser(
     const users = settings.users.flatMap(user => (user.name === name ? edit(user) : [user]));
     return { ...settings, users };
   };
-  const what = `This will remove ${name} from all members and terminate the user's processes. Their home folder and queued jobs will be kept.`;
+  const what = `This will remove ${name} from all members and terminate the user's processes. The user's home folder and queued jobs will be kept.`;
   return changeSettings(session, 'users', replace, flags, what, name);
 }
 

@@ -47,7 +47,7 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   const voting = nodes.filter(({ role }) => role === 'leader' || role === 'voter').length;
   if (!isTable(session)) return;
   const when = nodes.length < wanted ? `the cluster has ${wanted} members` : 'enough nodes are ready';
-  const next = voting < wanted ? `reach the target once ${when}` : 'demote the extra voters';
+  const next = voting < wanted ? `add the remaining voters once ${when}` : 'demote the extra voters';
   if (voting !== wanted)
     note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
   if (wanted === 1 && nodes.length >= 3)

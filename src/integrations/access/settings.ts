@@ -40,7 +40,7 @@ export const shape = z.strictObject({
 export type AccessEntry = z.infer<typeof entry>;
 export type AccessSettings = z.infer<typeof shape>;
 
-/** The settings in `value`, or the reason why they are invalid. */
+/** Parses `value` and returns the settings, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): AccessSettings | { readonly refused: string } {
   const { data, error } = shape.safeParse(value);
   if (!data) {
@@ -53,7 +53,7 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
   return twice === undefined ? data : { refused: `${twice} is listed twice` };
 }
 
-/** The settings in the cluster state. Nobody has access if this version of ClusterOS cannot read them. */
+/** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
   return (decided && readable(settingsFrom(decided.settings))) ?? { entries: [] };
 }

@@ -1,4 +1,4 @@
-// The home integration: gives all members the same home folders, from an NFS server or from copies on three members.
+// The home integration: gives all members the same home folders, either stored on an NFS server or replicated across three members.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
@@ -96,8 +96,8 @@ async function withCopying(host: Host, report: ServiceReport): Promise<ServiceRe
 }
 
 /**
- * Describes the problem if a majority of the copies are unavailable; otherwise empty. Without a quorum, GlusterFS rejects changes to the
- * files and to the volume.
+ * Describes the problem if at least half of the copies are unavailable. Otherwise, returns an empty string. Without a quorum, GlusterFS
+ * rejects changes to the files and to the volume.
  */
 function missingCopies(view: ClusterView): string {
   const members = storageMembers(view);
@@ -143,8 +143,8 @@ const settings: SettingsChecker = {
 const incompleteMark = 'incomplete';
 
 /**
- * Explains why removing this member would put the home folders at risk; empty if removal is safe. Two other members must have a copy,
- * because GlusterFS rejects writes when only one of the three copies is available.
+ * Explains why removing this member would put the home folders at risk. Returns an empty string if removal is safe. Two other members must
+ * have a copy, because GlusterFS rejects writes when only one of the three copies is available.
  */
 function removalHarm(view: ClusterView, node: string): string {
   const members = storageMembers(view);

@@ -1,6 +1,6 @@
 // Limits for the home integration, with units and rationale.
 
-/** Number of copies of replicated home folders. With three copies, users can still write while one machine is down. */
+/** Number of copies to keep when the home folders are replicated. With three copies, users can still write while one machine is down. */
 export const homeCopies = 3;
 /** Timeout for a gluster command. Most commands take 0.3 s and adding replicas takes 5 s, but any change takes longer if a machine has just failed. */
 export const glusterTimeoutMs = 60_000;

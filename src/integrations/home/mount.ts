@@ -43,7 +43,7 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, files.mountUnit))) return;
-  // Stop the unit before disabling it. If the folders are in use, stopping fails and the unit stays enabled, in case the operator reverts
+  // Stop the unit before disabling it, so that it stays enabled if the folders are in use and stopping fails. The operator may then revert
   // the settings.
   await systemctl(host, 'stop', unit);
   await systemctl(host, 'disable', unit);
@@ -78,7 +78,7 @@ async function unitText(host: Host, view: ClusterView, storage: string): Promise
   const members = storageMembers(view);
   const isReady = members.some(each => storageReport(each)?.state === 'ready');
   const [first, ...others] = members.map(({ ip }) => ip);
-  // If the folders are already mounted, do not wait for a ready member, because they stay available while the volume changes.
+  // Wait for a ready member only if the folders are not mounted yet. Mounted folders stay available while the volume changes.
   if ((!isReady && !(await isMounted(host))) || first === undefined)
     throw new Waiting('mount', 'waiting for a member that stores the home folders');
   await ensureCertificate(host, view);
@@ -139,8 +139,8 @@ async function isEnabled(host: Host): Promise<boolean> {
 }
 
 /**
- * Whether the mounted file system is the one in the unit. The address of the GlusterFS server does not matter, because GlusterFS
- * notifies its clients when the storage members change.
+ * Whether the mounted file system matches the unit file. The address of the GlusterFS server does not matter, because GlusterFS notifies
+ * its clients when the storage members change.
  */
 function isWanted({ source, type }: Present, text: string): boolean {
   if (/^Type=glusterfs$/m.test(text)) return type === 'fuse.glusterfs';

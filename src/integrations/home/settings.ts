@@ -4,7 +4,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { readable, settingsError } from '../settings-file.ts';
 
 export const service = 'home';
-/** Where all members mount the home folders. */
+/** The mount point for the home folders on every member. */
 export const homeFolder = '/home';
 
 export const shape = z.strictObject({

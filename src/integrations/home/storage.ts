@@ -48,7 +48,7 @@ export const storageReconciler: Reconciler<Desired, Observed> = {
   desired(view) {
     const members = storageMembers(view);
     const alive = members.filter(({ state }) => state === 'alive');
-    // Prefer a manager that has a copy, because a member that has lost its disk would create an empty volume.
+    // If possible, let a member with a copy manage the volume, because a member that has lost its disk would create an empty volume.
     const manager = alive.find(hasCopy) ?? alive[0];
     return {
       ip: view.self.ip,
@@ -112,7 +112,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     'client.ssl': 'on',
     'server.ssl': 'on',
     'server.root-squash': 'on',
-    // Number of seconds for which writes block after a storage member fails. The default is 42.
+    // How long writes block after a storage member fails, in seconds. The default is 42.
     'network.ping-timeout': '10',
     // Number of seconds between scans for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
@@ -130,8 +130,8 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 }
 
 /**
- * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding one later interrupts programs
- * that use the files. Does not wait for members that are down or failing, but adds their copies later.
+ * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding one later interrupts programs that
+ * use the files. Members that are down or failing are skipped, and their replicas are added later.
  */
 function planVolume(
   { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,

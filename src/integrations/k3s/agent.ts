@@ -47,7 +47,8 @@ export class K3sAgent {
       return this.#admission(view, assignment, 'ask the coordinator to admit this node');
     const text = agentConfig(own, settingsIn(view), joins);
     const startedWith = essenceOf(text);
-    // Until the node has joined, a new server address also counts as a change, because k3s would keep trying the old address.
+    // Until the node has joined, also rewrite the configuration if the server address changes. Otherwise, k3s would keep trying the old
+    // address.
     if (traces.isNode ? startedWith !== essenceOf(config) : text !== config)
       return action('configure', `write ${files.config}`, async () => {
         await writeConfig(host, text);
@@ -65,7 +66,7 @@ export class K3sAgent {
     // Keep reporting a previously ready node as ready while the coordinator is not responding.
     if (running && !status && restarts.wasReady) return undefined;
     const key = `${config} ${assignment.token}`;
-    const life = { running, key, words: await logOf(host, 'agent'), nowMs: view.wallMs };
+    const life = { running, key, output: await logOf(host, 'agent'), nowMs: view.wallMs };
     const failure = restarts.failure(life);
     if (fixedByCoordinator.has(failure))
       return this.#admission(view, assignment, `ask the coordinator to admit this node again (${failure})`);

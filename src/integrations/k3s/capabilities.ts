@@ -22,7 +22,9 @@ async function isOthers(host: Host, markFile: string): Promise<boolean> {
   return (isMember || isNode) && (await host.readFile(markFile)) === undefined;
 }
 
-/** Explains why no member runs Kubernetes, and how to fix that; empty when Kubernetes is running or about to start. */
+/**
+ * Explains why no member runs Kubernetes, and how to fix the problem. Returns an empty string if Kubernetes is running or about to start.
+ */
 export function idleReason(view: ClusterView): string {
   if (coordinatorOf(view)) return '';
   const able = view.nodes.filter(({ capabilities }) => capabilities.includes('k3s-node'));
@@ -35,8 +37,8 @@ export function idleReason(view: ClusterView): string {
 }
 
 /**
- * Reports why this node has no role. Empty when the node is about to get a role, when no member runs Kubernetes, or when an operator has
- * excluded the node.
+ * Reports why this node has no role. Returns no reports if the node is about to get a role, if no member runs Kubernetes, or if an operator
+ * has excluded the node.
  */
 export async function absence(
   host: Host,

@@ -8,7 +8,7 @@ export const k3s: Definition = {
   name: service,
   software: {
     aboutEnabled: '`auto` uses `/usr/local/bin/k3s` if it exists.',
-    notInstalled: 'no usable k3s binary was found: copy the k3s binary to /usr/local/bin',
+    notInstalled: 'no usable k3s binary was found. Copy the k3s binary to /usr/local/bin',
     async version(host) {
       const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
       return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;

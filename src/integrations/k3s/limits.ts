@@ -21,7 +21,7 @@ export const commandTimeoutMs = 10_000;
 /** Timeout for short k3s commands. Even `k3s token create` has to load a 60 MB program and call the API. */
 export const k3sCommandTimeoutMs = 30_000;
 /** Number of k3s log lines to search for the cause of an exit or a slow start. A server writes about 900 lines in its first minute, most of them from etcd. */
-export const wordLines = 500;
+export const logTailLines = 500;
 /** Number of trailing log lines to search for the cause of a k3s exit. Earlier lines only show what k3s had been waiting for. */
 export const fatalLines = 10;
 /** Timeout for a single API request. etcd considers requests slow after 100 ms and times them out after a few seconds. */
@@ -36,17 +36,17 @@ export const joinTokenLifeMs = 900_000;
 export const joinTokenReuseMs = 600_000;
 /** Lease age after which a node is considered stopped. A kubelet renews its lease every 10 s, and Kubernetes considers a node unreachable after 40 s. */
 export const leaseGoneMs = 60_000;
-/** Maximum lease age for a server to count towards etcd quorum when another server is being removed. A healthy kubelet may miss one or two renewals. */
+/** When a server is being removed, the other servers count towards etcd quorum only if their leases are no older than this. A healthy kubelet may miss one or two renewals. */
 export const leaseLateMs = 30_000;
 /** Grace period before replacing a server that went down while joining, or removing an orphaned etcd member (one with no Node and no ClusterOS server). This allows time for a machine to reboot or for a manually added server to join. */
 export const lostWaitMs = 300_000;
 /** Maximum number of remaining pods listed in a report. */
 export const podsShownMax = 5;
-/** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room to show the commands that delete them. */
+/** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room for the commands that delete the pods. */
 export const heldPodsShownMax = 3;
 /** Maximum number of evidence entries in one report. A member record cannot hold more (see `evidenceMax` in the membership code). */
 export const evidenceMax = 16;
-/** Interval at which the coordinator polls the nodes. Long enough to keep the load on the Kubernetes API low. */
+/** Interval at which the coordinator polls the nodes. It is long enough to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;
 /** Interval at which the coordinator polls the nodes while a member is joining, leaving or draining. */
 export const keepBusyMs = 1000;

@@ -61,7 +61,7 @@ export const files = {
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
   /** Manifest of the storage provisioner that is bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,
-  /** Exists once a server has accepted this node. */
+  /** This file exists once a server has accepted the node. */
   kubeletCertificate: `${data}/agent/client-kubelet.crt`,
   nodePassword: '/etc/rancher/node/password',
 } as const;

@@ -124,7 +124,9 @@ export class NodeRoles implements RoleGroup {
   }
 }
 
-/** Returns evidence for the leader, the settings version that k3s is running with, and any non-fatal problems. */
+/**
+ * Returns the details for a server's report: evidence for the leader, the settings version that k3s is using, and any non-fatal problems.
+ */
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
   // Sync the CA files to disk before reporting their hash. Once the leader has recorded the hash, no server will create a new cluster, so
   // the files must survive a power cut.
@@ -155,7 +157,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
   if (!status) return draining('cannot list the pods on this node: the coordinator is not responding');
-  if (!status.isCordoned) return draining('not cordoned yet');
+  if (!status.isCordoned) return draining('node has not been cordoned yet');
   if (status.podsLeft.length === 0) return { state: 'drained' };
-  return draining(`pods still on this node: ${status.podsLeft.join(', ')}`);
+  return draining(`pods are still on the node: ${status.podsLeft.join(', ')}`);
 }

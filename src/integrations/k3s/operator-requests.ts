@@ -13,7 +13,7 @@ import { isRunning } from './node/service-unit.ts';
 import { kubeconfig } from './server/admin-credential.ts';
 import { holdersOf, isAway, ownRole, readyServers } from './view.ts';
 
-/** IDs of the members that can handle `verb`, in order of preference; undefined for an unknown verb. */
+/** Returns the IDs of the members that can handle `verb`, in order of preference, or undefined if the verb is unknown. */
 export function calleesOf(view: ClusterView, verb: string): readonly string[] | undefined {
   if (verb === 'kubeconfig' || verb === 'snapshot-save') return readyServers(view).map(({ id }) => id);
   if (verb !== 'snapshots' && verb !== 'datastore') return undefined;

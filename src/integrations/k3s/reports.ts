@@ -22,8 +22,8 @@ export const evidence = {
   // The coordinator reports the entries below. Each entry includes the token of the role assignment that it refers to.
   drained: (token: number) => `drained=${token}`,
   gone: (token: number) => `gone=${token}`,
-  /** A server that has never joined has been unreachable for a long time. */
+  /** The server has never joined and has been unreachable for a long time. */
   away: (token: number) => `away=${token}`,
-  /** What a `leave` operation is waiting for, in one line for the operator. */
+  /** A one-line message for the operator that explains what a `leave` operation is waiting for. */
   held: (token: number, why: string) => `held=${token} ${why}`,
 };

@@ -5,7 +5,7 @@ import { type K3sSettings, settingsIn } from './config/settings.ts';
 import { roles, service } from './names.ts';
 import { compareVersions, skewOf, unsupportedText, versionFrom, versionOf } from './versions.ts';
 
-/** A role assignment, with the member and its report about this role. */
+/** A role assignment, together with the assigned member and that member's report for the role. */
 export interface Holder extends Assignment {
   readonly member: ViewNode;
   readonly report: ServiceReport | undefined;
@@ -38,7 +38,7 @@ export const isServing = ({ member, report }: Holder) => isHere(member) && hasJo
 
 const byId = (a: ViewNode, b: ViewNode) => (a.id < b.id ? -1 : 1);
 
-/** The members whose servers have joined. The coordinator comes first, then the rest by ID. */
+/** The members whose k3s servers have joined the cluster. The coordinator comes first, followed by the rest in ID order. */
 export function readyServers(view: ClusterView): readonly ViewNode[] {
   const coordinator = coordinatorOf(view)?.node;
   const rank = ({ id }: ViewNode) => (id === coordinator ? 0 : 1);
@@ -51,7 +51,7 @@ export function wantedRole(view: ClusterView, { name }: ViewNode): K3sSettings['
   return settingsIn(view).roles[name];
 }
 
-/** True if the member is allowed to be a server, that is, unless an operator has chosen another role for it. */
+/** True if the member is allowed to be a server. False if an operator has chosen another role for it. */
 export function mayStay(view: ClusterView, member: ViewNode): boolean {
   const wanted = wantedRole(view, member);
   return wanted === undefined || wanted === 'server';

@@ -7,7 +7,7 @@ export const slurm: Definition = {
   name: service,
   software: {
     aboutEnabled: '`auto` uses SLURM if it is installed.',
-    notInstalled: 'slurmctld and slurmd are not installed: run "apt-get install slurm-wlm munge"',
+    notInstalled: 'slurmctld and slurmd are not installed. Run "apt-get install slurm-wlm munge"',
     prerequisites: ['munge'],
     version: slurmVersion,
   },

@@ -67,10 +67,10 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   },
 ];
 
-/** Converts a program's error message, `words`, to a ServiceError. `what` describes the action that failed. */
-export function errorFrom(what: string, words: string): ServiceError {
-  const message = oneLine(words) || 'no error message';
-  const { code, fix } = reasons.find(({ pattern }) => pattern.test(words)) ?? { code: 'unexpected' };
+/** Converts a program's error message, `output`, to a ServiceError. `what` describes the action that failed. */
+export function errorFrom(what: string, output: string): ServiceError {
+  const message = oneLine(output) || 'no error message';
+  const { code, fix } = reasons.find(({ pattern }) => pattern.test(output)) ?? { code: 'unexpected' };
   const detail = fix === undefined ? message : `${fix} (${message})`;
   // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds.
   return new ServiceError(

@@ -1,6 +1,6 @@
 // Limits for the SLURM integration, with units and rationale.
 
-/** How long before the role lease expires the supervisor tells slurmctld to save its queue and exit. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
+/** The supervisor tells slurmctld to save its queue and exit this long before the role lease expires. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
 export const controllerSaveMs = 700;
 /** How long a new SLURM controller waits for the previous controller's agent to restart, if the previous controller's machine is still up. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
 export const agentRestartTimeoutMs = 15_000;
@@ -48,7 +48,7 @@ export const accountingMonthsMax = 120;
 export const databaseMakeTimeoutMs = 60_000;
 /** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but can take longer if MariaDB has to replay its log after a crash. */
 export const databaseAnswerTimeoutMs = 30_000;
-/** Timeout for dumping or loading all accounting records. It allows for a gigabyte of records on a slow disk. */
+/** Timeout for dumping or loading all accounting records. This is enough for a gigabyte of records on a slow disk. */
 export const databaseCopyTimeoutMs = 600_000;
 /** How long to wait for slurmdbd to respond after it starts (measured: about 0.2 s). If slurmdbd is still converting tables after an upgrade, the next pass checks again. */
 export const accountingAnswerTimeoutMs = 5000;
@@ -66,15 +66,15 @@ export const accountsWriteMs = 15_000;
 export const accountsWriteMsPerMib = 3000;
 /** Maximum number of GPUs in a machine. The largest servers have 16. */
 export const gpusPerMachineMax = 64;
-/** Timeout for a new controller to fetch a newer copy of the queue from another standby node. It allows for a copy of several megabytes over a slow relay. */
+/** Timeout for a new controller to fetch a newer copy of the queue from another standby node. This is enough to transfer several megabytes over a slow relay. */
 export const takeOverTimeoutMs = 20_000;
 /** Maximum number of controller candidates, including the current controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */
 export const controllersMax = 3;
-/** Maximum number of months by which the slurmd release can lag behind the slurmctld release. slurmctld accepts the two previous releases, or three as of 24.11 (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
+/** Maximum number of months by which the slurmd release can lag behind the slurmctld release. slurmctld accepts slurmd from the two previous releases. Since 24.11, it accepts the three previous releases (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
 /** Delay after slurmctld starts before nodes with running jobs re-register. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = 30_000;
-/** How long job scheduling is paused after a crash or failover. slurmctld asks the nodes to register within three seconds of starting, and a job must not start in the same second that its node registers. */
+/** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register. A job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
 /** How long the controller waits for the workers to switch to a new munge key before restarting slurmctld. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */
 export const workerKeyTimeoutMs = 10_000;
@@ -96,7 +96,7 @@ export const stepsEndTimeoutMs = 20_000;
 export const stepsEndPollMs = 200;
 /** Maximum number of jobs on a node that one pass handles. The next pass handles the rest. */
 export const nodeJobsMax = 256;
-/** Maximum number of tasks that the agent cancels in an array with a step. They are listed in one argument, which Linux limits to 128 KiB. */
+/** Maximum number of array tasks that the agent can cancel when their range has a step, such as 1-99:2. The tasks are listed in one argument, which Linux limits to 128 KiB. */
 export const cancelledTasksMax = 5000;
 /** Maximum number of jobs to list in a report. */
 export const jobsShownMax = 8;
@@ -104,11 +104,11 @@ export const jobsShownMax = 8;
 export const slurmNodesMax = 1024;
 /** Largest job ID in SLURM (MaxJobId in slurm.conf(5), 0x03ff0000). */
 export const jobIdMax = 67_043_328;
-/** Number of job IDs to skip after the largest known ID when slurmctld starts. The gap prevents ID reuse, because srun jobs and array tasks use IDs without creating a job folder. slurmctld can assign up to 2000 IDs per second, but saves its state only every 5 s. */
+/** Number of job IDs to skip after the largest known ID when slurmctld starts. Without the gap, IDs could be reused, because srun jobs and array tasks use IDs without creating a job folder. slurmctld can assign up to 2000 IDs per second, but saves its state only every 5 s. */
 export const jobIdGap = 10_000;
 /** Maximum number of recorded job submissions. slurmctld saves its state every 5 s, so this is enough for 200 submissions per second. Each record is a small file in the state folder. */
 export const requestsMax = 1024;
-/** Timeout for sbatch when it resubmits a lost job. It allows for several seconds of retries. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
+/** Timeout for sbatch when it resubmits a lost job. This leaves sbatch several seconds to retry. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
 export const offerTimeoutMs = 10_000;
 /** Maximum length of a job name or user name in job listings, in characters. This is enough to identify the job. */
 export const jobNameLengthMax = 64;

@@ -83,8 +83,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       const assignment = controllerAssignment(view);
       if (assignment?.node !== view.self.id) return;
       if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld can keep running while the agent restarts. Put PID 1 in the lease, because the
-        // supervisor stops slurmctld when the process named there exits, and PID 1 never does.
+        // No other node can have the role, so slurmctld can keep running while the agent restarts. Put PID 1 in the lease, because it never
+        // exits. The supervisor stops slurmctld when the process named in the lease exits.
         await lease.renew(host, () => view.roleLease.leftMs(), 1);
         return;
       }
@@ -205,7 +205,7 @@ function accountingGroup(parts: Parts): RoleGroup {
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);
       const holds = controller?.node === view.self.id;
-      // Leave accounting unchanged if this agent cannot read the settings, because accounting might be enabled in them.
+      // If this agent cannot read the settings, it cannot tell whether accounting is enabled, so leave accounting unchanged.
       if (holds && unreadableSettings(view) !== '') return [];
       // Leave the shutdown to `endServing`, which stops the daemons in the right order and dumps the accounting data before it stops the
       // database.
@@ -274,7 +274,7 @@ function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: Ser
   return { ...report, detail };
 }
 
-/** Adds the munge key's ID to a ready role's report. This is the key that was current when the pass began. */
+/** Adds the munge key's ID to a ready role's report. Uses the key that was current when the pass began. */
 function withKey({ secretId }: ClusterView, report: ServiceReport): ServiceReport {
   return { ...report, keyId: secretId(mungeKey.name) };
 }
@@ -291,7 +291,8 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
 async function jobsLeft(host: Host, { self }: ClusterView): Promise<Partial<ServiceReport>> {
   const jobs = await jobsOn(host, self.name);
   if (jobs.length === 0) return { state: 'drained' };
-  const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `job ${id} (${user})`);
+  const shown = jobs.slice(0, jobsShownMax).map(({ id, user }) => `${id} (${user})`);
   const more = jobs.length > shown.length ? ` and ${jobs.length - shown.length} more` : '';
-  return { detail: `still running: ${shown.join(', ')}${more}` };
+  const list = `${shown.join(', ')}${more}`;
+  return { detail: jobs.length === 1 ? `job ${list} is still running` : `jobs ${list} are still running` };
 }

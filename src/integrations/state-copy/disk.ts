@@ -1,4 +1,4 @@
-// File access for the state copies. Tests substitute an implementation that fails after a given number of write operations.
+// File system access for copying a service's state. Tests substitute an implementation that fails after a given number of write operations.
 import { execFile } from 'node:child_process';
 import { constants, statSync } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// A state copy's manifest lists each file's path, size, permissions and content hash.
+// A manifest describes one copy of a service's state. It lists each file's path, size, permissions and content hash.
 import { copyBytesMax, copyFileBytesMax, copyFilesMax, copyPathBytesMax } from '../limits.ts';
 import { inPieces } from './time-slices.ts';
 
@@ -34,20 +34,22 @@ export function isNewer(a: CopyName, b: CopyName | undefined): boolean {
 /** Rejects with an error if the manifest is too large, or if a file could end up outside the state folder. */
 export async function checkManifest({ token, generation, files }: Manifest): Promise<void> {
   if (!isCount(token) || !isCount(generation))
-    throw new Error(`the state copy has an invalid token (${token}) or generation (${generation})`);
+    throw new Error(
+      `the copy of the service's state has an invalid token (${token}) or generation (${generation})`,
+    );
   if (files.size > copyFilesMax)
-    throw new Error(`the state copy has too many files: ${files.size} (the limit is ${copyFilesMax})`);
+    throw new Error(`the service's state has too many files: ${files.size} (the limit is ${copyFilesMax})`);
   let total = 0;
   await inPieces(files.values(), ({ path, bytes, mode, sha256 }) => {
     const isValid = isCount(bytes, copyFileBytesMax) && isCount(mode, 0o777) && /^[0-9a-f]{64}$/.test(sha256);
     if (!isSafePath(path) || !isValid)
       throw new Error(
-        `invalid file in the state copy: ${JSON.stringify({ path: path.slice(0, 100), bytes, mode, sha256 })}`,
+        `invalid file in the service's state: ${JSON.stringify({ path: path.slice(0, 100), bytes, mode, sha256 })}`,
       );
     total += bytes;
   });
   if (total > copyBytesMax)
-    throw new Error(`the state copy is too large: ${total} bytes (the limit is ${copyBytesMax})`);
+    throw new Error(`the service's state is too large: ${total} bytes (the limit is ${copyBytesMax})`);
 }
 
 function isCount(value: number, max = Number.MAX_SAFE_INTEGER): boolean {

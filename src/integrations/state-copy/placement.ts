@@ -47,8 +47,8 @@ export async function place(disk: Disk, { manifest, content, target, owner }: Pl
 }
 
 /**
- * Completes or undoes an interrupted replacement. Afterwards, `target` is the old folder or the new one, if either exists. Call this before
- * anything uses the folder.
+ * Completes or undoes an interrupted replacement. Afterwards, `target` is either the old folder or the new one, unless neither existed.
+ * Call this before anything uses the folder.
  */
 export async function recoverPlacement(disk: Disk, target: string): Promise<void> {
   await disk.remove(partName(target));

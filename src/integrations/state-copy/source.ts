@@ -130,7 +130,7 @@ export class StateSource {
     return files;
   }
 
-  /** Top-level files that are missing, although they existed before or their previous version still exists. */
+  /** Returns the missing top-level files. A file is expected if it is in the last manifest or its previous version still exists. */
   #missingIn(files: Files): readonly string[] {
     const { store, rules } = this.#options;
     const former = [...files.keys()].filter(path => path.endsWith(rules.formerSuffix));

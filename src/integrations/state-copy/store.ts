@@ -30,7 +30,10 @@ export class CopyStore {
   /** Writes to apply in one batch, so that one sync covers many files. */
   #pending: Change[] = [];
   #pendingBytes = 0;
-  /** True if the database must be reopened before the next change. After a failed write, LevelDB can lose further writes until then. */
+  /**
+   * True if the database must be reopened before the next change. After a failed write, LevelDB can lose later writes unless it is
+   * reopened.
+   */
   #isBroken = true;
   #isClosed = false;
 
@@ -90,7 +93,9 @@ export class CopyStore {
   async commit(manifest: Manifest): Promise<void> {
     await this.#change(async () => {
       if (!isNewer(manifest, this.#manifest))
-        throw new Error('cannot save the state copy: it is not newer than the existing copy');
+        throw new Error(
+          "cannot save this copy of the service's state: it is not newer than the existing copy",
+        );
       await checkManifest(manifest);
       const [file] = this.lacking(manifest);
       if (file) throw new Error(`the content of ${file.path} is not in the store`);
@@ -126,7 +131,10 @@ export class CopyStore {
   async materialise(target: string, owner: string | undefined): Promise<Manifest> {
     return this.#change(async () => {
       const manifest = this.#manifest;
-      if (!manifest) throw new Error(`this node has no state copy${this.#damage ? `: ${this.#damage}` : ''}`);
+      if (!manifest)
+        throw new Error(
+          `this node has no copy of the service's state${this.#damage ? ` (${this.#damage})` : ''}`,
+        );
       const content = async (sha256: string) => {
         const found = await this.content(sha256);
         if (!found) throw new Error(`the copy in ${this.#folder} is damaged`);
@@ -146,7 +154,7 @@ export class CopyStore {
   /** Runs one change at a time. */
   #change<Result>(act: () => Promise<Result>): Promise<Result> {
     return this.#mutex.run(async () => {
-      if (this.#isClosed) throw new Error('the state copy store is closed');
+      if (this.#isClosed) throw new Error("the store for the service's state is closed");
       if (this.#isBroken) await this.#reopen();
       return act();
     });
@@ -162,8 +170,8 @@ export class CopyStore {
   }
 
   /**
-   * Reopening LevelDB needs free space. If the disk is full, this throws and leaves the database open, so that other nodes can still read
-   * the copy.
+   * Reopens LevelDB, which needs free disk space. If the disk is full, this method throws and leaves the database open, so that other nodes
+   * can still read the copy.
    */
   async #reopen(): Promise<void> {
     if (this.#db.status === 'open' && (await this.#disk.roomIn(this.#folder)) < storeRoomBytesMin)

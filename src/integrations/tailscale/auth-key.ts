@@ -1,6 +1,5 @@
-// Uses Tailscale's API to create an auth key for one machine: exchanges an OAuth client's credentials for an access token (RFC 6749,
-// 4.4), and uses the token to create the key. Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another
-// server.
+// Uses Tailscale's API to create an auth key for one machine. The request needs an access token, which is obtained with an OAuth client's
+// credentials (RFC 6749, 4.4). Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another server.
 // Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error messages from Tailscale's issue tracker.
 import { z } from 'zod';
 import { apiMessageLengthMax, apiTimeoutMs, authKeyLifeS, keyDescriptionLengthMax } from './limits.ts';
@@ -32,7 +31,7 @@ export interface AuthKey {
 
 export interface AuthKeyRequest {
   readonly client: OAuthClient;
-  /** At least one tag: a node that signs in with an OAuth client has no user, so it must have tags. */
+  /** Must contain at least one tag, because a node that signs in with an OAuth client does not belong to a user. */
   readonly tags: readonly string[];
   /** Shown in the admin console. Can contain letters, digits, dashes and spaces. */
   readonly description: string;
@@ -75,7 +74,7 @@ const keyShape = z.object({ id: z.string().default(''), key: z.string().min(1) }
 const errorShape = z.object({ message: z.string().optional(), error: z.string().optional() });
 
 /**
- * Creates a single-use key for one machine. The node will have these tags and will not be ephemeral.
+ * Creates a single-use key for one machine. A node that signs in with the key gets the requested tags and is not ephemeral.
  * @throws AuthKeyError; its message may contain text from the server
  */
 export async function createAuthKey({
@@ -182,11 +181,11 @@ async function post<Shape extends z.ZodType>(
 
 /** The HTTP status and the server's error message. */
 function errorDetail(status: number, text: string): string {
-  let words = '';
+  let reason = '';
   try {
     const { message, error } = errorShape.parse(JSON.parse(text));
-    words = message ?? error ?? '';
+    reason = message ?? error ?? '';
   } catch {}
-  words = words.replace(/\s+/g, ' ').slice(0, apiMessageLengthMax);
-  return words === '' ? `HTTP ${status}` : `HTTP ${status}: ${words}`;
+  reason = reason.replace(/\s+/g, ' ').slice(0, apiMessageLengthMax);
+  return reason === '' ? `HTTP ${status}` : `HTTP ${status}: ${reason}`;
 }

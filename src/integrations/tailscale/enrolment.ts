@@ -1,6 +1,6 @@
-// Records the machine on which a tailnet node signed in. tailscaled keeps its identity in a file, so copying a disk makes two machines the
-// same Tailscale node, and they compete for its address. The record identifies the hardware, which is the only way to tell the two apart.
-// It contains no key.
+// Records the machine on which a tailnet node signed in. tailscaled keeps its identity in a file, so two machines with copies of the same
+// disk act as the same Tailscale node and compete for its address. The record identifies the hardware, which is the only way to tell the
+// two apart. The record contains no keys.
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Host } from '../host.ts';

@@ -14,7 +14,7 @@ export const defaultSocket = '/run/tailscale/tailscaled.sock';
 /** tailscaled did not respond, or its response was invalid. */
 export class LocalApiError extends Error {
   override readonly name = 'LocalApiError';
-  /** The tailnet connection stage that this error implies, with the fix. */
+  /** How far this machine has got in joining the tailnet, judging by this error. Includes the fix. */
   readonly stage: Stage;
   /** HTTP status, if there was a response. */
   readonly status: number | undefined;

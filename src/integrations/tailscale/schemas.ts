@@ -1,5 +1,6 @@
-// Schemas for tailscaled's LocalAPI responses, with only the fields that are used here (ipn/ipnstate, ipn and tailcfg of tailscale.com
-// v1.102.3). Additional fields are ignored; a field of the wrong type is an error. Go writes an empty list as null, and omits empty fields.
+// Schemas for tailscaled's LocalAPI responses, based on the ipn/ipnstate, ipn and tailcfg packages of tailscale.com v1.102.3. Only the
+// fields that ClusterOS uses are listed. Other fields are ignored; a field of the wrong type is an error. Go writes an empty list as null,
+// and omits empty fields.
 import { z } from 'zod';
 
 const list = z

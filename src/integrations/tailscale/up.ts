@@ -29,7 +29,7 @@ export function upArguments(request: UpRequest): string[] {
     ...(tags === undefined ? [] : [`--advertise-tags=${tags.join(',')}`]),
     ...(hostname === '' ? [] : [`--hostname=${hostname}`]),
     ...(loginServer === '' ? [] : [`--login-server=${loginServer}`]),
-    // Signing in again briefly interrupts Tailscale SSH, so tailscale would ask for confirmation without --accept-risk.
+    // Without --accept-risk, tailscale would ask for confirmation, because reauthenticating briefly interrupts Tailscale SSH.
     ...(isRenewal ? ['--force-reauth', '--accept-risk=lose-ssh'] : []),
     `--timeout=${timeoutS}s`,
   ];
@@ -90,7 +90,7 @@ const refusals: readonly [RegExp, Refusal][] = [
     /already (been )?used|single-use|has been used/i,
     {
       reason: 'key-used',
-      fix: 'create a new key and set it as TAILSCALE_AUTHKEY: the old key was single-use',
+      fix: 'create a new key and set it as TAILSCALE_AUTHKEY, because the old key could be used only once',
     },
   ],
   [
@@ -102,12 +102,15 @@ const refusals: readonly [RegExp, Refusal][] = [
   ],
 ];
 
-/** Recognises a permanent refusal in `tailscale up` output or tailscaled's health messages; undefined if the failure may be temporary. */
-export function refusalIn(words: string): Refusal | undefined {
-  return refusals.find(([pattern]) => pattern.test(words))?.[1];
+/**
+ * Searches `tailscale up` output or tailscaled's health messages for a sign-in error that retrying cannot fix. Returns undefined if the
+ * failure may be temporary.
+ */
+export function refusalIn(output: string): Refusal | undefined {
+  return refusals.find(([pattern]) => pattern.test(output))?.[1];
 }
 
-/** Extracts the last sign-in error from the status's `Health` field; empty if there is none. */
+/** Extracts the last sign-in error from the status's `Health` field. Returns an empty string if there is none. */
 export function lastLoginError(health: readonly string[]): string {
   for (const line of health) {
     const [, error] = /last login error was: (.*)/s.exec(line) ?? [];

@@ -40,7 +40,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'cloned-state',
       severity: 'error',
       text: 'the tailscaled state was copied from another machine: both machines share one tailnet node and are competing for its address',
-      fix: 'on the copy, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", which would also sign out the original',
+      fix: 'on the machine with the copied disk, run "systemctl stop tailscaled; rm /var/lib/tailscale/tailscaled.state; systemctl start tailscaled tailscale-auth". Do not run "tailscale logout", which would also sign out the original machine',
     });
   if (enrolment === 'renewed')
     warnings.push({

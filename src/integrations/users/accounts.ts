@@ -94,8 +94,8 @@ export async function matchAccounts(
     const its = userIds.get(name);
     if (its === undefined)
       await attempt(`create user ${name}`, async () => {
-        // Record the account before creating it, so that a crash cannot leave an unrecorded account. If the agent crashes in between, the
-        // next pass creates the account.
+        // Record the account before creating it, so that a crash cannot leave an unrecorded account. If the agent crashes between the two
+        // steps, the next pass creates the account.
         created.users[name] = uid;
         await save();
         try {

@@ -108,7 +108,7 @@ export function settingsFrom(
     return { refused: `the name "${sharedName}" is used by more than one user or group` };
   const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
   if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
-  // Validate again, because no member could read the settings if the groups or IDs added above were invalid.
+  // Validate again, because an invalid group or ID added above would make the settings unreadable on every member.
   const complete = shape.safeParse({ users, groups, lastId });
   return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);
 }
@@ -122,7 +122,7 @@ function duplicateIn(values: readonly (string | number)[]): string | number | un
   return values.find((each, at) => values.indexOf(each) !== at);
 }
 
-/** Parses the settings in the cluster state; undefined if there are none, or if this version of ClusterOS cannot read them. */
+/** Parses the settings in the cluster state. Returns undefined if there are none or this version of ClusterOS cannot read them. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): UserSettings | undefined {
   // The stored settings already contain all IDs.
   return decided && readable(settingsFrom(decided.settings, noUsers, () => true));

@@ -1,5 +1,5 @@
-// Lets users log in to this machine with their SSH keys. The keys are in a folder that belongs to root, so login works even if the home
-// folders are unavailable, and a removed user cannot keep a key.
+// Lets users log in to this machine with their SSH keys. The keys are stored in a folder owned by root. Login therefore works even if the
+// home folders are unavailable, and a removed user cannot keep a key installed.
 import { confMark, textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';

@@ -39,7 +39,7 @@ const settings: SettingsChecker = {
   async judge(host, view, wanted) {
     const decided = view.settings[service];
     const before = decided ? settingsOf(decided) : noUsers;
-    // Refuse the change if the current settings are unreadable, because it would delete all users and reuse their IDs.
+    // If the current settings are unreadable, refuse the change. Applying it would delete all users and reuse their IDs.
     if (!before) return { refused: newerSettings };
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));

@@ -168,7 +168,7 @@ onDisk('a second installation on the same disk is refused', async disk => {
     for (const choice of [disk.path, '--auto']) {
       const second = await disk.run([choice, '--yes']);
       assert.equal(second.exitCode, 4, second.output);
-      assert.match(second.output, /another cluster-os-install is using/);
+      assert.match(second.output, /another cluster-os-install process is using/);
     }
   });
   assert.equal(first.exitCode, 0, first.output);

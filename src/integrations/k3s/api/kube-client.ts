@@ -59,9 +59,7 @@ export interface KubeNode {
   readonly ready: boolean;
   /** Why the node is not ready, according to Kubernetes; empty when it is ready. */
   readonly why: string;
-  /**
-   * Time since the kubelet last renewed its lease; infinite without a lease. May be off by a few seconds because of clock skew.
-   */
+  /** Time since the kubelet last renewed its lease, or infinity if it has no lease. May be off by a few seconds because of clock skew. */
   readonly leaseAgeMs: number;
 }
 
@@ -111,7 +109,7 @@ function kubernetesCalls(root: string) {
     await api(`DELETE ${path}`).catch(onStatus(404, undefined));
   };
   return {
-    /** Resolves with the failing checks as text for the operator; empty when the API is ready. */
+    /** Resolves with a description of the failing checks for the operator, or with an empty string if the API is ready. */
     async readyz(): Promise<string> {
       try {
         await api('GET /readyz?verbose');
@@ -172,8 +170,8 @@ function kubernetesCalls(root: string) {
 function datastoreCalls(root: string) {
   return {
     /**
-     * Re-encrypts the bootstrap data for joining servers with a new server token. Each server must then restart with the new token. Can
-     * safely be repeated while this server is still running with the old token.
+     * Uses a new server token to re-encrypt the bootstrap data that servers need to join. Each server must then restart with the new token.
+     * This call can safely be repeated while this server is still running with the old token.
      */
     async replaceServerToken(former: string, next: string): Promise<void> {
       // Send the same request as "k3s token rotate" (k3s, pkg/cli/token). Running the command itself would expose both tokens in its

@@ -56,8 +56,8 @@ function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined
 }
 
 /**
- * True when a leader has confirmed that the role assignment with this token still exists. After a restart, a node knows only the cluster
- * state from before it stopped. If two servers acted on that old state, they could form a quorum for a datastore that has since been
+ * True when a leader has confirmed that the role assignment with this token still exists. After a restart, a node has only the cluster
+ * state that it saved before stopping. If two servers acted on that old state, they could form a quorum for a datastore that has since been
  * replaced. The leader does not contact observers, so an observer asks a voter or learner instead.
  */
 export async function isRoleConfirmed(

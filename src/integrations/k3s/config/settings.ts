@@ -16,7 +16,7 @@ const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'expected a tag of 1 to 63 letters, digits or . _ : / @ -');
 const tagValue = textual.pipe(tagName);
-/** A taint for the nodes of all members with these tags. */
+/** A taint rule, which applies to the node of every member that has the given tags. */
 const taint = z.strictObject({
   tags: z
     .record(tagName, tagValue)
@@ -87,7 +87,7 @@ const names = z.strictObject({
     .array(taint)
     .max(taintsMax)
     .default([])
-    .describe('Taints for the nodes of members with certain tags.'),
+    .describe('Taints to apply to Kubernetes nodes, based on member tags.'),
   snapshots: z
     .strictObject({
       schedule: z
@@ -181,7 +181,7 @@ export const fixedKeys = [
   'secretsEncryption',
 ] as const;
 
-/** Parses settings and fills in the defaults. Returns the reason if validation fails. */
+/** Parses settings and fills in the defaults. If validation fails, returns the reason instead. */
 export function settingsFrom(value: unknown): K3sSettings | { readonly refused: string } {
   const read = shape.safeParse(value ?? {});
   if (read.success) return read.data;

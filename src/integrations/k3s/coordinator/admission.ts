@@ -46,7 +46,7 @@ export class Admissions {
     }
   }
 
-  /** Resolves with a join token; empty for a server. */
+  /** Resolves with a join token for an agent, or with an empty string for a server. */
   async #admit(host: Host, view: ClusterView, asker: string, role: string): Promise<string> {
     const member = holdersOf(view, role).find(({ node }) => node === asker)?.member;
     if (!member) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
@@ -89,7 +89,10 @@ export class Admissions {
     return etcd;
   }
 
-  /** Creates a join token. If the member asks again soon, it gets the same token once more, in case the first response was lost. */
+  /**
+   * Creates a join token. If the member repeats its request shortly afterwards, the token is resent once, in case the first response was
+   * lost.
+   */
   async #joinToken(host: Host, view: ClusterView, { id, name }: ViewNode): Promise<string> {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
@@ -140,7 +143,7 @@ function assertReplaceable(view: ClusterView, node: KubeNode): void {
     throw new ServiceError('name-in-use', false, `the node ${name} ${why}; ${fix}`);
   }
   if (isGone(node)) return;
-  // A removed machine stops k3s when it learns of its removal. If a machine has just died, Kubernetes needs some time to notice.
+  // A removed machine stops k3s when it learns of its removal. Kubernetes takes some time to notice that a machine has gone down.
   throw wait(
     node.ready
       ? `the previous node ${name} was removed from the cluster but is still running in Kubernetes: switch it off`

@@ -136,8 +136,8 @@ export class Coordinator implements RoleGroup {
    * report.
    */
   async #keep(view: ClusterView): Promise<Pick<ServiceReport, 'evidence' | 'detail'>> {
-    // Use a local copy, because a concurrent status request could overwrite `#seen` with an observation from before the drain, which lacks
-    // the draining node's pods.
+    // Use a local copy, because a concurrent status request could overwrite `#seen` with an observation from before the drain. That
+    // observation would not include the draining node's pods.
     const seen = await this.#look(view);
     const orphans = orphansIn(view, seen);
     const newcomers = holdersOf(view, roles.server).filter(
@@ -167,7 +167,7 @@ export class Coordinator implements RoleGroup {
       ...newcomers.filter(({ token }) => isLong(`${token}`)).map(({ token }) => evidence.away(token)),
       ...operationsUnderWay(view, 'leave').flatMap(leave => this.#progressOf(view, seen, leave, problems)),
     ];
-    // The list may be truncated, so put evidence that completes a step before messages for the operator.
+    // The list may be truncated, so evidence that completes a step comes first, ahead of messages for the operator.
     const sorted = words.toSorted((a, b) => Number(isText(a)) - Number(isText(b)));
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }

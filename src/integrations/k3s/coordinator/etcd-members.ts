@@ -22,7 +22,7 @@ const suffix = /-[0-9a-f]{8}$/;
 /** The name of the node that an etcd member belongs to; empty if the member has never started. */
 export const nodeNameOf = ({ name }: EtcdMember) => (suffix.test(name) ? name.replace(suffix, '') : '');
 
-/** The name of a Node's etcd member; empty when the Node has none, or when the member was removed from etcd. */
+/** Returns the name of a Node's etcd member, or an empty string if the Node has none or the member was removed from etcd. */
 function etcdMemberOf({ annotations }: KubeNode): string {
   const name = annotations[etcdAnnotations.name] ?? '';
   return name === annotations[etcdAnnotations.removed] ? '' : name;
@@ -68,7 +68,7 @@ export function holdsWithout(view: ClusterView, { members, nodes }: Etcd, leavin
   return well.length >= majorityOf(others.length);
 }
 
-/** An etcd member that k3s cannot remove, because it has no Node. */
+/** An etcd member that has no Node and therefore cannot be removed by k3s. */
 export interface Orphan extends EtcdMember {
   /** True when the ClusterOS member is losing its role and so will never register a Node. Other orphans might still register one. */
   readonly isLeaving: boolean;

@@ -53,7 +53,7 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
 /** Keeps the labels for a member's tags and hardware up to date, because a kubelet sets them only when it first registers. */
 function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   const wanted: Readonly<Record<string, string | null>> = labelsOf(member);
-  // An operator may have set the zone label. It belongs to ClusterOS only if it matches the label of the site tag.
+  // An operator may have set the zone label. ClusterOS treats it as its own only if it has the same value as the label for the site tag.
   const isOurZone = node.labels[zoneLabel] === node.labels[`${tagPrefix}site`];
   const isOurs = (key: string) =>
     key === zoneLabel ? isOurZone : key.startsWith(tagPrefix) || key.startsWith('clusteros.io/');
@@ -85,7 +85,8 @@ export function staying(pods: readonly KubePod[]): readonly KubePod[] {
 }
 
 /**
- * Describes which pods block a drain, and how to delete them, in one line for the operator; empty when no pod is left.
+ * Returns a one-line message for the operator that lists the pods blocking a drain and explains how to delete them. Returns an empty string
+ * if no pods are left.
  * @param forbidden UIDs of pods that a PodDisruptionBudget protects from eviction
  * @param member name of the member that is being drained
  */

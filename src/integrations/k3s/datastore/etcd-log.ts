@@ -42,7 +42,7 @@ export function endOf(segments: readonly Uint8Array[]): LogEnd | undefined {
 
 /**
  * Marks every entry in the log as committed. `k3s server --cluster-reset` drops all entries that are not known to be committed (etcd,
- * bootstrap.go, CommitedEntries). However, an etcd member learns of a commit only with the next message from its leader, so the last
+ * bootstrap.go, CommitedEntries). An etcd member learns of a commit only from its leader's next message, so without this step the last
  * successful writes would be lost. etcd must not be running. Does nothing when the log cannot be read.
  */
 export async function commitWholeLog(host: Host): Promise<void> {
@@ -54,7 +54,8 @@ export async function commitWholeLog(host: Host): Promise<void> {
 }
 
 /**
- * Returns the segment with a new state record appended; undefined when the segment has no state record yet, or no space for another one.
+ * Returns the segment with a new state record appended. Returns undefined if the segment has no state record yet or has no room for
+ * another.
  */
 export function withCommitted(segment: Uint8Array, index: number): Uint8Array | undefined {
   const { records, endsAt } = recordsIn(segment);
@@ -119,7 +120,7 @@ export function recordOf(kind: number, values: readonly number[], before: number
   return new Uint8Array([...length, ...body, ...new Array<number>(padding).fill(0)]);
 }
 
-/** Decodes the numeric fields and the last byte string in a protobuf message. These records contain no other types. */
+/** Decodes the numeric fields and the last byte string in a protobuf message. WAL records contain no other field types. */
 function fieldsIn(bytes: Uint8Array): {
   readonly numbers: ReadonlyMap<number, number>;
   readonly data: Uint8Array;

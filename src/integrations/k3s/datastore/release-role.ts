@@ -42,8 +42,8 @@ async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
 }
 
 /**
- * Stops k3s and moves its data aside, after the member was removed or the Kubernetes cluster was discarded. Resolves with a message that
- * describes what is left on the machine; empty if nothing is left.
+ * Stops k3s and moves its data aside, after the member was removed or the Kubernetes cluster was discarded. Resolves with a description of
+ * what is left on the machine, or with an empty string if nothing is left.
  */
 export async function withdrawK3s(host: Host, markFile: string, nowMs: number): Promise<string> {
   let mark: Mark | undefined;

@@ -63,8 +63,8 @@ function roleDecisions(view: ClusterView): Decision[] {
 }
 
 /**
- * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits indefinitely for this
- * server, because it might already have created a cluster. Another member is chosen only if an operator removes this one.
+ * Chooses the coordinator, makes it the first server, and records the certificate authority that it creates. Waits indefinitely for the
+ * first server, because it might already have created a cluster. Another member is chosen only if an operator removes that server.
  */
 function founding(view: ClusterView): Decision[] {
   const coordinator = coordinatorOf(view);
@@ -85,8 +85,8 @@ function coordinatorMoves(view: ClusterView): Decision[] {
     member.standing !== 'observer' && !member.drain && mayStay(view, member);
   const coordinator = coordinatorOf(view);
   const server = holdersOf(view, roles.server).find(({ node }) => node === coordinator?.node);
-  // If the coordinator's own server has dropped out of etcd, it waits for admission. A coordinator cannot admit its own server, so the role
-  // must move.
+  // If the coordinator's own server has dropped out of etcd, that server has to be readmitted. A coordinator cannot admit its own server,
+  // so the role must move.
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
   if (server && !isAway(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
@@ -115,8 +115,8 @@ function serverChanges(view: ClusterView): Decision[] {
       .map(leave);
   if (!servers.every(isServing)) return [];
   const next = nextServers(view);
-  // Drain all agents that are due for promotion before promoting any of them. A drain can take arbitrarily long, and the cluster would
-  // otherwise spend that time with two servers, which is less reliable than one.
+  // Drain all agents that are due for promotion before promoting any of them. Otherwise, the cluster would run with two servers during a
+  // drain, which can take arbitrarily long. Two servers are less reliable than one.
   const agent = holdersOf(view, roles.agent).find(({ member }) => next.includes(member));
   if (agent) return [leave(agent)];
   return next.slice(0, 1).map(({ id }) => ({ kind: 'assign', service, role: roles.server, node: id }));
@@ -124,7 +124,8 @@ function serverChanges(view: ClusterView): Decision[] {
 
 /**
  * Returns the servers to remove. These are the servers that an operator has reassigned or, if there are none, one server that is surplus or
- * must be replaced. If there are too many servers, prefers one that cannot join, then an unreachable one. Never returns the coordinator.
+ * must be replaced. If there are too many servers, those that cannot join are removed first, followed by those that are unreachable. Never
+ * returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -141,7 +142,7 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 
 /**
  * The members that will soon become servers. Members that have failed as servers come last. Members without a role come before agents,
- * because an agent must be drained first. Empty while a server is unable to join and has no replacement.
+ * because an agent must be drained first. The list is empty while a server is unable to join and has no replacement.
  */
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);
@@ -208,7 +209,7 @@ function leaveProgress(view: ClusterView, operation: OperationView): Decision[] 
   return [...revoked, ...advanced(operation, done, waitsFor)];
 }
 
-/** Why the member `id` should not be removed now; empty when Kubernetes does not need it. */
+/** Returns the reason why the member `id` should not be removed now, or an empty string if Kubernetes does not need the member. */
 export function removalHarm(view: ClusterView, id: string): string {
   const servers = holdersOf(view, roles.server);
   const own = servers.find(({ node }) => node === id);
@@ -225,7 +226,7 @@ export function removalHarm(view: ClusterView, id: string): string {
   return '';
 }
 
-/** Why an operator must not discard the Kubernetes cluster now; empty when no server is ready. */
+/** Returns the reason why an operator must not discard the Kubernetes cluster now, or an empty string if no server is ready. */
 export function forgetHarm(view: ClusterView): string {
   const names = readyServers(view).map(({ name }) => name);
   return names.length === 0

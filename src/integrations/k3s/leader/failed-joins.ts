@@ -20,8 +20,8 @@ const serverJoins = ({ operations }: ClusterView) =>
   operations.filter(each => each.kind === 'join' && each.service === service && each.role === roles.server);
 
 /**
- * True when neither the server's report nor the operation history shows that the server has joined. If the history has no join for the
- * server (because the join was long ago or is only just starting), the server is treated as joined.
+ * True when neither the server's report nor the operation history shows that the server has joined. A server with no join operation in the
+ * history is assumed to have joined. This happens if the server joined long ago or is only just starting to join.
  */
 export function hasNeverJoined(view: ClusterView, { token, report }: Holder): boolean {
   const joins = serverJoins(view).filter(each => each.token === token);
@@ -30,8 +30,8 @@ export function hasNeverJoined(view: ClusterView, { token, report }: Holder): bo
 
 /**
  * Servers that will not join unless something changes. Either the join failed permanently and the server has reported no progress since, or
- * the coordinator reports that the server has been unreachable for a long time. Never includes the coordinator's own server, which creates
- * the cluster or already belongs to it.
+ * the coordinator reports that the server has been unreachable for a long time. Never includes the coordinator's own server, because that
+ * server is either creating the cluster or already part of it.
  */
 export function unjoinableServers(view: ClusterView): readonly Holder[] {
   const coordinator = coordinatorOf(view);
@@ -70,8 +70,9 @@ export function replaceable(view: ClusterView, unjoinable: readonly Holder[]): H
 
 /**
  * True if etcd has a majority now and would keep it without `leaving`, according to the members' own reports. If `leaving` has never
- * joined, only servers that have joined count as voters. Otherwise, a server that has never joined counts as an unreachable voter, because
- * etcd might already have given it a vote. The coordinator repeats this check against etcd's own member list before removing a member.
+ * joined, only servers that have joined count as voters. If `leaving` has joined, any server that has not yet joined counts as an
+ * unreachable voter, because etcd might already have given it a vote. The coordinator repeats this check against etcd's own member list
+ * before removing a member.
  */
 export function mayLose(view: ClusterView, leaving: Holder): boolean {
   const servers = holdersOf(view, roles.server);

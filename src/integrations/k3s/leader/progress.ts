@@ -19,8 +19,8 @@ export function advanced(
     return { name, state: 'running', detail: waitsFor ?? detail };
   });
   // Ignore counts and times: they can change on every pass, and are not worth a new Raft log entry.
-  const essence = (all: OperationView['steps']) =>
+  const summary = (all: OperationView['steps']) =>
     all.map(({ state, detail }) => `${state} ${detail.replace(/\d+/g, '#')}`).join();
-  if (!isDone && essence(steps) === essence(before)) return [];
+  if (!isDone && summary(steps) === summary(before)) return [];
   return [{ kind: 'advance-operation', id, steps, outcome: isDone ? 'done' : 'running', reason: '' }];
 }

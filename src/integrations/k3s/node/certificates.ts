@@ -7,7 +7,7 @@ import { certificateWarningMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { type Kind, unitOf } from './service-unit.ts';
 
-/** Returns a message that lists the expiring certificates and says how to renew them; empty if none are expiring. */
+/** Returns a message that lists the expiring certificates and explains how to renew them, or an empty string if none are expiring. */
 export async function certificateProblem(host: Host, kind: Kind, nowMs: number): Promise<string> {
   const folder = `${folders.data}/${kind === 'server' ? 'server/tls' : 'agent'}`;
   // Skip CA certificates, because a restart does not renew them.

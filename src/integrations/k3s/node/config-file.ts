@@ -8,7 +8,7 @@ import { apiPort, files, folders, memberLabel, tagPrefix, zoneLabel } from '../n
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
 
-/** This member and the network interface that has its address. */
+/** This member, and the network interface that the member's address is assigned to. */
 export interface Place {
   readonly member: ViewNode;
   readonly device: string;
@@ -62,8 +62,8 @@ const textOf = (values: Record<string, unknown>) => configMark + stringify(value
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
 
 /**
- * Returns the URL of the server to join, or `found` if the settings create the cluster. k3s ignores both settings once it is an etcd
- * member.
+ * Returns the URL of the server to join, or `found` if the configuration tells k3s to create the cluster. Once the server is an etcd
+ * member, k3s ignores both settings.
  */
 export function joinLineOf(text: string): string | undefined {
   return /^cluster-init: true$/m.test(text) ? 'found' : /^server: (\S+)$/m.exec(text)?.[1];

@@ -38,7 +38,7 @@ const failures: readonly Failure[] = [
     code: 'bootstrap-incomplete',
     pattern: /no bootstrap data found in datastore/i,
     needs: 'change',
-    fix: 'the server stopped before storing the data that other servers need to join: the first server restarts automatically; for other servers, run "clusterctl k3s recover --dry-run"',
+    fix: 'the server stopped before storing the data that other servers need to join. The first server restarts automatically. For any other server, run "clusterctl k3s recover --dry-run"',
   },
   {
     code: 'stale-credentials',
@@ -154,11 +154,11 @@ const endsBy = /level=fatal|Shutdown request received: |leaderelection lost/;
 const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.test(line);
 
 /**
- * Returns the last recognised failure in the log for a single run, if any. After an exit, only the last lines count, because k3s
- * may have recovered from earlier failures.
+ * Searches the log of a single k3s run and returns the last recognised failure, if any. After an exit, only the last lines count, because
+ * k3s may have recovered from earlier failures.
  */
-export function failureIn(words: string): { readonly failure: Failure; readonly line: string } | undefined {
-  const lines = words.split('\n').filter(line => !isEtcdChatter(line));
+export function failureIn(output: string): { readonly failure: Failure; readonly line: string } | undefined {
+  const lines = output.split('\n').filter(line => !isEtcdChatter(line));
   const ended = lines.findLastIndex(line => endsBy.test(line)) + 1;
   const relevant = ended > 0 ? lines.slice(Math.max(0, ended - fatalLines), ended) : lines;
   for (const line of relevant.reverse()) {
@@ -170,15 +170,15 @@ export function failureIn(words: string): { readonly failure: Failure; readonly 
 
 /**
  * Returns the error to report when k3s has exited or has not become ready.
- * @param words the log since the last start
+ * @param output the log since the last start
  */
-export function errorFrom(what: string, words: string): ServiceError {
-  const found = failureIn(words);
+export function errorFrom(what: string, output: string): ServiceError {
+  const found = failureIn(output);
   if (found) {
     const { failure, line } = found;
     return new ServiceError(failure.code, false, `${what}: ${failure.fix} (${line})`, true);
   }
-  const lines = words.split('\n').filter(line => line !== '' && !isEtcdChatter(line));
+  const lines = output.split('\n').filter(line => line !== '' && !isEtcdChatter(line));
   const last =
     lines.findLast(line => endsBy.test(line)) ?? lines.findLast(line => /level=error|^[EF]\d{4} /.test(line));
   const message = messageOf(last ?? lines.at(-1) ?? 'k3s did not log a reason');

@@ -10,12 +10,15 @@ import { holdersOf, isHere, isServing, nodeOf } from '../view.ts';
 import type { Restarts } from './restarts.ts';
 
 export class FlannelWatch {
-  /** When the interface was first found missing; infinity once k3s has been restarted to restore it (a second restart would not help). */
+  /**
+   * When the interface was first found to be missing. Set to infinity once k3s has been restarted to restore the interface, because a
+   * second restart would not help.
+   */
   #lostAtMs: number | undefined;
   /** Start time (`Restarts.startedAtMs`) of the last k3s run in which the interface existed. */
   #seenAfterMs: number | undefined;
 
-  /** True when k3s should restart now. Returns true at most once for each loss, and for one server at a time. */
+  /** True when k3s should restart now. Returns true at most once each time the interface is lost. Servers restart one at a time. */
   async isDue(host: Host, view: ClusterView, { startedAtMs }: Restarts, isReady: boolean): Promise<boolean> {
     const own = nodeOf(view, view.self.id);
     const mayLose = settingsIn(view).flannelBackend === 'vxlan' && own && losesFlannel(versionOf(own));

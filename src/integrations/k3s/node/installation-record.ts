@@ -35,7 +35,7 @@ export async function writeMark(host: Host, file: string, mark: Mark): Promise<v
   await host.writeFile(file, `${JSON.stringify(mark)}\n`, { mode: 0o600 });
 }
 
-/** Traces of k3s on this machine, including an installation that was set up outside ClusterOS. */
+/** Signs that k3s has run on this machine, whether or not ClusterOS set it up. */
 export interface Traces {
   /** An etcd datastore exists. */
   readonly isMember: boolean;
@@ -80,6 +80,6 @@ export function foreignK3s(): ServiceError {
   return new ServiceError(
     'foreign-k3s',
     true,
-    'k3s on this machine was not set up by ClusterOS and will not be changed: to add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
+    'k3s on this machine was not set up by ClusterOS and will not be changed. To add the machine to this cluster, run "k3s-uninstall.sh" (or move /var/lib/rancher/k3s aside), then "systemctl restart node-agent"',
   );
 }

@@ -49,7 +49,7 @@ export function placeOf(host: Host, view: ClusterView): Place {
 }
 
 /**
- * Asks the coordinator to admit this node. Resolves with the join token; empty for a server.
+ * Asks the coordinator to admit this node. Resolves with the join token for an agent, or with an empty string for a server.
  * @throws Waiting if the node cannot be admitted yet
  * @throws ServiceError when the coordinator refuses the node
  */

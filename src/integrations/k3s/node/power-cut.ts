@@ -7,7 +7,7 @@ import { copyTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
 
 /** Files that k3s recreates or restores from the datastore when they are missing. */
-const remade: readonly (readonly [folder: string, names: RegExp])[] = [
+const recreated: readonly (readonly [folder: string, names: RegExp])[] = [
   [`${folders.data}/server/tls`, /\.(crt|key|json)$/],
   [`${folders.data}/server/tls/etcd`, /\.(crt|key)$/],
   [`${folders.data}/server/cred`, /^passwd$|\.psk$/],
@@ -17,7 +17,7 @@ const remade: readonly (readonly [folder: string, names: RegExp])[] = [
 
 /** Removes the files that a power cut has left empty. Must be called before k3s starts. */
 export async function removeEmptied(host: Host): Promise<void> {
-  for (const [folder, names] of remade)
+  for (const [folder, names] of recreated)
     for (const name of await host.listFolder(folder)) {
       const path = `${folder}/${name}`;
       if (names.test(name) && (await host.readFile(path))?.length === 0) await host.removeFile(path);

@@ -1,6 +1,6 @@
 // Decides when to restart k3s, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
-// Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so the ClusterOS agent always makes one attempt
-// after it has restarted.
+// Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted ClusterOS agent always makes one
+// attempt to start k3s.
 import { action, failure, type Step } from '../../step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
@@ -11,7 +11,7 @@ export interface Life {
   /** Identifies the settings. The backoff is skipped when they change. */
   readonly key: string;
   /** The log since the last start. */
-  readonly words: string;
+  readonly output: string;
   /** Wall-clock time. */
   readonly nowMs: number;
 }
@@ -20,7 +20,9 @@ export class Restarts {
   #key = '';
   #count = 0;
   #startedAtMs = Number.NEGATIVE_INFINITY;
-  /** When k3s was last ready or started, or when this process first noticed a problem. */
+  /**
+   * When the startup timeout began: the last time that k3s was started or seen to be ready, or when this process first noticed a problem.
+   */
   #soundAtMs: number | undefined;
   #wasReady = false;
   /** The error from the last attempt to reset the datastore. */
@@ -53,15 +55,18 @@ export class Restarts {
   start(life: Life, summary: string, run: Step['run']): Step {
     const start = action('start', summary, run);
     if (life.key !== this.#key || this.#isFixed) return start;
-    const error = errorFrom('k3s has exited', life.words);
+    const error = errorFrom('k3s has exited', life.output);
     const mustWait = isPermanent(error.reason) || this.waitMs(life) > 0;
     return mustWait ? failure('start', error.message, error) : start;
   }
 
-  /** Returns the reason code of the failure in the log. Empty if there is no failure, the log is outdated, or the backoff has not ended. */
+  /**
+   * Returns the reason code of the failure in the log. Returns an empty string if there is no failure, the log is outdated, or the backoff
+   * has not ended.
+   */
   failure(life: Life): string {
     const isOld = !life.running && this.#isFixed;
-    return isOld || this.waitMs(life) > 0 ? '' : (failureIn(life.words)?.failure.code ?? '');
+    return isOld || this.waitMs(life) > 0 ? '' : (failureIn(life.output)?.failure.code ?? '');
   }
 
   /** True when k3s must restart because its Node was deleted: a kubelet registers its node only when it starts (kubernetes#92769). */
@@ -74,11 +79,11 @@ export class Restarts {
    * Describes what a running k3s is waiting for.
    * @throws ServiceError if the startup deadline has passed
    */
-  progress({ words, nowMs }: Life, what: string): string {
+  progress({ output, nowMs }: Life, what: string): string {
     this.#soundAtMs ??= nowMs;
     if (nowMs - this.#soundAtMs > startDeadlineMs)
-      throw errorFrom(`k3s has not become ready (${what})`, words);
-    const found = failureIn(words);
+      throw errorFrom(`k3s has not become ready (${what})`, output);
+    const found = failureIn(output);
     return found ? `${what}: ${found.failure.fix} (${found.line})` : what;
   }
 
@@ -92,7 +97,7 @@ export class Restarts {
     this.#isFixed = false;
   }
 
-  /** Runs `reset` with the backoff that also applies to starting k3s. After a failure, rethrows the error until the next attempt is due. */
+  /** Runs `reset`, using the same backoff as for starting k3s. After a failure, rethrows the error until the next attempt is due. */
   async attempt(life: Pick<Life, 'key' | 'nowMs'>, reset: () => Promise<void>): Promise<void> {
     if (this.waitMs(life) > 0 && this.#failure) throw this.#failure;
     this.started(life);

@@ -8,7 +8,7 @@ import { daemonAppearTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
-import { commandTimeoutMs, stopPollMs, stopTimeoutMs, wordLines } from '../limits.ts';
+import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
 import { removeEmptied } from './power-cut.ts';
 
 export type Kind = 'server' | 'agent';
@@ -39,11 +39,11 @@ export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
 export async function logOf(host: Host, kind: Kind): Promise<string> {
   if (!(await hasSystemd(host))) {
     const lines = (await textOrEmpty(host, logFile(kind))).trimEnd().split('\n');
-    return lines.slice(-wordLines).join('\n');
+    return lines.slice(-logTailLines).join('\n');
   }
   const invocation = await propertyOf(host, kind, 'InvocationID');
   if (invocation === '') return '';
-  const asked = [`_SYSTEMD_INVOCATION_ID=${invocation}`, `--lines=${wordLines}`, '--output=cat'];
+  const asked = [`_SYSTEMD_INVOCATION_ID=${invocation}`, `--lines=${logTailLines}`, '--output=cat'];
   const { stdout } = await host.run('journalctl', [...asked, '--quiet', '--no-pager'], {
     timeoutMs: commandTimeoutMs,
   });
@@ -125,7 +125,7 @@ ExecStart=${program} ${kind}
 
 async function startProcess(host: Host, kind: Kind, program: string): Promise<void> {
   await host.ensureFolder('/var/log/clusteros', { mode: 0o750 });
-  // Start a new log, so that it contains only lines from this run.
+  // Rotate the log, so that it contains only lines from this run.
   await host.rename(logFile(kind), `${logFile(kind)}.before`);
   const places = ['--make-pidfile', '--pidfile', pidFile(kind), '--output', logFile(kind)];
   const args = ['--start', '--background', ...places, '--startas', program, '--', kind];

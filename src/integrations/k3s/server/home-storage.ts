@@ -1,5 +1,5 @@
-// Exposes the shared home folders to pods as the `home` StorageClass. k3s manages the settings of its bundled local-path provisioner
-// itself, so the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
+// Exposes the shared home folders to pods as the `home` StorageClass. k3s controls the settings of its bundled local-path provisioner, so
+// the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 import type { ClusterView } from '../../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
 import { isMounted } from '../../home/mount.ts';
@@ -19,7 +19,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   if (!settings) return '';
   const present = await textOf(host, files.homeManifest);
   // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is the helper, which has a
-  // shell. There are no images if an operator has disabled the component.
+  // shell. No images are found if an operator has disabled the built-in provisioner.
   const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
     ([, image]) => image,
@@ -44,7 +44,7 @@ async function prepareFolder(host: Host): Promise<string> {
   await host.run('mkdir', ['--mode=0700', volumesFolder], options);
   const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%F %U', volumesFolder], options);
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
-  // The shared storage maps root on a member to the `nobody` user.
+  // The shared storage maps a member's root user to the `nobody` user.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
   return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
 }

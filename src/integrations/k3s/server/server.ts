@@ -72,7 +72,7 @@ export class K3sServer {
     const why = whyAdmission(pass);
     if (why !== '') return this.#admission(pass, why);
     const other = readyServers(view).find(({ id }) => id !== view.self.id);
-    // Reuse the old join setting only if a datastore exists. Without one, k3s would act on the setting, and create another cluster or join
+    // Reuse the old join setting only if a datastore exists. Without a datastore, the setting would make k3s create another cluster or join
     // a former server.
     const former = traces.isMember ? joinLineOf(config) : undefined;
     const joins = isFirst ? 'found' : other ? urlOf(other.ip) : former;
@@ -97,7 +97,7 @@ export class K3sServer {
   async #configuration(host: Host, pass: Pass, text: string, joins: string): Promise<Step | undefined> {
     const { traces, config, token, isCoordinator, problem } = pass;
     const present = (await textOf(host, files.serverToken))?.trim();
-    // k3s itself stores the token that last decrypted or encrypted the datastore.
+    // k3s keeps its own copy of the token that it last used to decrypt or encrypt the datastore.
     const kept = (await textOf(host, files.keptToken))?.trim() ?? present;
     const isRekeyed = kept === undefined || secretIn(kept) === secretIn(token) || isReencrypted(pass.view);
     if (!isRekeyed && isCoordinator && problem === '')
@@ -136,7 +136,7 @@ export class K3sServer {
     const { restarts, markFile } = this.#means;
     const token = (await textOrEmpty(host, files.serverToken)).trim();
     const startedWith = startedWithOf(text, token);
-    // Keep running with the old settings until it is this server's turn, because the other servers restart only while this one is ready.
+    // Keep the old settings until it is this server's turn to restart, because the other servers restart only while this one is ready.
     if (running && mark?.startedWith !== startedWith && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
@@ -145,7 +145,7 @@ export class K3sServer {
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
     const key = `${pass.config} ${assignment.token}`;
-    const life = { running, key, words: await logOf(host, 'server'), nowMs: view.wallMs };
+    const life = { running, key, output: await logOf(host, 'server'), nowMs: view.wallMs };
     const fix = problem === '' ? undefined : this.#fix(pass, life);
     if (fix) return fix;
     if (!running) {
@@ -154,7 +154,7 @@ export class K3sServer {
       return restarts.start(life, 'start k3s as a server', async () => {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
         await host.ensureFolder(folders.snapshots, { mode: 0o700 });
-        // Write the record before k3s starts: a datastore without a record is treated as foreign.
+        // Write the installation record before k3s starts, because a datastore without one is assumed to belong to another cluster.
         await writeMark(host, markFile, {
           clusterId: view.clusterId,
           kind: 'server',
@@ -172,7 +172,7 @@ export class K3sServer {
     throw new Waiting(problem === '' ? 'ready' : 'answering', restarts.progress(life, problem || why));
   }
 
-  /** The step that fixes the logged failure; undefined if there is nothing to fix now. */
+  /** The step that fixes the failure reported in the k3s log; undefined if there is nothing to fix now. */
   #fix(pass: Pass, life: Life): Step | undefined {
     const { view, running, traces, isFirst, isLeaving, isCoordinator } = pass;
     const { restarts } = this.#means;
@@ -238,8 +238,8 @@ function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignm
   // A datastore from an earlier role assignment is stale: it lacks all writes made since that assignment ended.
   const isCurrent = mark?.token === assignment.token || (traces.isMember && isCoordinator);
   if (!isCurrent) return 'ask the coordinator to admit this node';
-  // After removal from etcd, k3s would move the datastore aside at its next start and join whichever server its settings name, so the
-  // settings must be corrected first.
+  // If this server was removed from etcd, its settings must be corrected before k3s starts. On startup, k3s moves the datastore aside and
+  // joins whichever server is named in the settings.
   if (!traces.isRemoved) return '';
   if (isLeaving) throw new Waiting('admission', "this node's role is being unassigned");
   return 'ask the coordinator to admit this node again: it was removed from etcd';

@@ -55,7 +55,8 @@ export async function missingAccountingStep(
   for (const [program, packageName] of programs)
     if ((await host.which(program)) === undefined)
       return failure('database', `${program} is not installed`, missingProgram(program, packageName));
-  // A step in the same part would not replace this report, so the report would be outdated while the database is being created.
+  // Report this wait under a different part than the database steps. Otherwise, they would not replace the report, and it would still show
+  // this message while the database is being created.
   if (stateToken < token)
     return waiting(
       'slurmctld',
@@ -160,8 +161,8 @@ export async function endAccounting(host: Host): Promise<void> {
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**
- * Whether slurmctld can start with accounting enabled. slurmctld 22.05 requires either a response from slurmdbd, or data from an
- * earlier start with accounting.
+ * Whether slurmctld can start with accounting enabled. slurmctld 22.05 requires either a response from slurmdbd, or data from a previous
+ * run with accounting enabled.
  */
 export async function canKeepAccounts(host: Host): Promise<boolean> {
   return (await host.readFile(`${folders.state}/last_tres`)) !== undefined || accountingListens(host);

@@ -1,5 +1,5 @@
-// Runs the database for slurmdbd: a separate MariaDB on the controller's machine. Clients connect only through a Unix socket and are
-// authenticated by UID, so no password is needed.
+// Runs the database for slurmdbd: a separate MariaDB instance on the controller's machine. Clients connect only through a Unix socket and
+// are authenticated by UID, so no password is needed.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
@@ -99,7 +99,7 @@ export async function forgetContent(host: Host): Promise<void> {
 
 /**
  * Loads the dump from the state folder into the database. If there is no dump, the existing data is kept, unless it belongs to another
- * cluster. After a crash, the next pass repeats the whole load.
+ * cluster. After a crash, the next pass reloads the entire dump.
  * @throws ServiceError `accounts-damaged` when the dump cannot be read; the database is left unchanged
  */
 export async function takeContent(host: Host, clusterId: string, token: number): Promise<void> {

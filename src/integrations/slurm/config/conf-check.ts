@@ -30,8 +30,8 @@ export async function faultIn(host: Host, text: string): Promise<string> {
     const parse = [`SLURM_CONF=${files.checkedConf}`, 'scontrol', 'show', 'hostnames', 'x'];
     const { exitCode, stdout, stderr } = await host.run('env', parse, { timeoutMs: commandTimeoutMs });
     if (exitCode === 0) return await contradictionIn(host);
-    const words = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
-    return oneLine(words.replace(/^Unable to process configuration.*/m, ''));
+    const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
+    return oneLine(output.replace(/^Unable to process configuration.*/m, ''));
   } finally {
     await host.removeFile(files.checkedConf);
   }

@@ -25,7 +25,7 @@ export function unreadableSettings({ settings }: ClusterView): string {
 export function jobMemoryMib(node: Pick<ViewNode, 'capabilities'> | undefined): number | undefined {
   const total = numberOf(node, 'memory-mib');
   if (total === 0) return undefined;
-  // A small machine reserves at most half of its memory.
+  // Never reserve more than half of the memory, even on a small machine.
   const reserve = Math.min(Math.max(memoryReserveMib, total * memoryReserveShare), total / 2);
   return Math.floor(total - reserve);
 }
@@ -61,9 +61,9 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
 }
 
 /**
- * A machine's features, sorted: `arch_x86_64`, `link_wired`, `gpu_nvidia`, an operator's tags as `key_value`, and one feature for each
- * partition that selects the machine by its tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become
- * `_`.
+ * Returns a machine's features, sorted. They include hardware features such as `arch_x86_64`, `link_wired` and `gpu_nvidia`, and an
+ * operator's tags (for example, rack=a1 becomes rack_a1). There is also one feature for each partition that selects the machine by its
+ * tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become `_`.
  */
 export function featuresOf(
   { capabilities, tags }: Pick<ViewNode, 'capabilities' | 'tags'>,

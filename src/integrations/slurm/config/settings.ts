@@ -77,14 +77,14 @@ export const shape = z.strictObject({
       'two partitions have the same name ("-" and "_" count as the same character)',
     )
     .refine(all => all.filter(each => each.default).length === 1, 'exactly one partition must be the default')
-    .describe('Sets of machines, and the limits for jobs on them. A new cluster has one partition, `main`.'),
+    .describe('Groups of machines, each with its own job limits. A new cluster has one partition, `main`.'),
   memoryPerCpuMib: z
     .int()
     .min(0)
     .max(memoryPerCpuMibMax)
     .default(0)
     .describe(
-      'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a compute node has less per CPU.',
+      'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a compute node has less than 1 GiB per CPU.',
     ),
   extra: z
     .array(

@@ -8,7 +8,7 @@ import { partitionFeature, selectsByTags } from './node-resources.ts';
 import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';
 
 export interface SlurmConf {
-  /** Name of the cluster. SLURM allows lower-case letters, digits, `-` and `_`, at most 40 characters (slurm.conf(5)). */
+  /** Name of the cluster. SLURM allows up to 40 characters: lower-case letters, digits, `-` and `_` (slurm.conf(5)). */
   readonly clusterName: string;
   /** The active controller first, then the standby nodes. */
   readonly controllers: readonly ControllerHost[];
@@ -83,7 +83,7 @@ ${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for 
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
-/** Keys that ClusterOS sets but operators can override. The last value wins. */
+/** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
   /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
@@ -112,7 +112,7 @@ ProctrackType=proctrack/linuxproc
 TaskPlugin=task/none
 `;
 
-/** SLURM measures the resource usage of job steps for sstat(1) if it uses cgroups, and for sacct(1) if accounting is enabled. */
+/** SLURM measures the resource usage of job steps if cgroups are in use (for sstat(1)) or accounting is enabled (for sacct(1)). */
 function measuringLines(confines: boolean, isAccounted: boolean): string {
   if (!confines && !isAccounted) return 'JobAcctGatherType=jobacct_gather/none\n';
   // Measure every 10 seconds. For shorter jobs, only the run time is known.

@@ -48,7 +48,7 @@ export interface ControllerParts {
   readonly counterparts: Counterparts;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
-  /** Keeps two roles from changing munged at once. */
+  /** Prevents two roles from reconfiguring the munged daemon at the same time. */
   readonly mutex: SerialQueue;
   readonly refusal: ConfRefusal;
   /** The lease that the agent must renew to keep slurmctld running. */

@@ -1,6 +1,7 @@
 // Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it still lists these jobs as running, so other
-// jobs cannot use their CPUs. slurmctld checks a node's jobs when the node registers. It first asks the nodes to register three seconds
-// after it starts, which is too early to find these jobs. After that, it asks only every 20 pings (almost seven minutes; see ping_nodes.c).
+// jobs cannot use their CPUs. slurmctld checks a node's jobs when the node registers. slurmctld first asks nodes to register three seconds
+// after startup, which is too early to find these jobs. After that, it repeats the request only once every 20 pings (almost seven minutes;
+// see ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';

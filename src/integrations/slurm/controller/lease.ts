@@ -1,6 +1,6 @@
 // Runs slurmctld under a small supervisor. The supervisor kills slurmctld if the agent does not renew the controller's lease in time.
-// Otherwise, if an agent crashed or hung, slurmctld would keep running while another node took over. The two controllers would then assign
-// duplicate job IDs.
+// Without the supervisor, if an agent crashed or hung, slurmctld would keep running while another node took over. The two controllers would
+// then assign duplicate job IDs.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { SerialQueue } from '../../serial.ts';
@@ -11,10 +11,10 @@ import { files, leaseEndText } from '../names.ts';
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
  * ID. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
- * The supervisor sends SIGTERM, which makes slurmctld save its state and exit, in two cases: when the agent has exited, because nothing
- * then replicates the state, and when the lease is about to end, for example because the agent is hung. slurmctld holds the other end of
- * the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and more than 128 after a timeout
- * (bash(1)).
+ * SIGTERM makes slurmctld save its state and exit. The supervisor sends this signal if the agent has exited, because the state is then no
+ * longer replicated. It also sends the signal if the lease is about to end, for example because the agent is hung. slurmctld holds the
+ * other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and a status above 128
+ * after a timeout (bash(1)).
  */
 const supervisor = `lease=$1
 shift

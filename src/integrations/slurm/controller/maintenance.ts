@@ -27,7 +27,8 @@ export function controllerMaintenance(parts: {
     { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
     {
       problem: 'cannot check the user IDs',
-      // Skip this check if an earlier step has set `detail`. A report has only one detail, and those problems are more urgent.
+      // Skip this check if an earlier step has set `detail`. A report can describe only one problem, and the earlier steps find more urgent
+      // problems.
       run: async (host, view, { detail }) => (detail === '' ? queueUsers.check(host, view) : {}),
     },
     {

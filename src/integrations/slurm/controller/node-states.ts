@@ -1,6 +1,6 @@
 // Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if an
-// operator has drained the member. It resumes these nodes afterwards, and deletes the nodes of removed members. It never changes a drain
-// that was set directly in SLURM.
+// operator has drained the member. It resumes the node when the reason no longer applies, and deletes the nodes of removed members. It
+// never changes a drain that was set directly in SLURM.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import {

@@ -6,7 +6,7 @@ import { scontrol, squeue } from '../commands.ts';
 import { schedulingPauseMs } from '../limits.ts';
 
 /**
- * Reserves all nodes for `schedulingPauseMs`, which gives them time to register with the newly started slurmctld. The reservation ends
+ * Reserves all nodes for `schedulingPauseMs` to give them time to register with the newly started slurmctld. The reservation ends
  * automatically, even if the agent crashes.
  * @throws ServiceError when slurmctld refuses the request or does not respond
  */

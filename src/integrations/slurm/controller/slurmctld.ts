@@ -30,7 +30,7 @@ export interface Start {
   readonly copies: Copies;
   readonly refusal: ConfRefusal;
   readonly beginsInMs: () => number;
-  /** slurmctld runs only while its lease is renewed (lease.ts). */
+  /** Renews slurmctld's lease. slurmctld is stopped if the lease is not renewed in time (lease.ts). */
   readonly renewLease: () => Promise<void>;
   readonly conf: string;
   /** The configuration to use if slurmctld rejects `conf`. Running with old settings is better than not running. */
@@ -81,7 +81,7 @@ async function startController(
     await renewLease();
     await startDaemon(host, slurmctld, supervisedSlurmctld);
   });
-  // Check the role lease again. If it expired during startup, there was no process yet for the agent to stop.
+  // Check the role lease again. If it expired before slurmctld was running, the agent had no process to stop at that time.
   if (begins() > 0) {
     await endController(host);
     throw expired();
@@ -96,14 +96,14 @@ async function startController(
 const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
 
 /**
- * Waits for slurmctld to respond. If the wait times out, for example while slurmctld loads a large queue, returns without an error.
+ * Waits for slurmctld to respond. A timeout is not an error, because slurmctld may still be loading a large queue.
  * @throws ServiceError with the reason when slurmctld has exited or is waiting for a missing file
  */
 export async function awaitController(host: Host): Promise<void> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
   await waitUntil(host, times, async () => {
-    // Check the port first. A SLURM command that gets no response from this machine tries the other controllers, and waits several seconds
-    // for a dead one.
+    // Check the port first. If this machine does not respond, a SLURM command tries the other controllers, which takes several seconds if
+    // one of them is down.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if (listens && (await answers(host))) return true;
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);

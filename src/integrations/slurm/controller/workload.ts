@@ -128,8 +128,8 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
 }
 
 /**
- * squeue prints a limit (`%2`) and ranges with a step (`1-99:2`), but scancel accepts neither. Returns the ID without the limit, and with
- * such a range written as a list.
+ * squeue prints a limit (`%2`) and ranges with a step (`1-99:2`), but scancel accepts neither. Returns the ID without the limit, and
+ * expands any range with a step into a list.
  * @throws Error if the list would be empty or too long
  */
 export function idForScancel(id: string): string {

@@ -13,7 +13,7 @@ import { files } from '../names.ts';
 export interface Daemon {
   readonly program: 'munged' | 'slurmctld' | 'slurmd' | 'slurmdbd' | 'mariadbd';
   readonly pidFile: string;
-  /** The log file. The reason why the daemon exited appears here rather than on standard error. */
+  /** The log file. If the daemon exits, it writes the reason here rather than to standard error. */
   readonly log: string;
 }
 
@@ -66,8 +66,8 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
 }
 
 /**
- * The command that runs a daemon in its own systemd unit (systemd-run(1)), so restarting the agent does not stop the daemon. A separate
- * unit also exempts jobs from the agent's resource limits, and lets slurmd create cgroups for job steps.
+ * The command that runs a daemon in its own systemd unit (systemd-run(1)), so that restarting the agent does not stop the daemon. A
+ * separate unit also exempts jobs from the agent's resource limits, and lets slurmd create cgroups for job steps.
  */
 function inUnit(unit: string, command: Command): Command {
   const properties = [
@@ -80,7 +80,7 @@ function inUnit(unit: string, command: Command): Command {
     'LimitMEMLOCK=infinity',
     'LimitSTACK=infinity',
   ].map(each => `--property=${each}`);
-  // systemd replaces variables in arguments, and "$$" with "$" (systemd.service(5), COMMAND LINES).
+  // systemd expands variables in arguments and replaces "$$" with "$" (systemd.service(5), COMMAND LINES).
   const verbatim = command.map(each => each.replaceAll('$', () => '$$'));
   const options = ['--quiet', '--collect', '--service-type=exec', `--unit=${unit}`, ...properties];
   return ['systemd-run', ...options, '--', ...verbatim];

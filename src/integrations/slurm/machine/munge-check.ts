@@ -22,7 +22,7 @@ export function mungeCheck(
 ): (host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>> {
   let isDue = every(mungeCheckMs);
   let cause: Partial<ServiceReport> = {};
-  /** Whether munged on this node has already been restarted for this problem. If so, it cannot still be using an old key. */
+  /** Whether munged on this node has already been restarted for this problem. A restart rules out an old key as the cause. */
   let isRestarted = false;
   return async (host, view, { state, reason }) => {
     if (state === 'ready') isRestarted = false;

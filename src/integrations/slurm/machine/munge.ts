@@ -21,7 +21,7 @@ const asMunge = ['setpriv', '--reuid', 'munge', '--regid', 'munge', '--clear-gro
 
 export const noKeyText = "cannot decrypt the munge key with this node's cluster key";
 
-/** The next step needed to run munged with `key`. `mutex` keeps two roles from changing munged at once. */
+/** The next step needed to run munged with `key`. `mutex` prevents two roles from restarting munged at the same time. */
 export async function missingMungeStep(
   host: Host,
   key: Uint8Array,

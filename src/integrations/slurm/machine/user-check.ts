@@ -23,7 +23,7 @@ export class QueueUsers {
   /** One line for each user, `UID NAME`. The name is empty if the UID does not exist on this machine. */
   text = '';
 
-  /** Finds owners of queued jobs who have no account here. */
+  /** Finds owners of queued jobs who have no account on this machine. */
   readonly check: Check = async (host, { wallMs }) => {
     if (this.#isDue(wallMs)) {
       // For a very long queue, the output is truncated, so the last line may be incomplete.

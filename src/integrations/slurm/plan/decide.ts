@@ -11,12 +11,12 @@ export function decideSlurm(view: ClusterView): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
   const successors = controller ? able.filter(node => canReplace(node, controller, view)) : able;
-  // Prefer the leader's own machine. Fall back to the first successor, so that the choice is deterministic.
+  // Prefer the leader's own machine. Otherwise, choose the first eligible node, so that the choice is deterministic.
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
   const decisions: Decision[] = [];
-  // The munge key may be missing even if there is a controller, because an earlier leader may have failed after committing only one of the
-  // two decisions.
+  // The munge key may be missing even if there is a controller, because an earlier leader may have committed the role assignment but not
+  // the key before it failed.
   if (!view.secretNames.includes(mungeKey.name)) decisions.push({ kind: 'secret', ...mungeKey });
   if (next)
     decisions.push({
@@ -45,7 +45,7 @@ function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations 
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));
   if (!mustMove || node === holder) return false;
-  // A controller that has never served has changed nothing, so a copy of its predecessor's state is still current.
+  // If the controller never became ready, it has not changed the state, so a copy from the previous controller is still current.
   const hasServed =
     report?.state === 'ready' || operations.some(each => each.token === token && each.outcome === 'done');
   const tokens = hasServed || !former ? [token] : [token, former.token];

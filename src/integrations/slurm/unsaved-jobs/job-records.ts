@@ -10,7 +10,7 @@ export interface RecoveredJob {
   /** Empty when unknown. */
   readonly user: string;
   readonly name: string;
-  /** What differs from the original job, or why the job was not resubmitted. One line, or empty. */
+  /** One line that explains how the new job differs from the original, or why the job was not resubmitted. May be empty. */
   readonly note: string;
 }
 

@@ -55,7 +55,7 @@ export function resubmitBlocker({ fields }: JobRequest): string | undefined {
   return undefined;
 }
 
-/** Maps the old IDs of lost jobs to their new IDs; 0 for a job that was not resubmitted. */
+/** Maps the old IDs of lost jobs to their new IDs. A job that was not resubmitted maps to 0. */
 export type NewIds = ReadonlyMap<number, number>;
 
 /**

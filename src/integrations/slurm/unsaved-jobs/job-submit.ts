@@ -1,5 +1,6 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
-// has an ID. An error in the script never rejects, changes or delays a job. The script adds one environment variable to each job.
+// has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
+// job.
 import { requestsMax } from '../limits.ts';
 import { folders } from '../names.ts';
 import { requestFields } from './job-request.ts';

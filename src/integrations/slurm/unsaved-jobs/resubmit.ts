@@ -1,6 +1,6 @@
 // Resubmits the lost jobs that set-aside.ts has preserved. Runs on the active controller. Each job is submitted once, on hold, as its
-// owner. Because a crash can interrupt any step, the agent recognises a resubmitted job by its comment, and deletes the lost job's files
-// only after slurmctld has saved the new job.
+// owner. A crash can interrupt any step, so the agent identifies a resubmitted job by the job's comment field. The agent deletes the lost
+// job's files only after slurmctld has saved the new job.
 import { textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
@@ -20,8 +20,8 @@ import { environmentFrom } from './state-files.ts';
 type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 
 /**
- * Resubmits the lost jobs. Runs on the active controller in every pass until no jobs are left. Resolves with a message for the operator;
- * empty if there is none.
+ * Resubmits the lost jobs. Runs on the active controller in every pass until no jobs are left. Resolves with a message for the operator, or
+ * an empty string if there is nothing to report.
  * @throws ServiceError when slurmctld rejects a job for a temporary reason; the next pass resumes with that job
  */
 export async function offerUnrecorded(host: Host, remember: Remember): Promise<string> {
@@ -32,7 +32,7 @@ export async function offerUnrecorded(host: Host, remember: Remember): Promise<s
     for (const id of await unrecordedIds(host)) {
       let result = await resultOf(host, id);
       if (result === undefined) {
-        // After a crash, the job may already be in the queue even though no file records it.
+        // After a crash, the job may already be in the queue even though its result was never saved.
         queue ??= await squeue(host, '--all', '--states', 'all', '--format', '%A %U %k');
         result = await resubmit(host, id, queue, new Map(jobs.map(job => [job.formerId, job.id])));
       }
@@ -116,8 +116,8 @@ async function offer(
 const offerFiles = { environment: `${folders.offer}/environment`, script: `${folders.offer}/script` };
 
 /**
- * Builds the file for `sbatch --export-file`. sbatch overwrites the variables that describe a submission with values from this machine, so
- * the file also includes the original values for job_submit.lua to restore.
+ * Builds the file for `sbatch --export-file`. sbatch overwrites some SLURM_* variables with values from this machine. The file therefore
+ * also includes the original values, which job_submit.lua restores.
  */
 export function exportFileText(environment: ReadonlyMap<string, string>): Uint8Array {
   const kept = [...environment].filter(([name]) => name !== requestVariable && name !== '');

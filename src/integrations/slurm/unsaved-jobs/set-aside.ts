@@ -32,7 +32,7 @@ export async function requestAside(host: Host, id: number): Promise<JobRequest |
   return jobRequestFrom(await textOrEmpty(host, unrecordedFile(id, 'request')));
 }
 
-/** The ID after the last saved job ID; 0 when no job ID has been saved yet, undefined when job_state has an unknown format. */
+/** The ID after the last saved job ID. Returns 0 if no job ID has been saved yet, or undefined if job_state has an unknown format. */
 export async function nextSavedId(host: Host): Promise<number | undefined> {
   // If job_state is missing, fall back to job_state.old, as slurmctld does.
   const saved =
@@ -101,7 +101,7 @@ async function moveAside(host: Host, lost: ReadonlyMap<number, string>): Promise
     const former = formerId === undefined ? undefined : await requestAside(host, formerId);
     if (former && former.userId === request?.userId) continue;
     if (path !== undefined) await host.rename(path, unrecordedFile(id, 'request'));
-    // Move the script last, so that the next call repeats an interrupted move.
+    // Move the script last, so that the next call tries again if this one is interrupted.
     for (const part of ['environment', 'script'] as const)
       await host.rename(`${folder}/${part}`, unrecordedFile(id, part));
   }

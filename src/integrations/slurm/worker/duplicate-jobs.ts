@@ -1,5 +1,5 @@
-// Repairs a compute node that slurmctld has drained with "Duplicate jobid". After a failover, slurmctld might not know that a job is
-// already running, and start it again. When slurmd refuses to run the job twice, slurmctld drains the node and holds the job.
+// Repairs a compute node that slurmctld has drained with "Duplicate jobid". After a failover, slurmctld might start a job again because it
+// does not know that the job is already running. When slurmd refuses to run the job twice, slurmctld drains the node and holds the job.
 import type { Host } from '../../host.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
@@ -11,8 +11,8 @@ export const duplicateJobReason = 'Duplicate jobid';
 
 /** Waits until slurmctld has requeued the jobs, then resumes the node `name` and releases the jobs. */
 export async function restartDuplicateJobs(host: Host, name: string): Promise<void> {
-  // slurmctld puts a requeued job on hold when the job's first run has ended. Wait for that hold, because an earlier release would have no
-  // effect and the job would stay on hold.
+  // slurmctld puts a requeued job on hold when the job's first run has ended. Wait until then, because releasing the job any earlier would
+  // have no effect and the job would stay on hold.
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: registrationPollMs };
   const completing = () => squeue(host, '--states', 'completing', '--nodelist', name, '--format', '%A');
   if (!(await waitUntil(host, times, async () => (await completing()).trim() === ''))) {

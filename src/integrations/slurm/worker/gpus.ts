@@ -11,9 +11,9 @@ export interface GpuDevice {
 }
 
 /**
- * The GPUs, sorted by vendor and number. An NVIDIA GPU has /dev/nvidiaN once its driver is loaded. With AMD's compute driver, /dev/kfd
- * exists and each GPU is a render node with PCI vendor ID 0x1002. slurmd 22.05 exits when a configured device file is missing, so a card
- * without a device file is left out.
+ * Lists the GPUs, sorted by vendor and device number. An NVIDIA GPU has /dev/nvidiaN once its driver is loaded. With AMD's compute driver,
+ * /dev/kfd exists and each GPU is a render node with PCI vendor ID 0x1002. slurmd 22.05 exits when a configured device file is missing, so
+ * a card without a device file is left out.
  */
 export async function gpuDevices(host: Host): Promise<readonly GpuDevice[]> {
   const devices = await host.listFolder('/dev');
@@ -44,7 +44,7 @@ export function gresConfText(devices: readonly GpuDevice[]): string {
   return `${confMark}\n${lines.join('')}`;
 }
 
-/** The GPUs in SLURM's notation: `gpu:nvidia:2,gpu:amd:1`; empty if there are none. */
+/** Formats the GPUs in SLURM's notation, such as `gpu:nvidia:2,gpu:amd:1`. Returns an empty string if there are none. */
 export function gresText(devices: readonly GpuDevice[]): string {
   const types = [...new Set(devices.map(({ type }) => type))];
   return types.map(type => `gpu:${type}:${devices.filter(each => each.type === type).length}`).join(',');

@@ -26,7 +26,7 @@ const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$
 /** States that need an operator, either because an operator set them or because the node cannot recover automatically. */
 const needsOperator = /^(drain|fail|down|maintenance)/;
 
-/** The next step needed for slurmctld to use this node as intended; undefined if none is needed. Assumes that slurmd is running. */
+/** Returns the next step in registering this node with slurmctld, or undefined if none is needed. Assumes that slurmd is running. */
 export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
@@ -76,7 +76,7 @@ function hasOtherResources(
 ): boolean {
   const state = stateOf(node);
   if (state === 'invalid_reg') return true;
-  // Re-registering deletes the node first, which would discard the operator's drain.
+  // Re-registering deletes the node first, which would undo a drain that an operator requested.
   if (state === 'drain' && !isOurDrain(node)) return false;
   if (isGresOurs && node.gres !== gres) return true;
   if (memoryMib === undefined || node.memoryMib === 0) return false;

@@ -35,7 +35,7 @@ export async function missingWorkerStep(
   const own = ownNode(view);
   const controller = controllerNode(view);
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
-  // Keep the old key until the controller has switched to the new one. With the new key, this node could not decode messages from
+  // Keep the old munge key until the controller has switched to the new one. With the new key, this node could not decode messages from
   // slurmctld, and SLURM would delay its jobs for three minutes.
   const isEarly = async () =>
     controller.id === view.self.id
