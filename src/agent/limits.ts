@@ -62,6 +62,8 @@ export const diskRecoveredBytes = 64 * 1024 * 1024;
 export const diskNeededBytes = 8 * 1024 * 1024;
 /** Time limit for requests that need a majority of the voters. */
 export const readTimeoutMs = 3000;
+/** How long a stopping agent waits for its reconcilers to finish their current passes. */
+export const passGraceMs = 5000;
 /** Time limit for a clean shutdown. This leaves the agent time to log an error before systemd kills it after 30 s. */
 export const stopTimeoutMs = 25_000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */

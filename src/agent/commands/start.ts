@@ -109,7 +109,6 @@ export async function start(config: Config): Promise<number> {
     throw error;
   });
   tailnet?.close();
-  systemd.close();
   const limit = setTimeout(() => {
     const problem = `could not stop within ${stopTimeoutMs / 1000} s; exiting now, which the other members may treat as a crash`;
     log.error({ event: 'agent.stop-timeout' }, problem);
@@ -121,6 +120,8 @@ export async function start(config: Config): Promise<number> {
   // Close the admin API after the agent, so that `clusterctl events --watch` still shows the shutdown event.
   for (const close of [closeAdmin, closePages, closeHttp]) close();
   clearTimeout(limit);
+  // Notify the watchdog until the end, because a notification that arrives after SIGTERM starts systemd's watchdog timer again.
+  systemd.close();
   return exitCode.done;
 }
 

@@ -6,7 +6,7 @@ import type { Command } from '../../election/command.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
-import { aloneSettleMs, settleMs } from '../limits.ts';
+import { aloneSettleMs, passGraceMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import { type Executor, executorOf } from './executor.ts';
@@ -108,7 +108,11 @@ export class ServiceReconciler {
   async stop(): Promise<void> {
     const { options, environment, log } = this.#context;
     this.#isClosed = true;
-    await this.#closeExecutors();
+    // A pass can wait a long time for a daemon. It is safe to abandon, because every step must also survive a crash.
+    const { promise: waited, resolve } = Promise.withResolvers<void>();
+    const cancelTimer = environment.setTimer(passGraceMs, resolve);
+    await Promise.race([this.#closeExecutors(), waited]);
+    cancelTimer();
     for (const integration of options.integrations)
       await integration.stop?.(environment.host, this.view()).catch((error: Error) => {
         log.report('service.stop-failed', `cannot stop ${integration.name}: ${error.message}`);
