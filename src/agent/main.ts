@@ -85,7 +85,7 @@ withSettings(program.command('doctor'))
   });
 
 withSettings(program.command('recover'))
-  .description('Create a new cluster from this node if a majority of the voters is permanently lost')
+  .description('Create a new cluster from this node if a majority of the voters have been permanently lost')
   .requiredOption('--from-this-node', 'recover from the state on this node (stop the agent first)')
   .option('--dry-run', 'show what would happen, without changing anything')
   .option('--yes', 'do not ask for confirmation')

@@ -80,11 +80,7 @@ function leaderCheck(leader: LeaderReply__Output | AdminError, { id }: StatusRep
   if (leader instanceof AdminError) return check('leader', 'none', leader.detail, startVoters);
   const fault = leaderFault(leader, id);
   if (fault !== '') return check('leader', 'unconfirmed', fault, startVoters);
-  return check(
-    'leader',
-    'ok',
-    `${leader.name} has been the leader for ${spanText(leader.sinceMs)} (term ${leader.term})`,
-  );
+  return check('leader', 'ok', `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`);
 }
 
 /** Ignores members that left the cluster gracefully. */

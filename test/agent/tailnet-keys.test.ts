@@ -51,7 +51,7 @@ test('the OAuth client is stored in encrypted form and creates auth keys', async
   assert.deepEqual([made.key, made.tags], [mintedKey, ['tag:cluster']]);
   await keepTailnetClient(admin, { ...kept, id: '' });
   assert.deepEqual(decided, ['secret', 'replace-secret']);
-  await assert.rejects(createTailnetKey(admin, override), /has no OAuth client/);
+  await assert.rejects(createTailnetKey(admin, override), /OAuth client is missing/);
 });
 
 test('an API error is reported with the fix and without the secret', async t => {
@@ -71,7 +71,7 @@ test('an API error is reported with the fix and without the secret', async t => 
 test('an OAuth client that was encrypted with another cluster key causes an error', async () => {
   const { admin, secrets } = cluster();
   secrets['tailscale/oauth-client'] = sealerFrom(new Uint8Array(32).fill(2), random).seal(random(10));
-  await assert.rejects(createTailnetKey(admin, override), /cannot decrypt it: store one with/);
+  await assert.rejects(createTailnetKey(admin, override), /cannot be decrypted: store one with/);
 });
 
 test('an invalid OAuth client, key lifetime or tag is rejected', async () => {

@@ -127,7 +127,7 @@ export const temporary: readonly Case[] = [
     '"tailscale up" without an effect',
     ({ tailscaled }) => Object.assign(tailscaled, { onCommand: () => ({ exitCode: 0, stderr: '' }) }),
     1,
-    /is not on its tailnet: NeedsLogin/,
+    /is not connected to the tailnet: NeedsLogin/,
     '--timeout',
     '1s',
   ],

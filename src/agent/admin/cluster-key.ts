@@ -36,7 +36,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
   if (!isQuorum(agent.configuration, new Set(ids)))
     throw unavailable(
       'not-stored',
-      `cannot replace the cluster key: too few voters stored the new key (failed on ${namesOf(present.filter(each => !holders.includes(each))).join(', ')}). Run "clusterctl members" to check the voters, then try again`,
+      `cannot replace the cluster key: too few voters stored the new key (failed on ${namesOf(members.filter(each => !holders.includes(each))).join(', ')}). Run "clusterctl members" to check the voters, then try again`,
     );
   const former = Buffer.concat([keys.current, ...keys.former()].slice(0, formerKeysMax));
   await decide(admin, {

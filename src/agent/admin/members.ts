@@ -78,7 +78,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   if (isReachable(state) && !force)
     throw rejected(
       'still-alive',
-      `cannot remove ${name} while it is online: use --force to remove it anyway. To let its jobs finish, drain it first`,
+      `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
     );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);

@@ -74,7 +74,7 @@ function textOf({ state, undecided, lastIndex }: RecoveryPlan, id: string): stri
     `  Nodes: this node${names === '' ? '' : `, ${names}`}.`,
     `  Role assignments: ${state.assignments.length}. Running operations: ${running}. Secrets: ${Object.keys(state.secrets).length}.`,
     'This will create a new cluster from that log, with this node as the only voter. Changes missing from',
-    'the log will be lost. Do this only if a majority of the voters is permanently lost, and only on one node.',
+    'the log will be lost. Do this only if a majority of the voters have been permanently lost, and only on one node.',
   ];
 }
 

@@ -328,7 +328,7 @@ export class SignIn {
       }
       await this.#pause(
         BootError.failed(
-          `this machine is not on its tailnet: ${oneLine(why) || (status?.BackendState ?? 'tailscaled is not responding')}`,
+          `this machine is not connected to the tailnet: ${oneLine(why) || (status?.BackendState ?? 'tailscaled is not responding')}`,
           'check "tailscale status" and "journalctl -u tailscaled -n 30"',
         ),
       );

@@ -32,8 +32,5 @@ export function addLeader(program: Verb): void {
 async function printLeader(session: Session, reply: LeaderReply__Output): Promise<void> {
   await printList(session, leaderNoun, [reply], reply);
   if (isTable(session) && !reply.confirmed)
-    note(
-      session.shell,
-      `Timed out waiting for a majority of the voters to confirm that ${reply.name} is still the leader.`,
-    );
+    note(session.shell, `A majority of the voters did not confirm that ${reply.name} is still the leader.`);
 }

@@ -47,7 +47,7 @@ export function tailnetWarnings({ status, tag, nowMs, enrolment }: WarningInputs
       code: 'ephemeral',
       severity: 'warning',
       text: "this machine's tailnet node has changed since it signed in: the old node was removed from the tailnet or used an ephemeral key",
-      fix: 'sign in with a non-ephemeral key, for example with an OAuth client in /etc/clusteros/tailscale.env, and remove the old node in the admin console',
+      fix: 'sign in with a non-ephemeral key (for example, by configuring an OAuth client in /etc/clusteros/tailscale.env), then remove the old node in the admin console',
     });
   if (self) warnings.push(...keyWarnings(self, nowMs));
   if (self && !self.Tags.includes(tag))

@@ -136,7 +136,7 @@ export function idForScancel(id: string): string {
   const tasks = tasksIn(id);
   if (id.includes(':') && !(tasks >= 1 && tasks <= cancelledTasksMax))
     throw new Error(
-      `cannot cancel job ${id}, because its range is invalid or too long: run scancel on a member`,
+      `cannot cancel job ${id} because its array index range is invalid or too large: run scancel on a member`,
     );
   return id.replace(/%\d+/, '').replace(/(\d+)-\d+:(\d+)/, (range, first: string, step: string) => {
     const length = tasksIn(`[${range}]`);
