@@ -130,7 +130,7 @@ export class Agent {
     return this.options.sealer.seal(this.secretBytes(bytes));
   }
 
-  /** Returns all member records. Includes a removed member only while its agent is still responding. */
+  /** Returns all member records. Removed members are included only while their agents are still responding. */
   records(): readonly MemberRecord[] {
     const records = this.#context.membership.records();
     return records.filter(({ id, state }) => !this.isRemoved(id) || isReachable(state));
@@ -165,7 +165,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.#context.environment.nowMs());
   }
 
-  /** Returns the number of changes that the leader has yet to propose for the integrations, according to this node's state. */
+  /** Uses this node's state to count the changes that the integrations need but the leader has not yet proposed. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }

@@ -72,7 +72,7 @@ export class Cores {
 }
 
 /**
- * SLURM and Kubernetes identify a member by its name, so the name cannot change.
+ * SLURM and Kubernetes identify a member by its name, so a member cannot be renamed.
  * @throws StartError if the configured name differs from the member's existing name
  */
 function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: ClusterState): void {

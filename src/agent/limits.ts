@@ -16,7 +16,7 @@ export const handOverPauseMs = 100;
 export const leaveGraceMs = 400;
 /** Maximum time between reconciler passes. Periodic passes repair configuration drift even if the cluster state has not changed. */
 export const reconcileIntervalMs = 10_000;
-/** Delay before a reconciler's next pass if the last pass failed or left work unfinished. */
+/** Delay before a reconciler's next pass if the previous pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
 /** How long the set of admitted nodes must be stable before the leader assigns the first role. Until a role is assigned, a standalone node can still join a larger cluster. */
 export const settleMs = 2500;
@@ -36,7 +36,7 @@ export const streamBufferBytesMin = 64 * 1024;
 export const streamEndMs = 50;
 /** How long this node waits for a peer to close its side of a stream before closing the connection. */
 export const streamCloseMs = 1000;
-/** Lifetime of a node certificate. Nodes renew their certificates automatically, so this only limits how long a leaked key is useful. Certificates are backdated by the same amount, so that a peer accepts them even if its clock is behind after a boot. */
+/** Lifetime of a node certificate. Nodes renew their certificates automatically, so the lifetime only limits how long a leaked key remains usable. Certificates are backdated by the same amount, so that a peer accepts them even if its clock is behind after a boot. */
 export const certificateLifeMs = 7 * 24 * 3600 * 1000;
 /** Age at which a certificate is due for renewal. The agent then renews the certificate before the next handshake. */
 export const certificateRenewMs = 24 * 3600 * 1000;
@@ -50,7 +50,7 @@ export const problemsRememberedMax = 1000;
 export const diskCheckMs = 2000;
 /** If a log write takes longer than this, the disk is considered slow. Failover does not depend on this deadline: if the leader's disk hangs, the other voters elect a new leader much sooner. */
 export const diskDeadlineMs = 5000;
-/** How long a disk is still considered slow after a slow write. This period is shorter than the time that the cluster waits before replacing a voter with a slow disk. */
+/** How long a disk is still considered slow after a slow write. This period is shorter than the delay before the cluster replaces a voter whose disk is slow. */
 export const diskSlowHoldMs = 30_000;
 /** Size of the reserve file on the data disk. When the disk is nearly full, deleting this file frees enough space for months of log entries. */
 export const diskReserveBytes = 16 * 1024 * 1024;
@@ -76,7 +76,7 @@ export const handshakeShare = 0.25;
 export const handshakeSourcesMax = 4096;
 /** Maximum number of unauthenticated connections per address. */
 export const strangerSocketsMax = 16;
-/** Maximum number of open connections per member. A member needs one connection for its stream, one for requests and one for each service whose state it replicates. */
+/** Maximum number of open connections per member. A member needs one connection for its message stream, one for requests and one for each service whose state it replicates. */
 export const memberSocketsMax = 8;
 /** Maximum number of concurrent requests per connection. An agent needs only a few. */
 export const callsPerConnectionMax = 32;
@@ -94,7 +94,7 @@ export const notifyRetryMs = 5000;
 export const watchdogPingsPerPeriod = 3;
 /** Maximum auth key lifetime that Tailscale allows: 90 days, in seconds. */
 export const tailnetKeyLifeMaxS = 90 * 86_400;
-/** Timeout for each command, connection and request in a doctor check. A DNS lookup takes five seconds if the name server does not respond. */
+/** Timeout for each command, connection and request in a doctor check. This allows for a DNS lookup, which takes five seconds if the name server does not respond. */
 export const doctorTimeoutMs = 6000;
 /** Interval at which the agent polls tailscaled while this machine has no usable tailnet address. */
 export const tailnetRetryMs = 1000;
@@ -102,7 +102,7 @@ export const tailnetRetryMs = 1000;
 export const tailnetPollMs = 2000;
 /** How long a connection must stay relayed before the agent reports it. If a direct path exists, Tailscale finds it within seconds. */
 export const relayedNoticeMs = 55_000;
-/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. The time is short, so that a rejected device can connect soon after an operator tags it. */
+/** How long a tailscaled device lookup is cached, so that a machine reconnecting in a loop does not trigger a lookup each time. Entries expire quickly, so that a rejected device can connect soon after an operator tags it. */
 export const whoisCacheMs = 2000;
 /** Maximum number of cached device lookups. The limit prevents a network scan from exhausting memory, but is high enough for the largest supported cluster. */
 export const whoisRememberedMax = 4096;
@@ -110,7 +110,7 @@ export const whoisRememberedMax = 4096;
 export const moveRetryMs = 2000;
 /** Time reserved for sending the response. When only this much time remains before the client's deadline, the agent stops waiting for a service to apply new settings. */
 export const responseMarginMs = 3000;
-/** Maximum time to wait for a service to apply new settings if the client has no timeout. */
+/** Maximum time to wait for a service to apply new settings if the client has not set a timeout. */
 export const settingsFollowedMsMax = 600_000;
 /** Maximum time to wait for all reachable members to switch to a new key. Some members must first restart the service that uses the key. */
 export const keySwitchTimeoutMs = 25_000;
@@ -136,7 +136,7 @@ export const httpRequestTimeoutMs = 3000;
 export const httpHeaderBytesMax = 4 * 1024;
 /** Maximum number of open HTTP connections. This is enough for a few Prometheus servers and users. */
 export const httpConnectionsMax = 32;
-/** If a monitored member does not respond directly for this long, it is shown as silent, even if other members can still reach it. The value covers the longest probe interval (4 s), with a margin for a late response. */
+/** If this node receives no direct response from a monitored member for this long, that member is shown as silent, even if other members can still reach it. The value covers the longest probe interval (4 s), with a margin for a late response. */
 export const directSilenceMs = 6000;
 /** How long the holder of an exclusive role waits for the service's state to change before telling a standby that nothing has changed. */
 export const stateLongPollMs = 1000;
@@ -156,7 +156,7 @@ export const contentsPerCallMax = 256;
 export const contentSilenceMs = 10_000;
 /** How long a node releasing an exclusive role waits for the standbys to copy the final state. */
 export const releaseAckMs = 1000;
-/** How long a removed node stays connected, so that it learns of its removal and shuts down cleanly. */
+/** How long the connection to a removed node stays open, so that the node can learn of its removal and shut down cleanly. */
 export const removalNoticeMs = 500;
 /** Maximum number of pending cluster keys that a node stores. Multiple keys are pending only if several operators rotate the key concurrently. */
 export const nextKeysMax = 4;
@@ -168,11 +168,11 @@ export const formerKeysMax = 256;
 export const keyRetryMs = 2000;
 /** Polling interval while waiting for all members to switch to a new cluster key. The interval is short because members switch within milliseconds. */
 export const keyPollMs = 200;
-/** How long a node provisionally uses a cluster key received from a peer. If the cluster state has not confirmed the key by then, the node reverts to its previous key. Joining a cluster takes a few seconds, or half a minute on slow machines. */
+/** How long a node provisionally uses a cluster key received from a peer. If the cluster state has not confirmed the key by then, the node reverts to its previous key. This allows time to join a cluster, which takes a few seconds, or half a minute on slow machines. */
 export const keyTrialMs = 60_000;
-/** Maximum time to wait for another member to replace the only voter. This takes one configuration change and an election. */
+/** Maximum time to wait for another member to replace the only voter. The replacement requires one configuration change and an election. */
 export const voterReplacedMs = 10_000;
-/** Time that a node with a duplicate identity has to notify the other process before exiting. This is enough for one handshake. */
+/** How long a node with a duplicate identity waits before exiting, so that it can notify the other process. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
 /** Maximum number of open connections per address. A machine normally runs one agent, but the limit is high because tests run many agents on one machine. */
 export const addressSocketsMax = 256;
@@ -184,7 +184,7 @@ export const historyMessageMax = 500;
 export const workloadLifeMs = 5000;
 /** Refresh interval for an open web page. */
 export const overviewIntervalMs = 2000;
-/** Number of events shown on the web page. `clusterctl events` shows all of them. */
+/** Number of events shown on the web page. `clusterctl events` shows the full history. */
 export const overviewEventsMax = 50;
 /** Maximum size of a request from the web page. The longest field is the drain reason. */
 export const httpBodyBytesMax = 4096;
@@ -192,13 +192,13 @@ export const httpBodyBytesMax = 4096;
 export const accessRetryMs = 10_000;
 /** Idle timeout for a web page's event stream. The agent sends data every two seconds unless it is overloaded. */
 export const streamTimeoutMs = 30_000;
-/** Maximum number of open web pages. This leaves the rest of the `httpConnectionsMax` connections free for Prometheus and page loads. */
+/** Maximum number of browser tabs that can have the web page open at once. The remaining connections (up to `httpConnectionsMax` in total) stay free for Prometheus and page loads. */
 export const overviewPagesMax = 20;
 /** Timeout for responding to an HTTP request. The slowest handler waits up to 5 s for SLURM, and then for other members. */
 export const httpAnswerTimeoutMs = 15_000;
 /** Delay before connections are closed when the access settings change. This allows the user who made the change to receive the response. */
 export const accessChangeMs = 1000;
-/** Maximum number of connections from one user's computer. A browser opens up to six per page. */
+/** Maximum number of connections from one user's computer. A browser opens up to six connections per page. */
 export const userSocketsMax = 16;
 /** Maximum size of a request from an unauthorised caller. The agent reads such a request only so that it can explain why access was denied. */
 export const refusedMessageBytesMax = 1024;

@@ -74,7 +74,7 @@ const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
 
 /**
  * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. See `admin.proto` for details. Methods reject only with
- * AdminError. A watch runs until the caller stops iterating, or rejects with `no-agent` if the agent shuts down.
+ * AdminError. A streaming call runs until the caller stops iterating. If the agent shuts down, the call rejects with `no-agent`.
  *
  * The agent's handlers for these methods are in the `requests` table in src/agent/admin/requests.ts.
  */

@@ -66,7 +66,7 @@ function check(name: string, state: string, detail: string, fix = ''): Check {
 
 /**
  * Returns a problem description if this node is the leader but a majority has not confirmed its leadership. Otherwise, returns an empty
- * string. Other nodes do not report a missing confirmation, because the confirmation might just be late.
+ * string. Only the leader reports this problem, because on other nodes the confirmation might just be late.
  */
 export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
@@ -192,7 +192,7 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
   );
 }
 
-/** Like `worstReports`, but excludes a service if the member has no role in it or does not have its programs installed. */
+/** Like `worstReports`, but excludes a service if the member has no role in it or if the service is not installed on the member. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   return worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
 }

@@ -46,7 +46,7 @@ const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => sta
 /** Failure reasons that need no attention: for example, the role moved to another member, or the recovery was superseded. */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
-/** Returns the failed operations that still need attention. Only the latest operation for each role and member counts. */
+/** Returns the failed operations that still need attention. Considers only the latest operation for each combination of role and member. */
 export function standingFailures<
   Operation extends Pick<Operation__Output, 'id' | 'service' | 'role' | 'outcome' | 'reason'>,
 >(operations: readonly Operation[], memberOf: (operation: Operation) => string): Operation[] {

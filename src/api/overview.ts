@@ -9,7 +9,7 @@ import { operationText } from './operations.ts';
 
 export interface OverviewMember {
   readonly name: string;
-  /** The state of the member. During a drain, a reachable member shows `draining` until its work has finished, then `drained`. */
+  /** The state of the member. During a drain, a reachable member shows `draining` until its workloads have finished, then `drained`. */
   readonly state: string;
   /** Whether the member is responding. */
   readonly isUp: boolean;

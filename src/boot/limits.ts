@@ -12,7 +12,7 @@ export const stagePollMs = 500;
 export const stagePollMsMax = 5000;
 /** Interval at which `wait-for-tailscale` repeats its status message. */
 export const stageReminderMs = 60_000;
-/** Maximum size of a settings file in bytes. A settings file is only a few lines long, so a larger file was probably supplied by mistake. */
+/** Maximum size of a settings file, in bytes. A settings file is only a few lines long, so a larger file was probably supplied by mistake. */
 export const settingsBytesMax = 64 * 1024;
 /** Maximum number of retries when requesting an auth key from the Tailscale API. The delay starts at one second and doubles after each failure. */
 export const signInRetriesMax = 5;
@@ -51,7 +51,7 @@ export const wifiTrialTimeoutMsDefault = 120_000;
 export const wifiTrialPollMs = 1000;
 /** How long the tailnet must stay up before new WiFi settings are saved. The delay is needed because the old connection can keep working briefly. */
 export const wifiTrialSettleMs = 5000;
-/** Grace period after the `wifi-setup set` timeout. If the command was killed, a systemd timer restores the old WiFi settings when this period ends. */
+/** Grace period after `wifi-setup set` reaches its timeout. If the command was killed, a systemd timer restores the old WiFi settings when this period ends. */
 export const wifiDeadManGraceMs = 60_000;
 /** Timeout for systemctl and systemd-run. */
 export const systemctlTimeoutMs = 10_000;
@@ -65,7 +65,7 @@ export const peerPortDefault = 7443;
 export const probeTimeoutMs = 30_000;
 /** Timeout for each GRUB command. Most commands take a few seconds, but they can take two minutes on a machine with many disks or a slow USB stick. */
 export const grubTimeoutMs = 300_000;
-/** How long `first-boot` waits for network cards, in seconds. It needs a card's MAC address to derive the host name. */
+/** How long `first-boot` waits for network cards, in seconds. The host name is derived from a card's MAC address. */
 export const udevSettleS = 15;
 /** Timeout for each local command that `first-boot` runs. The commands do little work, but loading them from a slow SD card takes time. */
 export const firstBootCommandTimeoutMs = 10_000;

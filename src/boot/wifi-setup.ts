@@ -143,8 +143,8 @@ async function machineFrom(flags: PlaceFlags): Promise<WifiMachine> {
 const stop = new AbortController();
 
 /**
- * Keeps the trial running after a hangup, for example if the WiFi change drops the operator's SSH connection. On SIGTERM or SIGINT,
- * the trial restores the old settings before it ends.
+ * Keeps the trial running after a hangup (SIGHUP), which can occur if the WiFi change drops the operator's SSH connection. On SIGTERM or
+ * SIGINT, the trial restores the old settings before it ends.
  */
 function surviveHangup(): void {
   process.on('SIGHUP', () => {});

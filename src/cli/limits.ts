@@ -1,4 +1,4 @@
-// Limits used by clusterctl, each with its reason.
+// Limits used by clusterctl, with the reason for each value.
 
 /** Default timeout for requests to the local agent. The leader may need 3 s to reach a majority, or longer on a busy machine. */
 export const timeoutMsDefault = 10_000;
@@ -12,7 +12,7 @@ export const homeTimeoutMsDefault = 180_000;
 export const completionTimeoutMs = 500;
 /** If a member was last seen less than this long ago, its last-seen time is displayed as "now". The value is slightly longer than one probe round. */
 export const seenNowMs = 2000;
-/** Cluster key length in bytes. The agent requires 256 bits. */
+/** Cluster key length in bytes. The agent requires a 256-bit key. */
 export const clusterKeyBytes = 32;
 /** Default timeout for `doctor`, which runs its checks sequentially. Each check can take a few seconds. */
 export const doctorTimeoutMsDefault = 60_000;
@@ -20,7 +20,7 @@ export const doctorTimeoutMsDefault = 60_000;
 export const snapshotTimeoutMsDefault = 150_000;
 /** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one of them to copy its datastore and restart k3s. */
 export const recoverTimeoutMsDefault = 900_000;
-/** Timeout for querying a server's datastore status or snapshots. The server only reads a few files. */
+/** Timeout for querying a server's datastore status or snapshots. The server only has to read a few files. */
 export const serverCheckMs = 10_000;
 /** Refresh interval for `top`. */
 export const topIntervalMs = 2000;

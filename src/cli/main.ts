@@ -1,4 +1,4 @@
-// Entry point of `clusterctl`. Runs the command line and exits only after all output is written.
+// Entry point of `clusterctl`. Runs the requested command and exits only after all output has been written.
 import { createInterface } from 'node:readline/promises';
 import { endProcess } from '../api/end-process.ts';
 import { exitCode } from './exit.ts';
@@ -9,7 +9,7 @@ let code: number = exitCode.failed;
 process.on('SIGINT', () => process.exit(exitCode.interrupted));
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // Readers such as `head` close the pipe early, which is not an error.
+    // A program such as `head` may close the pipe early. This is not an error.
     if (error.code === 'EPIPE') process.exit(exitCode.done);
     throw error;
   });

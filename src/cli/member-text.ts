@@ -32,7 +32,7 @@ export function tagsText(tags: Readonly<Record<string, string>>): string {
 /** Time since this agent last heard from the member, or `-` if it never has. */
 export function seenText({ state, seenMs }: Member__Output): string {
   if (seenMs === 0 && (state === 'dead' || state === 'left')) return '-';
-  // A degraded member can also show "now", because some of its messages still arrive.
+  // The last-seen time of a degraded member can also be "now", because some of its messages still arrive.
   const now = seenMs < seenNowMs && (state === 'alive' || state === 'degraded');
   return now ? 'now' : `${ageText(seenMs)} ago`;
 }

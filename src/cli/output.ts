@@ -1,5 +1,5 @@
 // Prints replies in the format selected by --output. Scripts rely on the JSON and YAML output, so new fields can be added, but existing
-// fields must never change meaning. Table layouts are free to change.
+// fields must never change meaning. Table layouts may change at any time.
 import { plain, type Shell } from './shell.ts';
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
@@ -54,7 +54,7 @@ export async function print({ shell, format }: Output, value: unknown, text: str
 }
 
 /**
- * For each update from a watch, prints the rows that are new or have changed. Each update contains all rows.
+ * In watch mode, prints the rows that are new or have changed. Each update contains all rows.
  * @param textOf returns the text that is compared to detect changes to a row
  */
 export async function printChanges<Update, Row extends { readonly id: unknown }>(
@@ -74,7 +74,7 @@ export async function printChanges<Update, Row extends { readonly id: unknown }>
   }
 }
 
-/** Returns a function that prints the rows of a watch as they arrive. Each row is one line, or one YAML document. */
+/** Returns a function that prints rows as they arrive in watch mode. Each row is printed as one line or one YAML document. */
 export async function watchPrinter<Row>(
   { shell, format, header }: Output,
   { columns, json = row => row, name = row => columns[0]?.cell(row) ?? '' }: Noun<Row>,
@@ -95,8 +95,8 @@ export async function watchPrinter<Row>(
 }
 
 /**
- * Returns a function that formats rows as a table. The first call includes the header. Later calls keep the column widths, so that
- * watch output stays aligned with the header.
+ * Returns a function that formats rows as a table. The output of the first call includes the header. Later calls reuse the column widths,
+ * so that watch output stays aligned with the header.
  */
 export function tableText<Row>(
   all: readonly Column<Row>[],

@@ -59,7 +59,7 @@ const groups = {
   'Other commands:': [addVersion, addCompletion],
 };
 
-/** Runs one command line. Resolves with the exit code. */
+/** Parses the arguments and runs the command. Resolves with the exit code. */
 export async function run(argv: readonly string[], shell: Shell): Promise<number> {
   const state = { shell, exitCode: exitCode.done };
   const program = new Verb('clusterctl', state)

@@ -7,7 +7,7 @@ import { withProgress } from './progress.ts';
 import { confirm, hint, note, type Shell } from './shell.ts';
 import type { Session } from './verb.ts';
 
-/** Returns a service's settings, already validated by the agent. */
+/** Returns a service's settings, which the agent has already validated. */
 export async function settingsOf<Settings>({ client }: Session, service: string): Promise<Settings> {
   return settingsIn(await client.showSettings({ service }));
 }
@@ -21,7 +21,7 @@ export interface ChangeFlags {
   readonly dryRun: boolean;
   /** Do not ask for confirmation. */
   readonly yes: boolean;
-  /** Apply the settings even if this ends running jobs. */
+  /** Apply the settings even if doing so terminates running jobs. */
   readonly force?: boolean;
   /**
    * Replace all current settings. The request is not retried after a conflict, because a retry would overwrite another operator's change.
@@ -30,7 +30,7 @@ export interface ChangeFlags {
 }
 
 /**
- * Applies `edit` to the settings of a service, and waits until all reachable members use the new settings.
+ * Applies `edit` to the settings of a service, and waits until all reachable members are using the new settings.
  * @param what description of the change, shown in the confirmation prompt
  * @param expected the word that the user must type to confirm the change
  */

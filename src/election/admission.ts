@@ -10,7 +10,7 @@ export function isApproved({ approval }: ClusterState, id: string): boolean {
   return !approval.required || approval.nodes.includes(id);
 }
 
-/** Replaces the cluster key and each secret's ciphertext. Skips secrets that have changed since the command was created. */
+/** Replaces the cluster key and stores the re-encrypted secrets. Skips secrets that have changed since the command was created. */
 export function replaceClusterKey(
   { clusterKey, secrets, removed }: ClusterState,
   { id, from, former, secrets: renewed, having }: CommandOf<'replace-cluster-key'>,

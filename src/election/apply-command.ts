@@ -17,7 +17,8 @@ interface Applied {
 type Change = Partial<ClusterState> | string;
 
 /**
- * Applies one command. Returns the new state and, if the command was refused, the reason. A command with a session is applied only once.
+ * Applies one command. Returns the new state and, if the command was refused, the reason. A command that belongs to a client session is
+ * applied at most once.
  */
 export function applyCommand(
   state: ClusterState,
@@ -114,7 +115,7 @@ function admitNode(
   if (Object.hasOwn(state.removed, id)) return 'removed';
   // Add the new node before removing the old one, because the last node of a cluster cannot be removed.
   const nodes = { ...state.nodes, [id]: { id, name: id, admittedAt: index } };
-  // The replaced node's operations need an end time, but `admit` has no timestamp. Use the start time of the most recent operation.
+  // The replaced node's operations need an end time, but `admit` has no timestamp. Instead, use the start time of the latest operation.
   const lastMs = Math.max(0, ...state.operations.map(({ openedAtMs }) => openedAtMs));
   const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
   const change = typeof removal === 'string' ? {} : removal;

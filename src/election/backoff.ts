@@ -1,5 +1,5 @@
-// Lengthens the election timeouts when several leaders in a row stop responding. Overloaded machines can cause such a cycle: each election
-// adds load, which delays the next leader's heartbeats.
+// Lengthens the election timeouts when several leaders in a row stop responding. Overloaded machines can cause a cycle of elections: each
+// election adds load, which delays the next leader's heartbeats.
 import { backoffResetMs, backoffStepsMax, silentInARowMs } from './limits.ts';
 
 export class ElectionBackoff {

@@ -1,5 +1,5 @@
 // Decides whether a node creates a cluster, waits to be admitted to one, or switches clusters. Two rules prevent competing clusters. A node
-// never creates a cluster while it knows of a member of an existing one. Among new nodes, only the one with the lowest ID creates the
+// never creates a cluster if it knows any node that already belongs to one. Among new nodes, only the one with the lowest ID creates the
 // cluster.
 import type { ClusterState, Recovery } from './cluster-state.ts';
 import { aloneMaxMs, discoveryWindowMs, leaderlessBeforeYieldMs } from './limits.ts';
@@ -16,7 +16,7 @@ export type FoundingPolicy =
   | { readonly kind: 'expect'; readonly nodes: number }
   | { readonly kind: 'found' };
 
-/** What to do about the other clusters that this node sees. */
+/** The action that this node takes when it discovers other clusters. */
 type ClusterDecision =
   | { readonly kind: 'stay' }
   /** `inFavourOf`: ID of the cluster to join instead; empty if there is none. */
@@ -26,14 +26,14 @@ type ClusterDecision =
 const keepOneCluster =
   'Choose which cluster to keep. On each node of the other cluster, stop the agent, move its data folder aside, and start the agent again';
 
-/** Tracks what a node knows about other nodes and their clusters, and decides whether it creates or leaves a cluster. */
+/** Tracks what a node knows about other nodes and their clusters, and decides whether the node should create or leave a cluster. */
 export class Discovery {
   readonly #id: string;
   readonly #policy: FoundingPolicy;
   #members: readonly MemberAdvice[] = [];
-  /** True if there is a possible peer address that this node has not reached yet. */
+  /** True if this node has not yet reached one of the addresses where a peer might be running. */
   #awaitsStrangers = false;
-  /** IDs of the members without a cluster, and when that set last changed. */
+  /** IDs of the members that have no cluster, and the time at which that set last changed. */
   #newMembers = '';
   #stableSinceMs: number;
   /** When this node started up without a cluster, or when it last left a cluster. */
@@ -54,7 +54,7 @@ export class Discovery {
     this.#yieldAtMs = nowMs + leaderlessBeforeYieldMs;
   }
 
-  /** Time of the next decision. @param clusterId empty while this node belongs to no cluster */
+  /** When the next decision is due. @param clusterId empty while this node belongs to no cluster */
   nextWakeMs(clusterId: string): number {
     return clusterId === '' ? this.#stableSinceMs + discoveryWindowMs : this.#yieldAtMs;
   }
@@ -75,8 +75,8 @@ export class Discovery {
   }
 
   /**
-   * True if this node has left cluster `clusterId`, or if that cluster was recovered from `own` or vice versa. Messages from such a cluster
-   * do not indicate a conflict.
+   * True if this node has left cluster `clusterId`, or if either that cluster or `own` was recovered from the other. Messages from such a
+   * cluster do not indicate a conflict.
    */
   isRelated(own: string, recoveries: readonly Recovery[], sender: string, clusterId: string): boolean {
     return (
@@ -87,7 +87,7 @@ export class Discovery {
   }
 
   advise(members: readonly MemberAdvice[], awaitsStrangers: boolean, nowMs: number): void {
-    // If this node has left a cluster, that cluster's other members will leave too, so treat them as nodes without a cluster.
+    // After this node leaves a cluster, that cluster's other members will follow, so treat them as having no cluster.
     this.#members = members.map(member =>
       this.#abandoned.has(member.clusterId) ? { ...member, clusterId: '' } : member,
     );
@@ -138,7 +138,7 @@ export class Discovery {
     return `waiting for ${this.nameOf(founder)}, which has the lowest ID, to create the cluster`;
   }
 
-  /** Decides what a member does when it sees another cluster with the same key, or when its own cluster has lost all voters. */
+  /** Decides what this node should do if it discovers another cluster with the same key, or if its own cluster has lost all its voters. */
   decideLeaving(
     raft: Pick<Raft, 'clusterId' | 'configuration' | 'commitIndex' | 'lastIndex'>,
     { nodes, assignments, recoveries }: Pick<ClusterState, 'nodes' | 'assignments' | 'recoveries'>,
@@ -197,10 +197,10 @@ export class Discovery {
   }
 
   /**
-   * True if cluster `one` is preferred over `two`. All nodes must reach the same result; otherwise, each cluster could join the other.
-   * A cluster that runs services ranks highest, because its nodes never leave. Large clusters rank next. In a tie, the lower ID wins. A
-   * cluster is large if it has several known members, or if a member reports a size above two. A reported size of two is not enough,
-   * because one of those two nodes may already have switched clusters.
+   * True if cluster `one` is preferred over `two`. All nodes must reach the same result; otherwise, each cluster could try to join the
+   * other. A cluster that runs services ranks highest, because its nodes never leave. Large clusters rank next. In a tie, the lower ID
+   * wins. A cluster is large if it has several known members, or if a member reports a size above two. A reported size of two does not
+   * count as large, because one of those two nodes may already have switched clusters.
    */
   #isPreferred(one: string, two: string): boolean {
     const [first = 0, second = 0] = [one, two].map(id => {

@@ -47,7 +47,7 @@ export interface Operation {
 export interface Drain {
   /** For display only. */
   readonly reason: string;
-  /** Wall-clock time at which the remaining work moves to other nodes, if possible. If 0, the work is never moved. */
+  /** Wall-clock time at which the remaining work is moved to other nodes, where possible. If 0, the work is never moved. */
   readonly requeueAtMs: number;
 }
 
@@ -124,14 +124,14 @@ export interface ClusterState {
   readonly recoveries: readonly Recovery[];
   readonly sessions: Sessions;
   readonly voting: {
-    /** Target number of voters. A small cluster has fewer. */
+    /** Target number of voters. A small cluster may have fewer voters. */
     readonly wanted: number;
     readonly overrides: Readonly<Record<string, VoterOverride>>;
   };
   readonly assignments: readonly Assignment[];
   /**
-   * Exclusive assignments that ended without a new holder. The previous holder might not know yet that it has lost the role, so the next
-   * holder needs this record to wait for it.
+   * Exclusive assignments that ended without a new holder. The previous holder might not know yet that it has lost the role. This record
+   * lets the next holder wait until the previous one has stopped.
    */
   readonly vacant: readonly Assignment[];
   /** The drained nodes, keyed by node ID. */

@@ -50,7 +50,7 @@ const commands = {
   /** An operator removes a node permanently. The leader never admits a node with this ID again. */
   remove: z.object({ node: text, atMs: count }),
   /**
-   * An operator drains a node so that it stops accepting new work. Its remaining work moves to other nodes at the wall-clock time
+   * An operator drains a node so that it stops accepting new work. Its remaining work is moved to other nodes at the wall-clock time
    * `requeueAtMs`. If that time is 0, the work is never moved.
    */
   drain: z.object({ node: text, reason: drainReason, requeueAtMs: count }),
@@ -115,8 +115,8 @@ const commands = {
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
     /**
-     * `join`: gives a node a role. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps. `recover`:
-     * rebuilds a service from a snapshot or from one node's data; all other nodes with the role start over.
+     * `join`: assigns a role to a node. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps.
+     * `recover`: rebuilds a service from a snapshot or from one node's data. All other nodes that hold the role start from scratch.
      */
     operation: z.enum(['join', 'leave', 'recover']),
     argument: text.optional(),
@@ -177,7 +177,7 @@ export function operatorCommandFrom(bytes: Uint8Array): OperatorCommand | undefi
   const payload = payloadFrom({ kind: 'command', command });
   if ('refused' in payload || payload.kind !== 'command') return undefined;
   const { command: given } = payload;
-  // Only the leader may open operations other than `recover`.
+  // Accept only `recover` operations. The leader opens all other operations itself.
   if (given.kind === 'open-operation' && given.operation !== 'recover') return undefined;
   return operatorCommandKinds.some(kind => kind === given.kind) ? (given as OperatorCommand) : undefined;
 }
@@ -186,7 +186,7 @@ export type Payload =
   /** First entry of a leader's term (Raft, section 8). */
   | { readonly kind: 'noop' }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
-  /** A command with a session is applied only once, even if the log contains it several times. */
+  /** A command that belongs to a client session is applied at most once, even if the log contains it several times. */
   | { readonly kind: 'command'; readonly command: Command; readonly session?: Session };
 
 export interface Entry {

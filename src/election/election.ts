@@ -56,7 +56,7 @@ export class Election {
   readonly #notices = new Notices(this.#effects);
   #restored = false;
   #isExpelled = false;
-  /** Peers that refuse connections from this node because an operator has removed the node. */
+  /** Peers that refuse this node's connections because an operator has removed it from the cluster. */
   readonly #refusedBy = new Set<string>();
   #reported: Extract<ElectionEffect, { kind: 'role' }> | undefined;
   #leaseNoticeMs = Number.NEGATIVE_INFINITY;
@@ -94,7 +94,7 @@ export class Election {
       this.raft.stepDownIfRemoved(nowMs);
       this.#collect();
     } while (this.#runLeaderTask(nowMs));
-    // A node without a cluster does not expect a leader.
+    // A node without a cluster does not expect to have a leader.
     this.#discovery.watchLeader(this.raft.clusterId !== '' && !this.#reported?.leader, nowMs);
     const { replica, lease } = this.raft;
     if (replica.lastApplied - (replica.snapshot?.index ?? 0) >= snapshotEntries) {
@@ -277,7 +277,7 @@ export class Election {
     this.state = emptyState;
   }
 
-  /** Runs the next leader task. Returns true if it proposed an entry; the caller then runs the next task. */
+  /** Runs the next leader task. Returns true if it proposed a log entry, in which case the caller should call this method again. */
   #runLeaderTask(nowMs: number): boolean {
     const { leading, commitIndex } = this.raft;
     if (!leading?.ready) this.#taskIndex = 0;

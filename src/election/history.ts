@@ -1,5 +1,5 @@
-// The cluster history: what operators did, and what the leader observed. It is part of the cluster state, so it survives restarts,
-// and every node shows the same history.
+// The cluster history: a record of operator actions and of events that the leader observed. It is part of the cluster state, so it survives
+// restarts, and every node shows the same history.
 import type { ClusterState, HistoryEntry } from './cluster-state.ts';
 import type { Command, CommandOf } from './command.ts';
 import { historyMax } from './limits.ts';

@@ -17,7 +17,7 @@ import { decideConfiguration, explainVoter, type VoterCandidate, type VoterChoic
 export type LeaderAction =
   | { readonly kind: 'propose'; readonly command: Command }
   | (VoterChoice & { readonly kind: 'reconfigure' })
-  /** The leader should no longer be a voter. It transfers its leadership, and the next leader removes it from the voters. */
+  /** The leader should no longer be a voter. It transfers leadership, and its successor then removes it from the set of voters. */
   | { readonly kind: 'step-aside' };
 
 /** Placeholder for a node without a member record. */
@@ -27,7 +27,10 @@ export class LeaderTasks {
   readonly #own: string;
   readonly #clusterVersion: number;
   #members: readonly MemberAdvice[] = [];
-  /** Maps each member to its condition (a problem, `silent`, or empty if healthy) and when that condition began. */
+  /**
+   * Maps each member to its condition and the time at which that condition began. The condition is a description of a problem, `silent`, or
+   * an empty string if the member is healthy.
+   */
   readonly #conditions = new Map<string, { readonly condition: string; readonly sinceMs: number }>();
   /** Maps each neighbour to the time at which its stream opened. */
   #connectedAtMs: ReadonlyMap<string, number> = new Map();
@@ -59,8 +62,8 @@ export class LeaderTasks {
   }
 
   /**
-   * Returns the leader's next action. Returns undefined if there is nothing to do or a configuration change is in progress. All earlier
-   * actions must have been committed.
+   * Returns the leader's next action. Returns undefined if there is nothing to do or a configuration change is in progress. Call this only
+   * after all earlier actions have been committed.
    */
   next(raft: Raft, state: ClusterState, nowMs: number): LeaderAction | undefined {
     // Index the members by name to keep the loop fast even if a malicious node announces hundreds of fake newcomers.
@@ -131,7 +134,7 @@ export class LeaderTasks {
     });
   }
 
-  /** Candidates for admission: live nodes that belong to no other cluster and have never been admitted or removed. */
+  /** Candidates for admission: live nodes that do not belong to another cluster and have never been admitted or removed. */
   #newcomers({ clusterId: own }: Raft, { nodes, removed }: ClusterState): readonly MemberAdvice[] {
     return this.#members.filter(
       ({ id, alive, clusterId }) =>
@@ -166,7 +169,7 @@ export class LeaderTasks {
 
 /**
  * True if two identities with the same name probably belong to the same machine. A machine gets a second identity when it is reinstalled or
- * loses its data folder. Compares the hardware, or the address if the hardware is unknown.
+ * loses its data folder. Compares their hardware identifiers or, if either is unknown, their addresses.
  */
 function isSameMachine(a: MemberAdvice, b: MemberAdvice): boolean {
   return a.machine !== '' && b.machine !== '' ? a.machine === b.machine : a.address === b.address;

@@ -63,7 +63,10 @@ export class Leader {
     return this.#transfer !== undefined;
   }
 
-  /** Returns how many entries follower `id` is behind the leader, or infinity if the follower has not acknowledged any entries. */
+  /**
+   * Returns the number of entries by which follower `id` lags behind the leader. Returns infinity if the follower has not acknowledged any
+   * entries.
+   */
   lagOf(id: string): number {
     const matchIndex = this.#matchOf(id);
     return matchIndex === 0 ? Number.POSITIVE_INFINITY : this.#replica.log.lastIndex() - matchIndex;
@@ -110,8 +113,8 @@ export class Leader {
   }
 
   /**
-   * Proposes a configuration. Changing the voters requires a joint configuration; changing only the learners does not. Returns false if the
-   * configuration cannot change now.
+   * Proposes a configuration. Changing the voters requires a joint configuration; changing only the learners does not. Returns false if a
+   * configuration change is not currently possible.
    */
   reconfigure(voters: readonly string[], learners: readonly string[], nowMs: number): boolean {
     if (!this.ready || this.#replica.reconfiguring) return false;
@@ -120,7 +123,10 @@ export class Leader {
     return this.propose(0, { kind: 'configuration', configuration: { voters, outgoing, learners } }, nowMs);
   }
 
-  /** Confirms leadership with a round of heartbeats (read index; Raft dissertation, section 6.4). */
+  /**
+   * Sends a round of heartbeats to confirm that this node is still the leader. This implements the read index protocol (Raft dissertation,
+   * section 6.4).
+   */
   read(request: number, nowMs: number): void {
     if (this.#reads.length >= readsMax) {
       this.#outbox.refuse(request, 'busy');
@@ -277,7 +283,7 @@ export class Leader {
     this.#reads = this.#reads.filter(({ round }) => round > answered);
   }
 
-  /** If the target of a leadership transfer has the whole log, tells it to start an election. Otherwise, sends it the missing entries. */
+  /** Tells the transfer target to start an election if its log is up to date. Otherwise, sends the target the missing entries. */
   #continueTransfer(target: string, nowMs: number): void {
     const { clusterId, term, log } = this.#replica;
     if (this.#matchOf(target) === log.lastIndex())

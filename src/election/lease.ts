@@ -5,9 +5,9 @@ import { leaseRoundsMax } from './limits.ts';
 
 /**
  * If a quorum acknowledges a heartbeat round, the node that sent the heartbeats was still the leader at the start of that round. Followers
- * do not know when a round started, but each heartbeat carries `echo`, the last round for which the leader has received the follower's
- * reply. The follower sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower bound for when the
- * heartbeat was sent.
+ * do not know when a round started. However, each heartbeat includes an `echo` field, which identifies the latest reply that the leader has
+ * received from the follower. The follower sent that reply before the leader sent the heartbeat, so the time of the reply is a safe lower
+ * bound for when the heartbeat was sent.
  */
 export class Lease {
   /** This node has applied every entry that was committed up to this time (on its own clock). Never decreases. */
@@ -25,7 +25,8 @@ export class Lease {
   }
 
   /**
-   * Extends the lease after a quorum has acknowledged round `confirmed`. Call this only if this node has reached the leader's commit index.
+   * Extends the lease after a quorum has acknowledged round `confirmed`. Call this only if this node has caught up with the leader's commit
+   * index.
    */
   confirmed(confirmed: number): void {
     const echoes = this.#rounds.filter(({ round }) => round <= confirmed).map(({ echo }) => echo);

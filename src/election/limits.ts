@@ -16,17 +16,17 @@ export const backoffResetMs = 300_000;
 export const campaignTimeoutMs = 700;
 /** How long a voter waits before requesting pre-votes after its stream to the leader is reset. This gives the other voters time to notice the failure. */
 export const lostLeaderMs = 50;
-/** Staggers campaigns after the leader is lost: a voter adds this delay once for every voter with a lower ID. The delay is long enough for several round trips, even through a relay. */
+/** Staggers campaigns after the leader is lost: each voter waits this much longer than the previous one, in order of node ID. The delay is long enough for several round trips, even through a relay. */
 export const lostLeaderTurnMs = 100;
 /** Leadership transfer timeout. When it expires, the leader cancels the transfer and remains leader (Raft dissertation, section 3.10). */
 export const transferTimeoutMs = 1000;
-/** Number of log entries applied between cluster state snapshots. */
+/** Number of log entries that a node applies before it takes another snapshot of the cluster state. */
 export const snapshotEntries = 1000;
 /** Number of log entries retained after a snapshot, so that a node that was offline for a day can catch up from the log alone. */
 export const trailingEntries = 5000;
 /** Maximum snapshot chunk size, in bytes. Chunks are kept far below gRPC's 4 MiB limit so that they do not delay heartbeats. */
 export const snapshotChunkBytes = 64 * 1024;
-/** Maximum size of a snapshot received from another node, in bytes. Real snapshots are much smaller. */
+/** Maximum size of a snapshot received from another node, in bytes. In practice, snapshots are much smaller. */
 export const snapshotBytesMax = 64 * 1024 * 1024;
 /** How long a node waits for a snapshot chunk before requesting it again. */
 export const snapshotRetryMs = 1000;
@@ -50,7 +50,7 @@ export const leaseRoundsMax = 32;
 export const proposalsMax = 1024;
 /** Maximum number of reads waiting for the leader to confirm its leadership. The leader rejects further reads as `busy`. */
 export const readsMax = 256;
-/** How long the set of visible new nodes must remain unchanged before one of them creates a cluster. */
+/** How long the set of discovered nodes without a cluster must remain unchanged before one of those nodes creates a cluster. */
 export const discoveryWindowMs = 3000;
 /** How long a new node waits before creating a cluster if it has peer addresses but cannot reach any of them. The peers may still be booting. */
 export const aloneMaxMs = 10_000;
@@ -94,7 +94,7 @@ export const formerSelfWaitMs = 15_000;
 export const termJumpMax = 2 ** 20;
 /** Maximum number of new nodes the leader admits in a burst. This allows a whole rack of machines to join at once. */
 export const admissionBurst = 100;
-/** Refill interval for the admission rate limit. Each interval allows one more node to be admitted, up to `admissionBurst`. */
+/** Refill interval for the admission rate limit. The allowance grows by one node per interval, up to `admissionBurst`. */
 export const admissionRefillMs = 60_000;
 /** Once the burst allowance (`admissionBurst`) is used up, a new node must stay connected to the leader for this long to be admitted. This prevents a machine with the cluster key from flooding the log with fake nodes. */
 export const admissionProofMs = 10_000;
@@ -106,7 +106,7 @@ export const strangerTrustMs = 30_000;
 export const ticketsMax = 256;
 /** Maximum number of approved nodes that have not yet joined. The oldest approvals are dropped first. */
 export const approvalsMax = 256;
-/** Maximum ticket lifetime. This prevents someone who finds an old USB stick from adding a machine to the cluster. */
+/** Maximum ticket lifetime. Tickets expire so that a ticket left on an old USB stick cannot be used to add a machine to the cluster. */
 export const ticketLifeMaxMs = 7 * 24 * 3600_000;
 /** Maximum number of events in the cluster history. Every cluster state snapshot contains the full history. */
 export const historyMax = 1000;

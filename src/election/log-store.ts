@@ -21,7 +21,7 @@ export interface LogStore {
   close(): Promise<void>;
 }
 
-/** A log storage error. The message is a single line that states the problem and the fix. */
+/** A log storage error. The message is a single line that describes the problem and how to fix it. */
 export class LogStoreError extends Error {
   override readonly name = 'LogStoreError';
 }
@@ -117,7 +117,7 @@ export async function openLogStore(folder: string): Promise<LogStore> {
   };
 }
 
-/** Adds the writes for `save` to `batch`. Returns the range of entries after the batch is written. */
+/** Adds the writes for `save` to `batch`. Returns the range of entries that will be on disk once the batch is written. */
 function addSave(batch: ReturnType<Level['batch']>, save: Save, { base, lastIndex }: Extent): Extent {
   const { clusterId, term, votedFor, commitIndex, entries, truncateFrom, compaction } = save;
   for (let index = truncateFrom; truncateFrom > 0 && index <= lastIndex; index++) batch.del(entryKey(index));
@@ -152,7 +152,7 @@ async function load(db: Level<string, string>, begun: boolean): Promise<Saved> {
   for await (const [key, value] of db.iterator({ gte: 'entry/', lt: 'entry0' })) {
     const raw = unsealed(value) as Entry;
     const payload = payloadFrom(raw.payload);
-    // The checksum is correct, so an unreadable entry is not damaged: it must come from a newer version.
+    // The checksum is correct, so an entry that cannot be parsed must have been written by a newer version of ClusterOS.
     if ('refused' in payload) throw new NewerFormat(`${key}: ${payload.refused}`);
     const due = base.index + entries.length + 1;
     if (raw.index !== due || key !== entryKey(raw.index)) throw new Error(`entry ${due} is missing`);

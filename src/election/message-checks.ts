@@ -33,7 +33,7 @@ export function rejectionReason(
   if (message.kind === 'fetch-request' || message.kind === 'snapshot-request')
     return isStranger && state.approval.required ? 'the sender is not a member' : '';
   if (Object.hasOwn(state.removed, from)) return 'the sender was removed from the cluster';
-  // The cluster state may be missing current members if this node has not yet applied the entry that admitted it, or has been without a
+  // The local member list may be incomplete in two cases: this node has not yet applied its own admission entry, or it has been without a
   // leader for a long time. The second case does not apply to a sole voter, which has every committed entry.
   const isOutdated =
     !Object.hasOwn(state.nodes, raft.id) ||
@@ -41,7 +41,7 @@ export function rejectionReason(
   return isStranger && !isOutdated ? 'the sender is not a member' : contradictionIn(message, raft);
 }
 
-/** Returns the reason `message` cannot have come from a well-behaved member, or an empty string if the message is plausible. */
+/** Returns a description of how `message` violates the protocol, or an empty string if the message is plausible. */
 function contradictionIn(message: ElectionMessage, raft: Raft): string {
   const { term, role, commitIndex, lastIndex } = raft;
   if (isTermTooFarAhead(message, raft)) return "the message's term is too far ahead";

@@ -8,7 +8,7 @@ import type { Snapshot } from './snapshot.ts';
 
 /** The fields that most messages share. */
 export interface Envelope {
-  /** The sender's cluster. The receiver drops messages from other clusters and reports them. */
+  /** The sender's cluster. The receiver drops messages from other clusters and reports a conflict. */
   readonly clusterId: string;
   readonly term: number;
 }
@@ -24,7 +24,7 @@ export type ElectionMessage =
   | (Envelope & {
       readonly kind: 'vote-request';
       readonly preVote: boolean;
-      /** True if the leader asked for this election. If so, voters reply even though the leader is still alive. */
+      /** True if this election is part of a leadership transfer. If so, voters reply even though the leader is still alive. */
       readonly transfer: boolean;
       readonly lastLogIndex: number;
       readonly lastLogTerm: number;
@@ -40,7 +40,10 @@ export type ElectionMessage =
       readonly prevLogTerm: number;
       readonly entries: readonly Entry[];
       readonly commitIndex: number;
-      /** Number of the leader's heartbeat round. The reply includes this number, which the leader needs for check-quorum and read index. */
+      /**
+       * Number of the leader's heartbeat round. The reply includes this number, which the leader needs for quorum checks and read index
+       * requests.
+       */
       readonly round: number;
       /** The last round for which the leader has received this follower's reply. */
       readonly echo: number;
@@ -63,7 +66,7 @@ export type ElectionMessage =
         /** Term of the entry at `index`. */
         readonly lastTerm: number;
         readonly bytes: number;
-        /** True if the leader sends the offer as its heartbeat; false if a neighbour sends it in reply to a fetch request. */
+        /** True if the offer comes from the leader and doubles as a heartbeat. False if it is a neighbour's reply to a fetch request. */
         readonly leads: boolean;
         readonly round: number;
       })
@@ -133,13 +136,13 @@ export type ElectionInput =
   | { readonly kind: 'tick' }
   | { readonly kind: 'message'; readonly from: string; readonly message: ElectionMessage }
   /**
-   * The latest membership report, which replaces the previous one. `awaitsStrangers`: true if this node has yet to reach an address that
-   * might belong to a peer.
+   * The latest membership report, which replaces the previous one. `awaitsStrangers` is true if there is a possible peer address that this
+   * node has not reached yet.
    */
   | { readonly kind: 'advice'; readonly members: readonly MemberAdvice[]; readonly awaitsStrangers: boolean }
   /** The members to which this node has an open stream. Replaces the previous list. */
   | { readonly kind: 'neighbours'; readonly ids: ReadonlySet<string> }
-  /** The peer `by` refuses connections from this node, reporting that an operator has removed this node from the cluster. */
+  /** The peer `by` refused a connection and reported that an operator has removed this node from the cluster. */
   | { readonly kind: 'refused-as-removed'; readonly by: string }
   /** Asks the leader to commit `command`. */
   | {
@@ -188,7 +191,7 @@ export type ElectionEffect =
    */
   | { readonly kind: 'abandon'; readonly clusterId: string; readonly inFavourOf: string }
   | (Send & { readonly kind: 'send' })
-  /** This node must stop taking part in its cluster: an operator removed it, its agent is too old, or its disk lost log entries. */
+  /** This node must stop participating in the cluster because it has been removed, runs an outdated agent, or has lost log entries. */
   | { readonly kind: 'expelled'; readonly reason: 'removed' | 'outgrown' | 'log-lost'; readonly text: string }
   | { readonly kind: 'role'; readonly role: Role; readonly term: number; readonly leader: string }
   | {

@@ -17,7 +17,7 @@ export class Notices {
     this.#last = text;
   }
 
-  /** Reports a conflict with the node or cluster `other`. Suppresses repeats, because many members can cause the same conflict. */
+  /** Reports a conflict with the node or cluster `other`. Suppresses duplicates, because many members can trigger the same report. */
   conflict(reason: Conflict, other: string, text: string): void {
     const key = `${reason} ${other}`;
     if (this.#conflicts.has(key)) return;

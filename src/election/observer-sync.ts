@@ -26,7 +26,7 @@ export class ObserverSync {
   #neighbours: ReadonlySet<string> = new Set();
   /** Maps each neighbour to its commit index. */
   readonly #ahead = new Map<string, number>();
-  /** Summary of the state last announced to neighbours. A change triggers a new notice. */
+  /** Summary of the state last announced to neighbours. When the summary changes, this node sends a new commit notice. */
   #reported = '';
   #noticeAtMs = Number.POSITIVE_INFINITY;
   #repeatAtMs = 0;
@@ -62,7 +62,8 @@ export class ObserverSync {
 
   noticed(from: string, message: MessageOf<'commit-notice'>, raft: Raft, nowMs: number): void {
     const { term, leader, commitIndex } = message;
-    // A node without a cluster may get notices from several clusters, so it does not record a leader until it has joined one.
+    // A node without a cluster may receive commit notices from several clusters, so it does not record a leader until it has joined a
+    // cluster.
     const isNewer = term > this.heard.term || (term === this.heard.term && leader !== '');
     if (raft.clusterId !== '' && isNewer) this.heard = { term, leader };
     this.#ahead.set(from, commitIndex);
@@ -110,7 +111,7 @@ export class ObserverSync {
     this.#fetch(clusterId, raft, nowMs);
   }
 
-  /** Sends the requests and notices that are due. Called after every input. */
+  /** Sends any fetch requests and commit notices that are due. Called after every input. */
   update(raft: Raft, nowMs: number): void {
     if (this.#asked && this.#asked.untilMs <= nowMs) {
       this.#ahead.delete(this.#asked.id);

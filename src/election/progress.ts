@@ -15,7 +15,7 @@ export class Progress {
   ackedAtMs: number;
   /** True after a conflict, until the leader knows where the logs match. */
   #probing = false;
-  /** For each unacknowledged message except heartbeats, the index of its last entry and its size in bytes. */
+  /** The unacknowledged messages, excluding heartbeats. Each item holds the message's size in bytes and the index of its last entry. */
   #inFlight: { readonly last: number; readonly bytes: number }[] = [];
   /** Describes the last message sent while `#probing` was true: the index of its first entry, and its heartbeat round. */
   #probe = { nextIndex: 0, round: 0 };
@@ -27,7 +27,7 @@ export class Progress {
     this.ackedAtMs = ackedAtMs;
   }
 
-  /** True when no more entries may be sent until some are acknowledged. Heartbeats may always be sent. */
+  /** True if the leader must wait for an acknowledgement before sending more entries. Heartbeats may always be sent. */
   get full(): boolean {
     const bytes = this.#inFlight.reduce((sum, message) => sum + message.bytes, 0);
     return this.#inFlight.length >= (this.#probing ? 1 : appendsInFlightMax) || bytes >= bytesInFlightMax;

@@ -26,7 +26,7 @@ export function isQuorum({ voters, outgoing }: Configuration, ids: ReadonlySet<s
   return voters.length > 0 && majority(voters) && (outgoing.length === 0 || majority(outgoing));
 }
 
-/** The highest index that a quorum has reached. `reached` must return 0 for a node without entries. */
+/** Returns the highest index that a quorum of voters has reached. `reached` must return 0 for a node without entries. */
 export function quorumIndex({ voters, outgoing }: Configuration, reached: (id: string) => number): number {
   const half = (ids: readonly string[]) =>
     ids.map(reached).sort((a, b) => b - a)[quorumOf(ids.length) - 1] ?? 0;

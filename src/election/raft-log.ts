@@ -12,7 +12,7 @@ export interface LogBase {
 
 export const noBase: LogBase = { index: 0, term: 0, configuration: emptyConfiguration };
 
-/** Approximate size of a payload in a message, in bytes. */
+/** Returns the approximate size of a serialised payload, in bytes. */
 export function bytesOf(payload: Payload): number {
   return JSON.stringify(payload).length;
 }

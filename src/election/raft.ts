@@ -1,6 +1,6 @@
-// Raft for one node (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version), with pre-vote,
-// check-quorum, leader stickiness, read index, leadership transfer and joint configuration changes (Ongaro's dissertation). `Raft` handles
-// elections and follows leaders. While this node leads, `Leader` replicates the log.
+// Implements a Raft node (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version). Also implements
+// these features from Ongaro's dissertation: pre-vote, check-quorum, leader stickiness, read index, leadership transfer and joint
+// configuration changes. `Raft` handles elections and follower behaviour. While this node is the leader, `Leader` replicates the log.
 import { ElectionBackoff } from './backoff.ts';
 import type { Command } from './command.ts';
 import { Leader } from './leader.ts';
@@ -167,7 +167,7 @@ export class Raft {
 
   /**
    * Called when the stream to a member is reset. If that member is the leader, this node asks for pre-votes after a short delay. Other
-   * voters grant a pre-vote only if they have lost the leader too, so a single broken connection does not depose the leader.
+   * voters grant a pre-vote only if they have also lost contact with the leader, so a single broken connection does not depose the leader.
    */
   lost(id: string, nowMs: number): void {
     if (id !== this.leader || this.role !== 'follower' || !this.#isVoter) return;
@@ -266,8 +266,8 @@ export class Raft {
       return;
     }
     if (message.term > this.term) {
-      // Joining another node's election also counts as losing the leader. Record the loss so that the backoff grows at the same rate on all
-      // nodes.
+      // Taking part in an election started by another node also counts as a leader loss. Record the loss so that the backoff grows at the
+      // same rate on all nodes.
       if (!message.transfer) this.#loseLeader(nowMs);
       this.#stepDown(message.term, nowMs);
     }

@@ -1,5 +1,6 @@
 // Builds a new cluster from one node's log. This is the last resort when a majority of the voters is permanently lost. The caller makes a
-// backup, asks for confirmation and saves the result. The new cluster gets its own ID, so that no node confuses the two clusters.
+// backup, asks for confirmation and saves the result. The new cluster is assigned a new ID, so that nodes cannot mistake it for the old
+// cluster.
 import { applyCommand } from './apply-command.ts';
 import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
 import { recoveryIndexGap } from './limits.ts';
@@ -20,7 +21,7 @@ export interface RecoveryPlan {
 }
 
 /**
- * Plans a recovery from the log of `node`. Every entry in the log counts as committed, and `node` becomes the only voter.
+ * Plans a recovery from the log of `node`. Every entry in the log is treated as committed, and `node` becomes the only voter.
  * @param clusterId ID of the new cluster
  * @param atMs wall-clock time, for display only
  * @throws Error if the recovery is impossible; the message says why

@@ -176,8 +176,8 @@ export class Replica {
   }
 
   /**
-   * Installs a snapshot received from another node. Keeps later entries if the log contains the snapshot's last entry. Returns false if the
-   * snapshot contains nothing new.
+   * Installs a snapshot received from another node. If the log contains the last entry that the snapshot covers, the entries after it are
+   * kept. Returns false if the snapshot contains nothing new.
    */
   install(clusterId: string, snapshot: Snapshot, configuration: Configuration): boolean {
     if (snapshot.index <= this.commitIndex) return false;
@@ -193,7 +193,8 @@ export class Replica {
   }
 
   /**
-   * Returns the changes made since the last call. A new commit index alone does not justify an fsync, so it is saved with the next change.
+   * Returns the changes made since the last call. If only the commit index has changed, saving is deferred until the next change, to avoid
+   * an extra fsync.
    */
   takeSave(): Save | undefined {
     const { truncateFrom, entries } = this.log.takeUnsaved();
@@ -227,7 +228,10 @@ export class Replica {
     if (!this.#hasAcknowledged && isVoter(this.configuration, this.id)) this.lostFrom = 1;
   }
 
-  /** Appends entries, overwriting any existing entries that conflict with them. The log must already contain the preceding entry. */
+  /**
+   * Appends entries, overwriting any existing entries that conflict with them. The log must already contain the entry that precedes
+   * `entries`.
+   */
   #take(entries: readonly Entry[]): void {
     for (const entry of entries) {
       const term = this.log.termAt(entry.index);

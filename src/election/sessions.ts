@@ -1,5 +1,6 @@
 // Ensures that each command is applied only once (Raft dissertation, section 6.3). If the leader fails before it replies, the client
-// retries the command. The cluster state stores each client's last request, so the retry has no effect and gets the original reply.
+// retries the command. The cluster state stores each client's last request, so a duplicate request has no effect and receives the original
+// reply.
 import { sessionsMax } from './limits.ts';
 
 /** Identifies a request. Each client numbers its requests in ascending order and sends them one at a time. */
@@ -25,8 +26,8 @@ export interface LastRequest extends Session {
 export type Sessions = readonly LastRequest[];
 
 /**
- * Returns the original outcome of a retried request, `stale-request` if the client has already sent a later request, or undefined if the
- * request is new.
+ * Returns the original outcome of a retried request. Returns `stale-request` if the client has already sent a later request, or undefined
+ * if the request is new.
  */
 export function earlierOutcome(sessions: Sessions, { client, seq }: Session): string | undefined {
   const last = sessions.find(each => each.client === client);

@@ -1,5 +1,5 @@
-// Transfers snapshots between nodes. If a node needs entries that have been compacted, it is offered a snapshot, which it requests chunk by
-// chunk. An interrupted transfer can resume, even with a different sender.
+// Transfers snapshots between nodes. If a node needs entries that have been compacted, the sender offers a snapshot instead. The node then
+// downloads the snapshot one chunk at a time. An interrupted transfer can resume, even with a different sender.
 import { crc32 } from 'node:zlib';
 import { snapshotBytesMax, snapshotChunkBytes, snapshotRetryMs, snapshotTriesMax } from './limits.ts';
 import type { MessageOf } from './messages.ts';
@@ -67,7 +67,9 @@ export class SnapshotDownload {
     return this.#retryAtMs;
   }
 
-  /** Handles a snapshot offer from the node `from`. A running transfer continues unless the offered snapshot is newer. */
+  /**
+   * Handles a snapshot offer from the node `from`. If a transfer is already in progress, it continues unless the offered snapshot is newer.
+   */
   offered(from: string, offer: Offer, commitIndex: number, nowMs: number): void {
     if (offer.index <= commitIndex || offer.bytes > snapshotBytesMax) return;
     const present = this.#offer;

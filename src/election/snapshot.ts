@@ -1,5 +1,5 @@
-// A snapshot contains the cluster state as of a given log entry, so the node can delete older entries. The same entries produce the same
-// snapshot on every node.
+// A snapshot contains the cluster state as of a given log entry, so the node can delete the log entries before that point. The same entries
+// produce the same snapshot on every node.
 import { type ClusterState, emptyState, isClusterState } from './cluster-state.ts';
 import { configurationFrom } from './command.ts';
 import type { Configuration } from './quorum.ts';
@@ -27,7 +27,7 @@ export function snapshotText({ configuration, state }: SnapshotContent): string 
   return JSON.stringify({ version: snapshotVersion, configuration, state });
 }
 
-/** Thrown if data is intact, but was written by a newer version of ClusterOS. */
+/** Thrown when stored data is intact but was written by a newer version of ClusterOS. */
 export class NewerFormat extends Error {
   override readonly name = 'NewerFormat';
 }

@@ -1,5 +1,5 @@
-// Chooses the voters and standbys, and explains the choice. The leader runs this code after every input and proposes the result as the new
-// Raft configuration.
+// Chooses the voters and standbys, and explains the choice. The leader runs this code after it handles each input, and proposes the result
+// as the new Raft configuration.
 import { replaceVoterAfterMs, spreadVotersAfterMs, standbysMax, steadyAfterMs } from './limits.ts';
 import { type Configuration, sameMembers } from './quorum.ts';
 
@@ -16,7 +16,7 @@ export interface VoterCandidate {
   readonly weakLink: string;
   /** Milliseconds that the node has spent in its current state (healthy, affected by its current problem, or not responding). */
   readonly forMs: number;
-  /** True if the node's log is at most a few entries behind. */
+  /** True if the node's log is at most a few entries behind the leader's. */
   readonly caughtUp: boolean;
   /** The operator's `site` tag; empty if it is not set. */
   readonly site: string;
@@ -67,10 +67,10 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
   const ready = readyStandbys(present, voters, known);
   const lacking = wanted - voters.length;
-  // Add two voters at a time, because there are not enough standbys to go from one to five in a single step.
+  // Add two voters at a time, because there are not enough standbys to grow from one voter to five in a single step.
   if (lacking > 0 && ready.length >= 2) return [...voters, ...ready.slice(0, 2)];
   if (lacking > 0 && voters.length === 1) {
-    // In a two-node cluster, an operator can still replace the only voter by setting its override to `never`.
+    // In a two-node cluster, an operator can still replace the only voter by setting that node's voter override to `never`.
     const unwanted = voters.find(id => known.get(id)?.override === 'never');
     const [replacement] = ready;
     return unwanted !== undefined && replacement !== undefined
@@ -160,8 +160,8 @@ function chooseStandbys(
 }
 
 /**
- * Scores a node as a potential voter. An operator's override counts most, followed by health, a direct wired connection, stability, and
- * whether the node's site still lacks a voter.
+ * Scores a node as a potential voter. The criteria, from most to least important, are an operator's override, health, a direct wired
+ * connection, stability, and whether the node's site still lacks a voter.
  */
 function preference(id: string, voters: readonly string[], known: Known): number {
   const node = known.get(id);

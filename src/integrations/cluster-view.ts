@@ -12,8 +12,8 @@ export interface ServiceReport {
   readonly token: number;
   /**
    * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: the assignment
-   * with this `token` moved the role to another node, and this node no longer runs anything for it. `absent`: the software for the role is
-   * not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
+   * with this `token` moved the role to another node, and this node has stopped all work for the role. `absent`: the software for the role
+   * is not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
   readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
   /** The step that is running or has failed; empty when the role is ready. */
@@ -29,7 +29,7 @@ export interface ServiceReport {
   readonly keyId?: string;
   /** Version of the settings in use (`ClusterView.settings`); 0 for the defaults. */
   readonly settingsVersion?: number;
-  /** Machine-readable facts from this node that the leader may need for a decision, such as `ca=...`. */
+  /** Machine-readable facts, such as `ca=...`, that this node reports for the leader to use in its decisions. */
   readonly evidence?: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export interface ViewNode {
   readonly reports: readonly ServiceReport[];
   /**
    * Set while an operator is draining the node. A draining node accepts no new work. Work that is still running at the wall-clock time
-   * `requeueAtMs` moves to other nodes. A value of 0 means that there is no deadline.
+   * `requeueAtMs` moves to other nodes. If `requeueAtMs` is 0, there is no deadline.
    */
   readonly drain?: { readonly reason: string; readonly requeueAtMs: number };
 }
@@ -80,7 +80,7 @@ export interface RoleLeaseView {
   stands(token: number): boolean;
   /** Milliseconds since this process learned of the assignment with this token. */
   knownForMs(token: number): number;
-  /** True once the previous holder has reported that it no longer runs anything for the role. */
+  /** True once the previous holder has reported that it has stopped all work for the role. */
   hasReleased(assignment: Assignment): boolean;
 }
 
@@ -115,7 +115,7 @@ export interface ClusterView {
   /** Maps each service to the log index at which an operator last discarded the service's data. */
   readonly forgotten: Readonly<Record<string, number>>;
   readonly clusterName: string;
-  /** The cluster version, which every member's agent supports. */
+  /** The current cluster version. Every member's agent supports this version. */
   readonly clusterVersion: number;
   readonly self: { readonly id: string; readonly name: string; readonly ip: string };
   /** Admitted nodes, sorted by ID. */
@@ -193,7 +193,7 @@ export type Decision =
       readonly reason: string;
     };
 
-/** A record that a service publishes to all members. The cluster state keeps the newest records. */
+/** A record that a service publishes to all members. Only the most recent records are kept in the cluster state. */
 export interface ServiceRecord {
   /** A later record with the same key replaces this one. */
   readonly key: string;

@@ -5,7 +5,7 @@ import type { Counterpart } from './counterparts.ts';
 import type { CopyName } from './state-copy/manifest.ts';
 
 export interface Copies {
-  /** Completes or undoes a `materialise` that was interrupted by a crash. Call this before anything uses or creates `folder`. */
+  /** Completes or rolls back a `materialise` call that was interrupted by a crash. Call this before anything uses or creates `folder`. */
   recover(folder: string): Promise<void>;
   /**
    * Lets other nodes copy `folder`. Call this while the node holds the role; `token` is the assignment's fencing token. Repeated calls have

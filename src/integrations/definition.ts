@@ -13,7 +13,7 @@ export interface Definition {
   readonly software?: Software;
   /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for it in log messages. */
+  /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
   /** Imports the integration's code lazily, because every `node-agent` command loads the definitions. */
   create(context: Context): Promise<Integration>;

@@ -6,7 +6,7 @@ import { roleLeaseMarginMs, roleLeaseMs } from './limits.ts';
 /**
  * Milliseconds until the holder of `assignment` is allowed to start; infinity if it must not start at all. The previous holder stops within
  * `roleLeaseMs` after the new assignment has been committed. This node learns of the assignment only after the commit, so it can safely
- * measure the delay from when the assignment arrives.
+ * start timing the delay when it receives the assignment.
  */
 export function beginsInMs({ roleLease }: ClusterView, assignment: Assignment): number {
   // The role may have moved to another node since the current pass began.

@@ -1,6 +1,6 @@
 // Persists fencing tokens on this machine. The agent saves a role assignment's token before acting on the assignment, and rejects
-// assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could bring back
-// an old assignment.
+// assignments with smaller tokens. Otherwise, a leader that had been paused, or an agent that was restored from a backup, could reinstate
+// an outdated assignment.
 import { z } from 'zod';
 import type { Assignment } from './cluster-view.ts';
 import { textOf } from './file-text.ts';

@@ -45,11 +45,13 @@ export interface Host {
   /** Creates a folder and its parents. Sets the permissions even if the folder already exists. */
   ensureFolder(path: string, ownership: Ownership): Promise<void>;
   /**
-   * Disk space available to non-root users in a folder, in bytes. Returns 0 if the file system is out of inodes. Returns undefined if the
-   * amount is unknown, for example because the folder does not exist.
+   * Returns the number of bytes that non-root users can still write to a folder. Returns 0 if the file system is out of inodes. Returns
+   * undefined if the amount is unknown, for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
-  /** Reads a PID file. Returns undefined if the process no longer exists, or if another program has reused its PID. */
+  /**
+   * Returns the process ID from a PID file. Returns undefined if the process no longer exists, or if another program has reused its PID.
+   */
   runningPid(pidFile: string, program: string): Promise<number | undefined>;
   /**
    * Whether the process exists and runs `program`. Use this to wait for a daemon to exit, because the PID file disappears before the

@@ -37,10 +37,13 @@ export interface SettingsChecker {
   readonly onEveryMember?: true;
   /**
    * Returns the settings from the log with defaults filled in, or undefined if this version of ClusterOS cannot read them. Unreadable
-   * settings must not be edited, because changing one would reset all the others.
+   * settings must not be edited, because changing one setting would reset all the others.
    */
   inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /** Validates the requested settings as far as possible on this machine. Returns their effect or the reason for rejecting them. */
+  /**
+   * Validates the requested settings as far as possible on this machine. Returns the effects of applying the settings, or the reason for
+   * rejecting them.
+   */
   judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
 }
 
@@ -66,8 +69,9 @@ export interface Integration {
   /** Returns the pending decisions; empty if there are none. Runs only on the leader. Has no side effects. */
   decide(view: ClusterView): Decision[];
   /**
-   * Stops the service's exclusive role on this node immediately, without waiting for a running pass. Called when the node is no longer
-   * allowed to run the role. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
+   * Stops the service's exclusive role on this node immediately, without waiting for the current pass to finish. Called when the node is no
+   * longer allowed to run the role. Resolves with true if anything was running. Services without an exclusive role omit this method and
+   * `renew`.
    */
   lapse?(host: Host): Promise<boolean>;
   /** Allows this node to run its exclusive role for another `leftMs()` milliseconds. Called repeatedly while the role lease is valid. */

@@ -1,4 +1,4 @@
-// Tracks each role assignment as a join operation. The leader opens, advances and ends the operation according to the node's
+// Tracks the progress of each role assignment in a join operation. The leader starts, updates and ends the operation based on the node's
 // reports. The functions in this file are pure: they depend only on the current state, not on earlier events.
 import type { Assignment, ClusterView, Decision, OperationView, ServiceReport } from './cluster-view.ts';
 import { joinHistoryMin } from './limits.ts';
@@ -21,7 +21,7 @@ export function joinsOf(view: ClusterView, service: string, terms: JoinTerms): D
   ];
 }
 
-/** Marks a join as failed if its role moved to another node before the join finished. */
+/** Marks a join operation as failed if the role moved to another node before the join finished. */
 function superseded({ assignments, operations }: ClusterView, service: string): Decision[] {
   return operations
     .filter(each => each.kind === 'join' && each.service === service && each.outcome === 'running')
@@ -35,7 +35,7 @@ function superseded({ assignments, operations }: ClusterView, service: string): 
     }));
 }
 
-/** Opens, advances or ends the join for one assignment, based on the node's report. */
+/** Starts, updates or ends the join operation for one assignment, based on the node's report. */
 function joinOf(
   { nodes, operations }: ClusterView,
   assignment: Assignment,
@@ -52,7 +52,8 @@ function joinOf(
     return report && report.state !== 'starting' && history >= joinHistoryMin ? [] : [open];
   }
   if (!report) return [];
-  // The node retries a failed join automatically. Record a retry only if it succeeds, because repeated failures would fill the log.
+  // The node retries a failed join automatically. Record a retry only if it succeeds, because recording every failed attempt would fill the
+  // log.
   if (latest.outcome === 'failed') return hasJoined(report) ? [open] : [];
   if (latest.outcome === 'done') return [];
   const advanced = advancedBy(latest, report, isPermanent);
@@ -80,8 +81,8 @@ export function hasJoined(report: ServiceReport | undefined): boolean {
 type Progress = Pick<OperationView, 'steps' | 'outcome'>;
 
 /**
- * The index of the last step that has started. A return to an earlier step is not recorded, because a daemon that keeps crashing would fill
- * the log.
+ * The index of the last step that has started. A return to an earlier step is not recorded. Otherwise, a daemon that keeps crashing would
+ * flood the log with updates.
  */
 function progressOf({ steps }: Progress): number {
   return steps.findLastIndex(({ state }) => state !== 'pending');

@@ -2,11 +2,11 @@
 
 /** How long a node may keep an exclusive role after its log was last confirmed to be up to date. The lease is long enough to survive a few lost heartbeats, and short enough that users hardly notice when the role moves. */
 export const roleLeaseMs = 2500;
-/** Role lease duration in a single-member cluster. No other node can take the role, so a long lease is safe. It keeps the role from expiring when a heavy job stalls the agent. */
+/** Role lease duration in a single-member cluster. No other node can take the role, so a long lease is safe. The node then keeps the role even if a resource-intensive job stalls the agent. */
 export const roleLeaseAloneMs = 60_000;
 /** Minimum interval between role lease renewals. This is much shorter than the lease, so that a late renewal on a busy machine does not let the lease expire. */
 export const roleLeaseRenewMs = 700;
-/** Minimum time the next holder waits after the previous holder's role lease expires. This allows for clock drift and the time it takes to kill a process. */
+/** Minimum time that a role's next holder waits after the previous holder's lease expires. This allows for clock drift and the time it takes to kill a process. */
 export const roleLeaseMarginMs = 500;
 /** Interval at which the next holder of an exclusive role checks whether it may start. */
 export const exclusiveRolePollMs = 50;
@@ -16,7 +16,7 @@ export const commandTimeoutMs = 10_000;
 export const daemonAppearTimeoutMs = 3000;
 /** How long to keep reading output after a program exits. A daemon started by the program may keep the pipe open indefinitely. */
 export const outputDrainMs = 100;
-/** Minimum number of finished operations retained in the log after pruning. If the log contains fewer, no join operation can have been pruned yet. */
+/** Minimum number of finished operations retained in the log after pruning. If the log contains fewer than this, no join operation has been pruned yet. */
 export const joinHistoryMin = 100;
 /** Maximum size of a command's output, in bytes. Further output is discarded, so that a program cannot exhaust the agent's memory. */
 export const outputBytesMax = 1024 * 1024;
@@ -60,15 +60,15 @@ export const copyFileBytesMax = 256 * 1024 * 1024;
 export const copyBytesMax = 1024 * 1024 * 1024;
 /** Maximum length of a path in a copy of a state folder, in bytes. SLURM's paths are far shorter. */
 export const copyPathBytesMax = 255;
-/** Files up to this size are hashed on the agent's main thread, which takes at most a few milliseconds. Larger files are hashed on another thread. */
+/** Maximum size of a file that is hashed on the agent's main thread, in bytes. Hashing such a file takes at most a few milliseconds. Larger files are hashed on another thread. */
 export const pieceBytes = 1024 * 1024;
 /** Number of list entries to process per batch, so that a long list does not block the agent's event loop. */
 export const pieceEntries = 1000;
-/** Number of bytes of copied files to buffer in memory before writing them to disk, so that one sync covers many files. */
+/** Size of the write buffer for copied files, in bytes. Buffering lets one disk sync cover many files. */
 export const storeBatchBytes = 4 * 1024 * 1024;
 /** Minimum free disk space, in bytes, needed to reopen the database of copied files after a failed write. When it reopens, LevelDB flushes its log (about 4 MiB) to a new table and runs a compaction. */
 export const storeRoomBytesMin = 16 * 1024 * 1024;
-/** Maximum number of files to sync individually. Above this limit, the entire file system is synced instead, which is faster but also waits for other programs' writes. */
+/** Maximum number of files to sync individually. Above this limit, the entire file system is synced instead. That is faster, but it also waits for other programs' writes. */
 export const syncEachMax = 256;
 /** Number of replaced state folders to keep: the latest one, and an older one in case the latest replacement was a mistake. */
 export const formerFoldersKept = 2;

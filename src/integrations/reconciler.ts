@@ -19,7 +19,7 @@ export interface Reconciler<Desired, Observed> {
   plan(desired: Desired, observed: Observed): readonly Step[];
 }
 
-/** Signals that the role must wait for other nodes, which is not a failure. Returned by `desired` and thrown by steps. */
+/** Signals that the role must wait for other nodes. This is not a failure. Returned by `desired` and thrown by steps. */
 export class Waiting extends Error {
   override readonly name = 'Waiting';
   readonly part: string;

@@ -4,8 +4,8 @@ import type { Assignment, ClusterView } from './cluster-view.ts';
 
 export interface ServiceCommands {
   /**
-   * Returns the IDs of the members that can run the operator's command `verb`, best first, and the request to send to them. Returns
-   * undefined if the verb is unknown.
+   * Returns the IDs of the members that can run the operator's command `verb`, in order of preference. Also returns the request to send to
+   * them. Returns undefined if the verb is unknown.
    */
   callees(
     view: ClusterView,

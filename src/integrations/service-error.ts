@@ -31,7 +31,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Joins the lines of a text, and truncates the result to the maximum length for a report. */
+/** Converts `text` to a single line, and truncates it to the maximum length of a report message. */
 export function oneLine(text: string): string {
   return text
     .trim()

@@ -16,11 +16,11 @@ export interface Step {
 
 /** A step that runs in every pass once a role is ready. If it fails, the role stays ready, and the next pass tries again. */
 export interface MaintenanceStep {
-  /** Prefix for the error message in the report if the step fails. */
+  /** Prefix for the error message that is reported if the step fails. */
   readonly problem: string;
   /** If set, a failure also adds a reason code to the report, so that `clusterctl status` shows a warning. */
   readonly warns?: true;
-  /** Runs the step. May resolve with fields to update in the report. */
+  /** Runs the step. May resolve with new values for fields of the service report. */
   readonly run:
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<Partial<ServiceReport>>)
     | ((host: Host, view: ClusterView, report: ServiceReport) => Promise<void>);

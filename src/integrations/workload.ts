@@ -1,5 +1,5 @@
 // Describes a service's jobs and their resource usage on each machine. The holder of the service's exclusive role returns this data in
-// response to a `workload` request. The web page, `clusterctl top` and the metrics use the data.
+// response to a `workload` request. The data appears on the web page, in `clusterctl top` and in the metrics.
 import { z } from 'zod';
 
 export const workloadQuestion = 'workload';

@@ -1,4 +1,4 @@
-// Encodes claims (a member's signed description of itself), and validates claims received from peers or read from disk.
+// Encodes claims (members' signed descriptions of themselves), and validates claims received from peers or read from disk.
 import {
   absurdCount,
   capabilitiesMax,

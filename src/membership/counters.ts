@@ -23,7 +23,7 @@ export class Counters {
   readonly #probeTimes = Array.from({ length: probeTimeBoundsMs.length + 1 }, () => 0);
   #probeTimeSumMs = 0;
 
-  /** Updates the counters from the effects of one state machine step. */
+  /** Updates the counters based on the effects that the state machine produced while handling one input. */
   add(effects: readonly MembershipEffect[]): void {
     for (const effect of effects) {
       if (effect.kind === 'send') this.messagesSent += 1;

@@ -16,8 +16,8 @@ export class DialSchedule {
   }
 
   /**
-   * Replaces the set of addresses to dial, each with the earliest time for its first dial. Addresses that are already scheduled keep their
-   * backoff.
+   * Replaces the set of addresses to dial. `addresses` maps each address to the earliest time at which it may be dialled. Addresses that
+   * are already scheduled keep their backoff.
    */
   want(addresses: ReadonlyMap<string, number>): void {
     for (const address of this.#attempts.keys()) if (!addresses.has(address)) this.#attempts.delete(address);
@@ -46,8 +46,8 @@ export class DialSchedule {
   }
 
   /**
-   * Returns up to `countMax` addresses to dial now. A dial counts as in progress until `failed` is called or the address is no
-   * longer wanted.
+   * Returns up to `countMax` addresses to dial now. A dial counts as in progress until `failed` is called or the address is removed from
+   * the schedule.
    */
   take(nowMs: number, countMax: number): string[] {
     const due: string[] = [];

@@ -1,4 +1,5 @@
-// Failure detection: performs the prober's actions, and accuses silent members.
+// Failure detection: performs the actions that the prober requests, and accuses unresponsive members (reports them as suspected of
+// failure).
 import {
   awarenessMax,
   deafAfterMs,
@@ -71,7 +72,7 @@ export function perform(node: LocalNode, action: ProbeAction, nowMs: number): vo
 
 /**
  * Handles the result of a TCP probe. If a stream stays silent even though the peer's machine keeps accepting connections, this node assumes
- * that the stream is broken, closes it and dials again.
+ * that the stream is broken. It then closes the stream and reconnects.
  */
 export function tcpProbed(node: LocalNode, id: string, outcome: TcpProbeOutcome, nowMs: number): void {
   const stalls = node.prober.tcpProbed(id, outcome, nowMs);

@@ -1,5 +1,5 @@
-// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because each holds
-// at most one entry per member.
+// Gossip and anti-entropy: collects the updates for each neighbour, and compares whole tables. The queues are bounded, because each
+// neighbour's queue holds at most one entry per member.
 
 import { bucketOf } from './digest.ts';
 import {

@@ -23,7 +23,7 @@ export const streamSweepMs = 5000;
 
 /** Minimum interval between probes of the same neighbour. */
 export const probeIntervalMinMs = 1000;
-/** Average interval between a node's probes, across all its links. This limits an idle agent's CPU usage, because receiving one message per second costs about 0.065% of a core. */
+/** Average interval between a node's probes, across all its links. This interval limits an idle agent's CPU usage: receiving one message per second costs about 0.065% of a core. */
 export const probeSpacingMs = 200;
 /** Jitter as a fraction of the probe interval, so that nodes do not all probe at the same time. */
 export const probeJitter = 0.2;
@@ -53,7 +53,7 @@ export const pingAgainMs = 500;
 export const silentAfterMs = 1500;
 /** How long a node waits before reporting an unresponsive member as `stalled` if the member's machine still accepts TCP connections. The machine might just be overloaded: when 48 agents start on two cores, for example, they take 3 s to respond. */
 export const stalledAfterMs = 5000;
-/** Number of consecutive successful TCP probes after which a stream with no incoming traffic is considered dead. The node then closes the stream and reconnects (see openraft#1770). */
+/** A stream is considered dead if it receives no traffic while this many consecutive TCP probes to the peer's machine succeed. The node then closes the stream and reconnects (see openraft#1770). */
 export const stallsPerStream = 3;
 /** Higher threshold used instead of `stallsPerStream` on a node that is not receiving traffic reliably (see `deafAfterMs`). Under heavy packet loss, it is rare for this many TCP probes to succeed in a row. */
 export const stallsPerStreamDeaf = 6;
@@ -62,13 +62,13 @@ export const stallsPerStreamDeaf = 6;
 
 /** Weight of each probe in the smoothed loss rate. With this weight, the rate reflects roughly the last twelve probes. */
 export const lossWeight = 1 / 8;
-/** Time without traffic after which a healthy link is assumed to have been interrupted, for example by an outage or a stopped process. Probes lost during an interruption do not cause the link to be marked as lossy. */
+/** If a healthy link carries no traffic for this long, it is assumed to have been interrupted, for example by an outage or a stopped process. Probes lost during an interruption do not cause the link to be marked as lossy. */
 export const brokenAfterMs = 5_000;
 /** Number of consecutive successful probes needed to reset a link's loss rate after an interruption. A link with 80% packet loss almost never reaches this number. */
 export const lossResetProbes = 4;
-/** Number of failed probes tolerated while a link's loss rate is waiting to be reset (see `lossResetProbes`). This allows for probes that were sent during the interruption. */
+/** Number of probes that can fail without cancelling a pending reset of a link's loss rate (see `lossResetProbes`). This allows for probes that were sent during the interruption. */
 export const lossResetMissesMax = 3;
-/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, a quarter of all TCP segments are lost six times in a row, which delays each of them by 12.8 s (RFC 6298). */
+/** Time without traffic after which a node stops evaluating a link's loss rate. Shorter gaps are normal on a lossy link: with 80% packet loss, a quarter of all TCP segments are lost six times in a row and therefore arrive at least 12.8 s late (RFC 6298). */
 export const silenceJudgedMs = 15_000;
 /** Smoothed loss rate above which a link is probed at the minimum interval. */
 export const doubtfulLoss = 0.1;
@@ -76,7 +76,7 @@ export const doubtfulLoss = 0.1;
 export const weakSilenceLoss = 0.3;
 /** Smoothed loss rate above which a link is marked as lossy. The rate must stay above this value for `lossyAfterMs`. */
 export const lossyFrom = 0.4;
-/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. Moderate packet loss (20%) rarely keeps the rate that high. Across 1282 two-minute test runs, there was only one case in which two observers both measured such a rate for 6 s. */
+/** How long a link's loss rate must stay above `lossyFrom` before the link is marked as lossy. Moderate packet loss (20%) rarely keeps the rate that high. Across 1282 two-minute test runs, there was only one case in which two observers both measured a rate above the threshold for 6 s. */
 export const lossyAfterMs = 10_000;
 /** Smoothed loss rate below which a lossy link is marked as healthy again. The rate must stay below this value for `lossyQuarantineMs`. */
 export const lossyUntil = 0.15;
@@ -84,7 +84,7 @@ export const lossyUntil = 0.15;
 export const lossyQuarantineMs = 30_000;
 /** Maximum quarantine period (see `lossyQuarantineMs`) for a link that repeatedly becomes lossy. */
 export const lossyQuarantineMaxMs = 16 * 60_000;
-/** Time after which a link's quarantine period is reset to `lossyQuarantineMs`, measured from when the link last became lossy. */
+/** A link's quarantine period is reset to `lossyQuarantineMs` this long after the link last became lossy. */
 export const lossyForgetMs = 60 * 60_000;
 
 // --- suspicion ---
@@ -103,7 +103,7 @@ export const stalledHoldMs = 8000;
 export const degradedHoldMs = 60_000;
 /** Members whose suspicion timeouts expire within this window are declared dead together. The window is about one probe interval long. */
 export const verdictBatchMs = 2000;
-/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, it is multiplied by max(1, log10 N). The resulting timeout is half the minimum used in the Lifeguard paper, because probes here run over reliable streams. */
+/** Minimum timeout for an unconfirmed suspicion. In a cluster of N members, this value is multiplied by max(1, log10 N). The resulting timeout is half the minimum used in the Lifeguard paper, because probes here run over reliable streams. */
 export const suspicionMinMs = 2000;
 /** Maximum timeout for an unconfirmed suspicion, as a multiple of the minimum (Lifeguard, section IV-B). */
 export const suspicionMaxFactor = 6;
@@ -113,7 +113,7 @@ export const vouchAfterMs = 1000;
 export const deafAfterMs = 4000;
 /** Time without traffic from any member after which a node considers itself isolated rather than deaf. */
 export const isolatedAfterMs = 30_000;
-/** Maximum number of accusations stored per member record. Even in the largest clusters, six are enough to confirm a suspicion. */
+/** Maximum number of accusations stored per member record. Even in the largest clusters, six accusations are enough to confirm a suspicion. */
 export const accusationsMax = 8;
 
 // --- local health ---
@@ -148,7 +148,7 @@ export const dialRetryMaxMs = 3000;
 export const dialGiveUpMs = 25_000;
 /** Delay before connecting to a new ring neighbour. This avoids needless connections when many members join at once and the neighbours keep changing. */
 export const edgeSettleMs = 500;
-/** How long a member waits for a peer with a lower ID to open a stream before opening one itself. */
+/** How long a member waits for a peer with a lower ID to open a stream. After this time, the member opens the stream itself. */
 export const higherIdDialDelayMs = 400;
 /** Maximum number of handshakes a node starts per second, after an initial burst (see `dialBurst`). */
 export const dialsPerSecond = 5;

@@ -1,5 +1,5 @@
-// Measures a link's quality: its round-trip time (RFC 6298, section 2), its smoothed loss rate, and whether it is lossy. `lossy` is set and
-// cleared only after a delay, so that links do not flap.
+// Measures a link's quality: its round-trip time (RFC 6298, section 2), its smoothed loss rate, and whether it is lossy. The `lossy` flag
+// changes only after a delay, to prevent flapping.
 import {
   lossResetMissesMax,
   lossResetProbes,
@@ -55,7 +55,8 @@ export class LinkQuality {
     this.#measure(rttMs);
     this.#countSuccess();
     this.#loss -= this.#loss * lossWeight;
-    // The peer rarely sends probes while this node is probing, so its last reported loss rate goes stale. Decay that rate too.
+    // The peer rarely sends probes while this node is probing, so the loss rate that it last reported becomes stale. Decay it along with
+    // the local rate.
     this.#remoteLoss -= this.#remoteLoss * lossWeight;
   }
 

@@ -1,5 +1,6 @@
 // Detects when this node stalls (blocked event loop, SIGSTOP, suspend) and maintains its local health score. A stalled node cannot read
-// messages, so it must not blame other members for their apparent silence. A poor score lengthens all timeouts (Lifeguard, section IV-A).
+// messages, so it must not blame other members for their apparent silence. A higher (worse) score lengthens all timeouts (Lifeguard,
+// section IV-A).
 import { awarenessMax, lateToleranceMs } from './limits.ts';
 
 export class LocalHealth {
@@ -25,7 +26,7 @@ export class LocalHealth {
 
   /**
    * Converts `nowMs` to "attended time", a clock that excludes this node's stalls and never goes backwards. If the tick due at `wakeMs` is
-   * more than `lateToleranceMs` late, attended time stops until the tick arrives.
+   * more than `lateToleranceMs` late, this clock pauses until the tick arrives.
    * @param wakeMs attended time at which the next tick is due
    */
   attend(nowMs: number, wakeMs: number): number {
@@ -49,7 +50,7 @@ export class LocalHealth {
     return attendedMs + this.#shiftMs;
   }
 
-  /** Raises the score after this node stalls, is accused, or gets no reply to a request for an indirect probe. */
+  /** Raises the score when this node stalls, another member suspects it of having failed, or an indirect probe request goes unanswered. */
   worse(): void {
     this.#score = Math.min(awarenessMax, this.#score + 1);
   }

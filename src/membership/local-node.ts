@@ -1,4 +1,4 @@
-// Holds the components of a node's membership state and the effects of the current step.
+// Holds the components of a node's membership state and the effects produced while handling the current input.
 import { Gossip } from './gossip.ts';
 import { LocalHealth } from './local-health.ts';
 import type { MembershipEffect } from './messages.ts';

@@ -1,5 +1,5 @@
-// Defines a member record: a description signed by the member, plus accusations from other members. Merging records is commutative,
-// associative and idempotent, so the order in which they arrive does not matter.
+// Defines a member record: a description signed by the member, plus any accusations (reports from other members that it may have failed).
+// Merging records is commutative, associative and idempotent, so the order in which they arrive does not matter.
 import { accusationsMax } from './limits.ts';
 
 /**
@@ -58,7 +58,7 @@ export interface MemberDescription {
   readonly clusterVersion: number;
   /** Sorted list of problems on the machine, such as `disk-full` and `disk-slow`. */
   readonly problems: readonly string[];
-  /** Previous IDs of the member's cluster, each of which was replaced during a recovery. */
+  /** Previous IDs of the member's cluster. Each recovery gives the cluster a new ID. */
   readonly formerClusters: readonly string[];
 }
 
@@ -95,7 +95,10 @@ export interface SignedClaim {
 export const evidences = ['heard', 'stalled', 'silent', 'gone'] as const;
 export type Evidence = (typeof evidences)[number];
 
-/** An observer's signed evidence about one incarnation of a member. `heard` vouches for the member; any other value accuses it. */
+/**
+ * An observer's signed evidence about one incarnation of a member. `heard` means that the member is alive; any other value means that it
+ * may have failed.
+ */
 export interface Accusation {
   readonly observer: string;
   readonly evidence: Evidence;
@@ -149,7 +152,7 @@ export function accusersOf(accusations: readonly Accusation[]): string[] {
   return accusations.filter(({ evidence }) => evidence !== 'heard').map(({ observer }) => observer);
 }
 
-/** While more observers accuse a member than vouch for it, the member is a suspect, or stays dead if it was already declared dead. */
+/** A member is a suspect while more observers accuse it than vouch for it. If it has already been declared dead, it stays dead instead. */
 export function accusedState(state: MemberState, accusations: readonly Accusation[]): MemberState {
   const accusers = accusersOf(accusations).length;
   if (state === 'left') return state;

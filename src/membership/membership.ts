@@ -130,7 +130,7 @@ export class Membership {
     return effects.splice(0);
   }
 
-  /** Updates the dials and probes after an input, and sets the time of the next tick. */
+  /** Reschedules connection attempts and probes after an input, and sets the time of the next tick. */
   #schedule(nowMs: number): void {
     const { gossip, health, prober, streams, table } = this.#node;
     if (streams.isPlanDue) {
@@ -317,7 +317,7 @@ export class Membership {
     }
   }
 
-  /** Starts anti-entropy if the neighbour's table has differed from this node's table for too long. */
+  /** Starts anti-entropy if the neighbour's table has been out of sync with this node's table for too long. */
   #compare(from: string, digest: number): void {
     const { gossip } = this.#node;
     if (!gossip.compare(from, digest)) return;

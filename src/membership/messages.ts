@@ -29,7 +29,7 @@ export type MembershipMessage =
       readonly reached: boolean;
     }
   /**
-   * Gossip, or an anti-entropy response. `buckets` lists the buckets whose records have all been sent. The receiver replies with any
+   * Gossip, or an anti-entropy response. `buckets` lists the buckets that have been sent in full. The receiver replies with any
    * records in those buckets that the sender lacks. In gossip messages, `buckets` is empty.
    */
   | {
@@ -51,7 +51,7 @@ export type MembershipInput =
   | { readonly kind: 'down'; readonly id: string; readonly reason: 'reset' | 'closed' }
   /** A second process is using the identity `id`. Its boot epoch is earlier than that of the process that is already connected. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
-  /** A dial failed. `refused` means that the machine is up but nothing is listening on the port. */
+  /** A connection attempt failed. `refused` means that the machine is up but nothing is listening on the port. */
   | { readonly kind: 'unreachable'; readonly address: string; readonly refused: boolean }
   | { readonly kind: 'tcp-probed'; readonly address: string; readonly outcome: TcpProbeOutcome }
   /** This node has dialled one of its own addresses. */
@@ -79,11 +79,11 @@ export type MembershipEffect =
   | { readonly kind: 'save'; readonly records: readonly MemberRecord[] }
   | { readonly kind: 'forget'; readonly id: string }
   | { readonly kind: 'changed'; readonly before: MemberRecord | undefined; readonly after: MemberRecord }
-  /** This node has refuted accusations against itself. */
+  /** This node has refuted reports from other members that it had failed. */
   | { readonly kind: 'refuted'; readonly accusers: readonly string[] }
   /** A record or accusation from a peer was rejected. */
   | { readonly kind: 'rejected'; readonly from: string; readonly subject: string; readonly reason: Rejection }
-  /** This node was stalled for `durationMs`. The silence of other members during that time does not count against them. */
+  /** This node was stalled for `durationMs`. Failure detection ignores any silence from other members during that time. */
   | { readonly kind: 'lapsed'; readonly durationMs: number }
   /**
    * Two processes are running with the same identity because a disk was cloned or restored from a backup. `yields` is true if this node

@@ -39,7 +39,7 @@ interface Probe {
   probeTcp: TcpProbeOutcome | undefined;
   /** Time at which an unanswered ping is sent again (see `pingAgainMs`). */
   againAtMs: number;
-  /** When monitoring started. Silence is measured from this time at the earliest, so that a new neighbour gets the full timeout. */
+  /** When monitoring started. Silence before this time is not counted, so that a new neighbour gets the full timeout. */
   readonly watchedSinceMs: number;
   /** Time of the last message from the member. */
   heardAtMs: number;
@@ -148,7 +148,7 @@ export class Prober {
   heard(from: string, nowMs: number): ProbeAction[] {
     const probe = this.#probes.get(from);
     if (probe) {
-      // A good link that was silent for this long was probably interrupted, so its recent losses can be ignored. This does not apply to a
+      // If a good link was silent for this long, it probably had an outage, so its recent losses can be ignored. This does not apply to a
       // lossy link, which can be silent for just as long because of TCP retransmissions.
       const wasGood = probe.lossWhenHeard < doubtfulLoss;
       if (wasGood && nowMs - probe.heardAtMs > brokenAfterMs) probe.quality.scheduleLossReset();
@@ -310,7 +310,7 @@ export class Prober {
     const sinceMs = Math.max(probe.heardAtMs, probe.watchedSinceMs);
     const busy = probeTcp === 'accepted' && nowMs < sinceMs + stalledAfterMs;
     if (probe.heardAtMs >= sentAtMs || busy) {
-      // The member is late, but probably alive.
+      // The reply is late, but the member is probably alive.
       this.#rest(probe, nowMs);
       return;
     }

@@ -97,7 +97,7 @@ export class Streams {
     return isClosed;
   }
 
-  /** Marks a stream as used, so that the next sweep keeps it. */
+  /** Marks a stream as used, so that the next check for idle streams does not close it. */
   used(id: string, nowMs: number): void {
     const stream = this.#open.get(id);
     if (stream) stream.usedAtMs = nowMs;
@@ -144,7 +144,7 @@ export class Streams {
       for (const id of others) {
         const record = table.get(id);
         if (!record || this.#open.has(id) || wanted.has(record.address)) continue;
-        // Also dial dead or departed members. If such a member is reachable again, it may reconnect this node to another partition.
+        // Also dial dead or departed members. They may still be running on the other side of a network partition.
         if (this.#sought.has(id) || !table.present.has(id)) wanted.set(record.address, nowMs);
       }
       for (const address of this.#candidates) {
@@ -172,7 +172,10 @@ export class Streams {
     );
   }
 
-  /** Dials the addresses that are due. Returns the unused streams to close. The dial rate is divided by `healthMultiplier`. */
+  /**
+   * Dials each address that is due for a connection attempt. Returns the unused streams to close. The dial rate is divided by
+   * `healthMultiplier`.
+   */
   tick(healthMultiplier: number, nowMs: number): readonly string[] {
     for (const [id, untilMs] of this.#sought) if (untilMs <= nowMs) this.#sought.delete(id);
     if (this.#healAtMs <= nowMs) this.#chooseMemberToHeal(nowMs);

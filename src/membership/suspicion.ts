@@ -50,7 +50,8 @@ function silenceLifeMs(
   const single = needed < observersMin;
   if (silent >= needed) return single ? minMs : silentHoldMs;
   if (accusing.length >= needed) return stalledHoldMs;
-  // Each additional accusation shortens the timeout by a smaller amount. The minimum is the timeout for a confirmed `stalled` suspicion.
+  // Each additional accusation shortens the timeout, but by less than the previous one. The minimum is the timeout for a confirmed
+  // `stalled` suspicion.
   const maxMs = minMs * suspicionMaxFactor;
   const share = Math.log(accusing.length + 1) / Math.log(needed + 1);
   return Math.max(stalledHoldMs, maxMs - share * (maxMs - minMs));

@@ -1,4 +1,4 @@
-// A node's member table. Validates records and accusations from peers and derives each member's state from them.
+// A node's member table. Validates records and accusations (failure reports) from peers, and derives each member's state from them.
 import { claimFrom, claimText } from './claim-codec.ts';
 import { TableDigest } from './digest.ts';
 import {
@@ -167,7 +167,8 @@ export class Table {
 
   /**
    * Declares suspects dead if they have not refuted the accusations in time.
-   * @param isDeaf whether this node is probably at fault. If so, the suspicion timer restarts for each suspect that only this node accuses
+   * @param isDeaf whether the fault probably lies with this node. If so, the timer restarts for each suspect that no other member has
+   * accused
    */
   expireSuspects(isDeaf: () => boolean, nowMs: number): readonly Change[] {
     const changes: Change[] = [];
@@ -183,9 +184,9 @@ export class Table {
   }
 
   /**
-   * Returns when to call `expireSuspects` next, or infinity if there are no suspects. Deaths are batched so that a failed network switch
-   * causes a single event, not one per member (Rapid, section 4.2). The first death is delayed by up to `verdictBatchMs` if other suspects
-   * are about to time out or have only just become silent.
+   * Returns when to call `expireSuspects` next, or infinity if there are no suspects. Members are declared dead in batches, so that a
+   * failed network switch causes a single event, not one per member (Rapid, section 4.2). A batch is delayed by up to
+   * `verdictBatchMs` if other suspects are about to time out or have only just become silent.
    */
   nextDeathMs(): number {
     if (this.#suspectedAtMs.size === 0) return Number.POSITIVE_INFINITY;
@@ -208,7 +209,7 @@ export class Table {
     return reports.some(({ evidence }) => evidence === 'silent' || evidence === 'gone');
   }
 
-  /** Restores the `dead` state of a member loaded from disk, provided that the member is still accused. */
+  /** Restores the `dead` state of a member loaded from disk, provided that its record still marks it as suspected. */
   markDead(id: string, nowMs: number): void {
     const record = this.#records.get(id);
     if (record && isAccused(record)) this.#put({ ...record, state: 'dead' }, nowMs);
@@ -330,7 +331,10 @@ export class Table {
     else if (before?.state !== state) this.#endedAtMs.set(id, nowMs);
   }
 
-  /** Returns the number of observers needed to confirm a suspicion. Suspects also count as observers, because they may be healthy. */
+  /**
+   * Returns the number of observers needed to confirm a suspicion. Suspected members still count as observers, because they may in fact be
+   * healthy.
+   */
   #observersNeeded(): number {
     const { size } = this.present;
     return observersNeeded(neighboursFor(size + 1), size);

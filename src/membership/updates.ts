@@ -28,8 +28,8 @@ export function hearRecords(
 }
 
 /**
- * Handles a received record about this node. If the record contains accusations or a newer claim, refutes it by publishing a higher
- * incarnation number.
+ * Handles a received record about this node. If the record contains accusations or a newer claim, this node refutes the record by
+ * publishing a higher incarnation number.
  */
 function hearOfSelf(
   node: LocalNode,
@@ -52,7 +52,7 @@ function hearOfSelf(
 
 /**
  * Reports that the process at `address` shares its identity with another process. Each duplicate is reported only once. If this node has a
- * stream to one of the two processes, it also sends a warning on that stream.
+ * stream to one of the two processes, it also warns that process.
  */
 export function reportDuplicate(
   node: LocalNode,
@@ -92,7 +92,7 @@ export function announce(node: LocalNode, changes: readonly Change[], nowMs: num
     if (before?.signed !== after.signed || before.accusations !== after.accusations)
       node.gossip.news(after.id, from, nowMs);
     node.streams.isPlanDue = true;
-    // A higher epoch means that the agent has restarted, so dial it without waiting for the backoff.
+    // A higher epoch means that the member's agent has restarted, so dial it without waiting for the backoff.
     if (before && after.epoch > before.epoch) node.streams.hurry(after.address);
   }
 }

@@ -88,7 +88,7 @@ export function restoreOf(
   for (const [service, backedUp] of Object.entries(settings))
     if (JSON.stringify(backedUp) !== JSON.stringify(present.settings[service]?.settings))
       changes.push(`${service} settings: restored`);
-  // The backup may be older than the current cluster key, so re-encrypt its secrets.
+  // The backup may predate the current cluster key, so re-encrypt its secrets.
   const renewed = secrets.map(([name, sealed]) => [name, sealer.renew(sealed)] as const);
   return {
     command: { kind: 'restore', wanted, overrides, secrets: Object.fromEntries(renewed), settings },

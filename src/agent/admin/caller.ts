@@ -26,8 +26,8 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
 }
 
 /**
- * An unidentified user on a member's machine. The caller gets only the viewer role, because all users on that machine connect from the same
- * address.
+ * An unidentified user on a member's machine. The caller is limited to the viewer role, because all users on that machine connect from the
+ * same address.
  */
 export const anonymousUserOn = (member: string): Caller => ({
   name: `a user on ${member}`,

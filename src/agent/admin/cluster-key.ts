@@ -63,7 +63,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
 };
 
 /**
- * Stores a new cluster key before the cluster switches to it. With an empty `key`, only returns the ID of the key in use.
+ * Stores a new cluster key before the cluster switches to it. If `key` is empty, stores nothing and just returns the current key's ID.
  * @param self id of this node
  */
 export async function expectKey(
@@ -96,7 +96,7 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
     if (agent.isRemoved(node))
       throw new KeyRefusal('an operator has removed this node from the cluster', true);
     if (agent.isAdmitted(node)) {
-      // Until this agent's own key is confirmed, its cluster state may be too old to show that the caller was removed.
+      // If this agent's key is unconfirmed, its cluster state may be stale and may not yet show the caller's removal.
       if (!keys.isConfirmed) throw new Error('this agent is still checking its own cluster key');
       return;
     }

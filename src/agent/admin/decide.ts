@@ -28,12 +28,12 @@ export const refusalTexts = {
   removed: 'the node was removed from the cluster, and cannot rejoin with the same ID',
 } as const;
 
-/** Refusals that leave the outcome unknown, because the next leader may still commit the command. */
+/** `Refusal` reasons for which the outcome is unknown, because the next leader may still commit the command. */
 const doubtful = ['leadership-lost', 'timed-out', 'unreachable'];
 
 /**
  * Sends a command to the leader, and resolves once it is committed and this node has applied it. Retries during a leadership change.
- * @param client id of the operator's request. Together with `seq`, this id ensures that a retried command takes effect only once
+ * @param client ID of the operator's request. Together with `seq`, it ensures that a retried command takes effect only once
  * @throws Refusal when the command is rejected, or not committed within `decisionTimeoutMs`
  */
 export async function decide(

@@ -6,7 +6,7 @@ import type { Agent } from '../agent.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 import type { Handler } from './handler.ts';
 
-/** Calls `send` once immediately, and again whenever `source` changes or a slow client catches up. */
+/** Calls `send` immediately, and again whenever `source` changes or a slow client is ready for more data. */
 function follow<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   source: { listen(listener: () => void): () => void },

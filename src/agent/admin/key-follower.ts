@@ -22,7 +22,7 @@ export class KeyFollower {
     this.#run().catch(options.agent.options.onFatal);
   }
 
-  /** Accepts a cluster key from a peer in exchange for an old key or a ticket. Rejects if this node does not need the key. */
+  /** Accepts a cluster key from a peer in exchange for an old key or a ticket. Rejects if this node does not need a new key. */
   async offered(key: Uint8Array): Promise<void> {
     const { agent, keys, setTimer } = this.#options;
     if (this.#wanted === keyIdOf(key)) {

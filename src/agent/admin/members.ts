@@ -82,7 +82,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
     );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
-  // `force` overrides this check only for an unreachable member, because a reachable member can still hand over its data.
+  // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
   if (harm && (isReachable(state) || !force))
     throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);
   const { voters } = agent.configuration;
@@ -111,8 +111,8 @@ async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> 
 }
 
 /**
- * Prevents services from starting new work on a member. With `requeue`, any work that is still running after a delay restarts on other
- * members.
+ * Prevents services from starting new work on a member. With `requeue`, any work that is still running after `requeueAfterMs` is restarted
+ * on other members.
  */
 export const drainMember: Handler<'DrainMember'> = async (
   admin,

@@ -69,7 +69,7 @@ export function memberOf(agent: Agent, record: MemberRecord): Member {
     role: roleOf(id, agent.leadership.leader, agent.configuration),
     rttMs: rttMs ?? 0,
     loss: rttMs === undefined ? 0 : loss,
-    // A member that this agent has never heard from has been silent at least since the agent started.
+    // If this agent has never heard from the member, report the time since the agent started.
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
     admitted: agent.isAdmitted(id),
     drain: agent.state.drains[id]?.reason ?? '',

@@ -41,8 +41,8 @@ export const configure: Handler<'Configure'> = async (
 };
 
 /**
- * Returns whether a service has applied its current settings and, if it has not, the reason. Some services need the settings on every
- * reachable member, while others need them only on the node that holds the exclusive role.
+ * Returns whether a service has applied its current settings and, if it has not, the reason. Depending on the service, the settings must be
+ * applied either on every reachable member or only on the holder of the exclusive role.
  */
 function progressOf(agent: Agent, service: string) {
   const { version = 0 } = agent.state.settings[service] ?? {};
@@ -53,7 +53,7 @@ function progressOf(agent: Agent, service: string) {
       ? version > 0 && isReachable(state) && agent.isAdmitted(id)
       : id === exclusive?.node;
     if (!mustFollow) return [];
-    // A member sends a report for each of its roles, but only one of these reports confirms the settings.
+    // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
     const reports = services.filter(
       each => each.service === service && (onEveryMember || each.token === exclusive?.token),
     );

@@ -1,5 +1,5 @@
 // Uses an OAuth client to create Tailscale auth keys for new machines. The credentials are stored encrypted in the cluster state, so any
-// member can use them. They are never written to disk in plain text or returned by the admin API.
+// member can use them. The credentials are never written to disk in plain text or returned by the admin API.
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import {

@@ -120,7 +120,8 @@ export async function start(config: Config): Promise<number> {
   // Close the admin API after the agent, so that `clusterctl events --watch` still shows the shutdown event.
   for (const close of [closeAdmin, closePages, closeHttp]) close();
   clearTimeout(limit);
-  // Notify the watchdog until the end, because a notification that arrives after SIGTERM starts systemd's watchdog timer again.
+  // Keep sending watchdog notifications until shutdown is complete, because any notification after SIGTERM restarts systemd's watchdog
+  // timer.
   systemd.close();
   return exitCode.done;
 }
@@ -257,7 +258,8 @@ function logEvents(agent: Agent, { log, marker }: Node, fail: (error: unknown) =
 
 function setTimer(delayMs: number, run: () => void): () => void {
   let immediate: NodeJS.Immediate | undefined;
-  // Node.js polls its sockets before it runs setImmediate callbacks, so messages that have already arrived are handled before `run`.
+  // Node.js polls its sockets before it runs setImmediate callbacks, so messages that have already arrived are handled before `run` is
+  // called.
   const timer = setTimeout(() => {
     immediate = setImmediate(run);
   }, delayMs);

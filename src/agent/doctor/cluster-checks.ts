@@ -113,7 +113,7 @@ export async function* serviceFindings(
   yield warnings.length === 0 ? finding : note(name, text, fixes.join('; '));
 }
 
-/** Checks this node's reports for the steps that belong to one stage of a service. */
+/** Checks one stage (a prerequisite or the service itself), using this node's status reports for the steps in that stage. */
 function stageFinding(
   service: string,
   stage: string,

@@ -104,7 +104,7 @@ export async function dnsFinding(
     : broken('dns', text, fix);
 }
 
-/** Returns the URL of the control server from the settings or from tailscaled. Returns null if the URL is unknown. */
+/** Reads the control server's URL from the settings or, failing that, from tailscaled. Returns null if the URL is unknown. */
 async function controlServer(host: Host, tailscaled: LocalApi): Promise<URL | null> {
   // Ignore read errors, because only root can read this file.
   const bytes = await host.readFile('/etc/clusteros/tailscale.env').catch(() => undefined);
@@ -113,7 +113,7 @@ async function controlServer(host: Host, tailscaled: LocalApi): Promise<URL | nu
   return URL.parse(set ?? '') ?? URL.parse(used?.ControlURL ?? '');
 }
 
-/** Returns the name of the check that fails at this sign-in stage, or an empty string if the machine is signed in. */
+/** Maps a sign-in stage to the name of the failing check. Returns an empty string if the machine is signed in. */
 function failedCheck({ name }: Stage): string {
   if (['no-socket', 'not-answering', 'denied'].includes(name)) return 'tailscaled';
   return ['no-address', 'ready'].includes(name) ? '' : 'login';

@@ -173,7 +173,7 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
     this.#describe(clusterDescription(this.#context.consensus.state));
   }
 
-  /** Reports the new voters. Joint configurations are transitional and are not reported. */
+  /** Reports the new voters. Raft joint configurations are transitional and are not reported. */
   #reportVoters({ voters, outgoing }: Configuration): void {
     const { log, nameOf } = this.#context;
     const names = voters.map(nameOf).sort().join(', ');

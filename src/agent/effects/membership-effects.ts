@@ -127,8 +127,8 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
   }
 
   /**
-   * Returns whether another node holds an exclusive role and its service reports have changed. Ignores this node's own reports, because
-   * the local reconcilers produce them and would otherwise trigger themselves in a loop.
+   * Returns true if the record belongs to another node that holds an exclusive role and whose service reports have changed. Ignores this
+   * node's own reports, because the local reconcilers produce them and would otherwise trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;

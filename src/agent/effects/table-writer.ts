@@ -1,5 +1,5 @@
-// Writes changed member records to the table store in batches. A failed write is retried later. The table is only a cache, so if the agent
-// stops before the retry, the only cost is a slower start next time.
+// Writes changed member records to the table store in batches. A failed write is retried later. The table is only a cache, so stopping the
+// agent before the retry merely slows down the next start.
 import type { MemberRecord } from '../../membership/member.ts';
 import { tableRetryMs, tableWriteDelayMs } from '../limits.ts';
 import type { Environment } from '../runtime/environment.ts';

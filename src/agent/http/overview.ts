@@ -31,7 +31,8 @@ export class OverviewFeed {
   }
 
   /**
-   * Sends the current state to a page as a server-sent event, immediately and then every few seconds until the page is closed.
+   * Streams the cluster state to a page as server-sent events. Sends one event immediately, then one every few seconds until the page is
+   * closed.
    * @param mayWatch checked before each message, because the viewer may have lost access in the meantime
    */
   async send(response: ServerResponse, mayWatch: () => Promise<boolean>): Promise<void> {
@@ -53,7 +54,7 @@ export class OverviewFeed {
     });
     // Handle the rejection so that it does not crash the agent. If the request fails, the page keeps the previous job list.
     asked.catch(() => {});
-    // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that show failures.
+    // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that report its failure.
     const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }

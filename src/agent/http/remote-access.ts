@@ -1,7 +1,7 @@
 // Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
 // `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
-// are needed. Browsers and clusterctl share one port. The agent can tell them apart because only clusterctl sends the HTTP/2 preface (RFC
-// 9113, section 3.4).
+// are needed. Browsers and clusterctl share one port. The agent can distinguish between them because only clusterctl sends the HTTP/2
+// preface (RFC 9113, section 3.4).
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, type Socket } from 'node:net';
@@ -78,7 +78,7 @@ export class RemoteAccess {
   /** Opens and closes the server when the settings or this machine's address change. */
   async #run(): Promise<void> {
     const { agent } = this.#options.admin;
-    /** Returns the IP address to listen on (empty if nobody has access) and the settings version. */
+    /** Returns the settings version and the IP address to listen on. The address is empty if nobody has access. */
     const situation = () => {
       const settings = agent.state.settings[service];
       const ip = settingsOf(settings).entries.length > 0 ? this.#options.tailnet.ip : '';

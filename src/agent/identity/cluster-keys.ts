@@ -14,7 +14,7 @@ export function keyIdOf(key: Uint8Array): string {
   return Buffer.from(hkdfSync('sha256', key, 'clusteros/key-id/v1', 'id', 8)).toString('hex');
 }
 
-/** Returns the proof that the node `id` has `key`. Only a node with the key can compute this proof. */
+/** Returns a value that proves that node `id` possesses `key`. Only a node with the key can compute this value. */
 export function proofOf(key: Uint8Array, id: string): string {
   return createHmac('sha256', key).update(`clusteros/has-key/v1 ${id}`).digest('hex');
 }
@@ -112,12 +112,12 @@ export class ClusterKeys implements Sealer {
   }
 
   /**
-   * Looks up the key `id` that a connecting peer requested. Returns the key and whether it grants full access, or undefined if this node
+   * Looks up a key by the ID that a connecting peer sent. Returns the key and whether it grants full access. Returns undefined if this node
    * does not accept the key.
    */
   find(id: string): { readonly key: Uint8Array; readonly isFull: boolean } | undefined {
     if (this.isTicket) return undefined;
-    // During a trial of a new key, also accept the stored key, because members that missed the rotation still use it.
+    // While trying out an unconfirmed key, also accept the stored key, because members that missed the rotation still use it.
     const { current, next } = this.#stored;
     const full = [this.current, ...next, ...(this.#isTicket ? [] : [current])];
     const key = full.find(each => keyIdOf(each) === id);
@@ -163,7 +163,7 @@ export class ClusterKeys implements Sealer {
     this.#stored = keys;
   }
 
-  /** Starts a trial: uses `key` for new connections, and keeps the stored key. */
+  /** Starts a trial: uses `key` for new connections without replacing the stored key. */
   try(key: Uint8Array): void {
     this.#trial = checked(key);
   }

@@ -8,7 +8,7 @@ export interface Sealer {
   seal(plaintext: Uint8Array): string;
   /** Returns the plaintext, or undefined if `sealed` is damaged or was encrypted with another key. */
   open(sealed: string): Uint8Array | undefined;
-  /** Re-encrypts the secret in `sealed` with the current key. Returns `sealed` unchanged if it cannot be decrypted. */
+  /** Re-encrypts the secret in `sealed` with the current key. Returns `sealed` unchanged if decryption fails. */
   renew(sealed: string): string;
 }
 

@@ -7,7 +7,7 @@ export class AcceptedSockets {
   /** The authenticated peer id for each connection. */
   readonly #ids = new Map<TLSSocket, string>();
 
-  /** Adds a connection. Closes it and returns false if the peer has too many connections or has not proved its identity. */
+  /** Adds a connection. If the peer has too many connections or is not authenticated, closes the connection and returns false. */
   add(socket: TLSSocket): boolean {
     const certificate = socket.getPeerX509Certificate();
     const id = certificate ? idIn(certificate) : '';

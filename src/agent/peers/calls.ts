@@ -1,5 +1,5 @@
 // Sends requests to other agents on behalf of an operator or an integration, for example to change tags or to run a command on the leader.
-// The peer must prove that it has the expected id.
+// The peer must authenticate with the expected id.
 import type { MethodDefinition } from '@grpc/grpc-js';
 import type { DecideReply__Output } from '../../api/gen/clusteros/v1/DecideReply.ts';
 import type { DescribeCopyReply__Output } from '../../api/gen/clusteros/v1/DescribeCopyReply.ts';
@@ -45,7 +45,9 @@ export class PeerCalls {
     return this.#transport.client(address, id);
   }
 
-  /** Returns the links from `peer` to the nodes whose ids are in `members`, or undefined if `peer` does not respond. */
+  /**
+   * Returns the status of the links from `peer` to each node in `members` (a list of ids). Returns undefined if `peer` does not respond.
+   */
   links(peer: PeerAddress, members: readonly string[]): Promise<readonly Link__Output[] | undefined> {
     return this.#ask(peer, service.Links, { members: [...members] }).then(
       ({ links }) => links,
@@ -104,7 +106,7 @@ export class PeerCalls {
     return this.ask(peer, name, question, serviceCallTimeoutMs);
   }
 
-  /** Returns the token and generation of the copy of the service's state on `peer`. The token is 0 if there is no copy. */
+  /** Asks `peer` for the version (token and generation) of its copy of the service's state. The token is 0 if there is no copy. */
   describeCopy(peer: PeerAddress): Promise<DescribeCopyReply__Output> {
     return this.#ask(peer, service.DescribeCopy, {});
   }

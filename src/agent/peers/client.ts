@@ -32,7 +32,7 @@ export function channelFor(
     },
   });
   const options = {
-    // The server uses this name to choose its certificate. `onIdentity` checks the peer's identity.
+    // The server uses this name to choose its certificate. The peer's identity is checked separately, by `onIdentity`.
     'grpc.ssl_target_name_override': serverNameOf(keyId),
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_retries': 0,

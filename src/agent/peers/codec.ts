@@ -136,7 +136,7 @@ export function greetingFrom({ hello }: Frame__Output): Greeting {
   };
 }
 
-/** Checks that the entries of a message follow `prevLogIndex` without a gap. */
+/** Checks that the log entries in a message follow `prevLogIndex` without a gap. */
 function checkOrder({ prevLogIndex = 0, entries = [] }: { prevLogIndex?: number; entries?: Entry[] }): void {
   for (const [at, { index }] of entries.entries())
     checked(
@@ -161,7 +161,7 @@ function entryIn({ index, term, payload: json }: LogEntry__Output): Entry {
   return { index, term: count(term, 'term'), payload };
 }
 
-/** Checks the shape of a record. The membership core checks its text and signatures. */
+/** Validates a record's structure. The membership core checks the record's text and signatures. */
 function recordIn({ body, publicKey, signature, accusations }: MemberRecord__Output): CarriedRecord {
   checked(body, body.length <= claimBytesMax, `a record is longer than ${claimBytesMax} characters`);
   return {

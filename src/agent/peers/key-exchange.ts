@@ -1,4 +1,4 @@
-// Gives the current cluster key to machines that have only an old key or a ticket. Also fetches the current key from a peer when this node
+// Serves the current cluster key to machines that have only an old key or a ticket. Also fetches the current key from a peer when this node
 // has only an old key or a ticket. Connections for this exchange cannot be used for anything else.
 import type { TLSSocket } from 'node:tls';
 import { Server, ServerCredentials, type ServiceError, status } from '@grpc/grpc-js';
@@ -23,7 +23,9 @@ export class KeyRefusal extends Error {
   }
 }
 
-/** Checks that the node `id` is allowed to exchange the old key or ticket `keyId` for the cluster key. Rejects with a KeyRefusal if not. */
+/**
+ * Checks that the node `id` is allowed to exchange the old key or ticket `keyId` for the cluster key. Otherwise, rejects with a KeyRefusal.
+ */
 export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
 export interface KeyHandlers {
@@ -65,7 +67,7 @@ export function openKeyExchange(
       );
     },
   };
-  // One call at a time is enough, because a machine only fetches the key.
+  // One call at a time is enough, because the connection is used only to fetch the key.
   const server = new Server({ 'grpc.max_concurrent_streams': 1 });
   server.addService(v1.KeyService.service, handlers);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());

@@ -1,5 +1,5 @@
 // Checks that a peer connects from its own tailnet device, and that requests come only from members. The TLS handshake is not enough,
-// because any node with the cluster key can complete it. Each member publishes its device as a capability in its signed record. For the
+// because any node with the cluster key can complete it. Each member publishes its device id as a capability in its signed record. For the
 // checks on votes and log entries, see src/election/message-checks.ts.
 import { isIP } from 'node:net';
 import { claimFrom } from '../../membership/claim-codec.ts';
@@ -10,11 +10,11 @@ import { type Caller, callerOf } from './caller.ts';
 
 /** Checks peers against the tailnet, in addition to the TLS handshake. */
 export interface PeerGate {
-  /** This node's device on the tailnet, sent to each peer; empty if it is unknown or if there is no tailnet. */
+  /** This node's tailnet device id, which is sent to each peer. Empty if the id is unknown or there is no tailnet. */
   readonly device: string;
   /**
-   * Checks that the device at `ip` is allowed to be a peer. Returns an error message for the operator if not, or an empty string otherwise.
-   * Call this before sending anything to `ip`.
+   * Checks that the device at `ip` is allowed to be a peer. Returns an empty string if the device is allowed, or an error message for the
+   * operator. Call this before sending anything to `ip`.
    */
   refusalOf(ip: string): Promise<string>;
   /**
@@ -90,8 +90,8 @@ export class KnownMembers {
 
   /**
    * Returns the stable id of a member's tailnet device, or an empty string if the device is unknown. The newest record wins, because a
-   * member gets a new device id when it logs in to the tailnet again. Shortly after booting, a member can send a record without a device,
-   * but such a record does not clear the known device.
+   * member gets a new device id when it logs in to the tailnet again. Shortly after booting, a member can send a record without a device
+   * id, but such a record does not clear the known device.
    * @param hello the device and the record that the member sent in its Hello
    */
   deviceOf(id: string, { device = '', record }: { device?: string; record?: SignedClaim } = {}): string {
@@ -126,7 +126,8 @@ export class KnownMembers {
   }
 
   /**
-   * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or an empty string.
+   * Checks that the device at `address` belongs to the node `id`. Returns a description of the mismatch, or an empty string if there is
+   * none.
    * @param address the IP address and port that responded, not the host name that was dialled
    * @param hello what the node sent in its Hello
    */

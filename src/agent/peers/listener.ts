@@ -145,8 +145,8 @@ async function shakeHands(
     if (problem) refuse(problem.reason, problem.detail);
     else if (!/ECONNRESET|EPIPE|socket hang up|disconnected before/i.test(`${message} ${code}`))
       refuse('protocol', `the TLS handshake failed: ${message}`);
-    // A peer that rejects this node's certificate closes the connection without an alert, because the Node.js TLS client sends none. Do not
-    // report connections that exchanged no data.
+    // A peer that rejects this node's certificate closes the connection without an alert, because the Node.js TLS client sends none. Report
+    // this only if data was exchanged.
     else if (socket.bytesRead > 0 && socket.bytesWritten > 0)
       refuse(
         'key-refused',

@@ -12,8 +12,8 @@ export const serverNameOf = (keyId: string): string => `${keyId}${suffix}`;
 export interface NodeCredentials {
   current(): Promise<Credentials>;
   /**
-   * Returns the credentials for the key that a client requests. Returns undefined if the client requests the current key or an unknown key.
-   * In both cases, the server uses the current key.
+   * Returns the credentials for the cluster key that a client requests. Returns undefined if the client requests the current key or an
+   * unknown key. In both cases, the server uses the current key.
    */
   named(serverName: string): Promise<Credentials | undefined>;
 }

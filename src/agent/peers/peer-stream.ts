@@ -124,7 +124,7 @@ export class PeerStream {
     call.on('end', () => setTimeout(() => gone('closed'), streamEndMs).unref());
   }
 
-  /** Stops all events. The caller must end the connection. */
+  /** Stops delivering events. The caller must end the connection. */
   close(): void {
     // Subtract the unsent bytes now, because gRPC does not report the frames that it drops when a stream ends.
     this.#count(-this.#unsentBytes);

@@ -1,4 +1,4 @@
-// Sends the reason when this node rejects a peer's stream, and decodes the reason when a peer rejects this node.
+// Encodes and decodes the reason that a node sends when it rejects a peer's stream.
 import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import type { SignedClaim } from '../../membership/member.ts';
 import type { UnreachableReason } from '../runtime/environment.ts';
@@ -12,7 +12,10 @@ const codes: Partial<Record<UnreachableReason, status>> = {
   'old-key': status.UNAUTHENTICATED,
 };
 
-/** Metadata key for the signed record that proves the reason for a rejection. The value contains the record's fields, one per line. */
+/**
+ * Metadata key for the signed record that a node sends as evidence when it rejects a stream. The value contains the record's fields, one
+ * per line.
+ */
 const proofKey = 'record-bin';
 
 /** Rejects a stream that the peer has opened. @param proof signed record that proves the reason */

@@ -1,5 +1,5 @@
-// Opens and accepts the streams between this node and its peers (gRPC over mTLS), at most one for each peer. A peer's id comes from the key
-// in its certificate, never from its messages.
+// Opens and accepts the streams between this node and its peers (gRPC over mTLS), at most one for each peer. A peer's id is derived from
+// the key in its certificate, never from its messages.
 import {
   type MethodDefinition,
   Server,
@@ -143,7 +143,7 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /**
-   * Handles a request that this node sends to itself. The messages are encoded and decoded, so that missing fields get their default
+   * Handles a request that this node sends to itself. The messages are still encoded and decoded, so that missing fields get their default
    * values.
    */
   async answerOwn<Request, Reply>(

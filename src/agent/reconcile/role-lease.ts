@@ -31,7 +31,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
   const startedAtMs = nowMs();
   /** The time at which this process learnt of each exclusive role assignment, keyed by token. */
   const knownSinceMs = new Map<number, number>();
-  /** Cancel functions for the lease expiry timers, keyed by service. */
+  /** Functions that cancel the lease expiry timers, keyed by service. */
   const timers = new Map<string, () => void>();
   let untilMs = Number.NEGATIVE_INFINITY;
   let renewedAtMs = Number.NEGATIVE_INFINITY;
@@ -70,7 +70,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
 
     decided(assignments, isOnlyMember = false) {
       if (isAlone && !isOnlyMember) {
-        // Another member has joined, so the next renewal must shorten the long lease that the service received in a single-node cluster.
+        // A single-node cluster gives its services a long lease. Now that another member has joined, the next renewal must shorten it.
         untilMs = Math.min(untilMs, nowMs() + roleLeaseMs);
         renewedAtMs = Number.NEGATIVE_INFINITY;
       }

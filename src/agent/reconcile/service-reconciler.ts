@@ -108,7 +108,7 @@ export class ServiceReconciler {
   async stop(): Promise<void> {
     const { options, environment, log } = this.#context;
     this.#isClosed = true;
-    // A pass can wait a long time for a daemon. It is safe to abandon, because every step must also survive a crash.
+    // A pass can wait a long time for a daemon. Abandoning the pass is safe, because every step already has to tolerate a crash.
     const { promise: waited, resolve } = Promise.withResolvers<void>();
     const cancelTimer = environment.setTimer(passGraceMs, resolve);
     await Promise.race([this.#closeExecutors(), waited]);
@@ -150,7 +150,7 @@ export class ServiceReconciler {
     }, onFatal);
   }
 
-  /** On the leader, proposes pending decisions, either immediately or after the current batch. */
+  /** On the leader, proposes pending changes to the cluster state, either immediately or after the current batch of proposals. */
   #drive(): void {
     const { options, environment, consensus, onFatal } = this.#context;
     this.#cancelSettle();

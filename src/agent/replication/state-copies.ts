@@ -131,7 +131,7 @@ export class StateCopies implements Copies {
     cancel();
   }
 
-  /** Starts serving `folder`. Repairs the folder first if a crash interrupted `materialise`. Resolves after the first scan. */
+  /** Starts serving `folder`. Repairs the folder first if a crash interrupted a `materialise` call. Resolves after the first scan. */
   hold(token: number, folder: string): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#source?.token === token && this.#source.folder === folder) return;
@@ -192,7 +192,7 @@ export class StateCopies implements Copies {
     }
   }
 
-  /** Replaces this node's copy if the peer has a newer state. */
+  /** Replaces this node's copy if the peer has a newer version of the state. */
   async #update(link: StateLink): Promise<void> {
     const manifest = await link.newerThan(this.#store.manifest);
     if (!manifest) return;
@@ -232,7 +232,7 @@ export class StateCopies implements Copies {
     return recoverPlacement(realDisk, target);
   }
 
-  /** Stops without reading the folder again. The copy remains on disk. */
+  /** Stops replication without a final scan of the folder. The copy remains on disk. */
   async close(): Promise<void> {
     this.follow(undefined);
     await this.#source?.of.close();

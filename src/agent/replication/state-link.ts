@@ -7,7 +7,7 @@ import { contentSilenceMs, contentsPerCallMax, stateSilenceMs } from '../limits.
 import type { PeerClient } from '../peers/client.ts';
 import { manifestFrom } from './manifest-parts.ts';
 
-/** A connection to one peer that handles one call at a time. Each call rejects if the peer cannot be reached. */
+/** A connection to one peer. Only one call can be in progress at a time. Each call rejects if the peer cannot be reached. */
 export class StateLink {
   readonly #client: Promise<PeerClient>;
   readonly #setTimer: (delayMs: number, run: () => void) => () => void;
@@ -69,7 +69,7 @@ export class StateLink {
     );
   }
 
-  /** Yields the messages of a call. Ends the call if no message arrives for `silenceMs`. */
+  /** Yields the messages received from a streaming call. Ends the call if no message arrives for `silenceMs`. */
   async *#read<Message>(
     open: (client: PeerClient) => ClientReadableStream<Message>,
     silenceMs: number,

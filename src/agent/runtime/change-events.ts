@@ -1,5 +1,5 @@
-// Reports an event when a member, the leader, the cluster state or an operation changes. Each event has a message for the operator and
-// fields for programs.
+// Reports an event when a member, the leader, the cluster state or an operation changes. Each event has a human-readable message and
+// machine-readable fields.
 import type { ClusterState, Operation, SavedRecord } from '../../election/cluster-state.ts';
 import { accusersOf, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
 import { nameOf, secretIdOf } from './cluster-view.ts';

@@ -33,7 +33,7 @@ export function secretIdOf({ secrets }: ClusterState, name: string): string {
   return sealed === undefined ? '' : createHash('sha256').update(nonceOf(sealed)).digest('hex').slice(0, 8);
 }
 
-/** Returns the cluster as the integrations see it. */
+/** Returns the view of the cluster that integrations use. */
 export function clusterViewFrom(context: AgentContext, roleLease: RoleLeaseView): ClusterView {
   const { options, environment, membership, consensus } = context;
   const { state, configuration } = consensus;

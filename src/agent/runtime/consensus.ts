@@ -50,7 +50,7 @@ export class Consensus {
     this.#environment = environment;
   }
 
-  /** True if this node is the leader and has applied all earlier entries. */
+  /** True if this node is the leader and has applied all log entries from earlier terms. */
   get leads(): boolean {
     return this.#core.raft.ready;
   }
@@ -79,8 +79,8 @@ export class Consensus {
   }
 
   /**
-   * Proposes `command`. Only the leader can propose. With a session, the command takes effect at most once. Resolves with undefined once
-   * the command is committed, or with the reason if it was rejected.
+   * Proposes `command`. Only the leader can propose commands. If `session` is provided, the command takes effect at most once. Resolves
+   * with undefined once the command is committed, or with the reason if it was rejected.
    */
   async decide(command: Command, session?: Session): Promise<string | undefined> {
     const once = session ? { session } : {};

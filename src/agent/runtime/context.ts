@@ -21,7 +21,7 @@ export interface AgentOptions {
   readonly nameIsSet?: boolean;
   readonly clusterName: string;
   readonly version: string;
-  /** HOST:PORT on which this node accepts peers. */
+  /** HOST:PORT on which this node listens for peers. */
   readonly address: string;
   readonly tags: Tags;
   readonly peers: readonly string[];

@@ -23,7 +23,7 @@ export type UnreachableReason =
   | 'clock'
   /** The tailnet device at this address is not allowed to be a peer. */
   | 'device'
-  /** The peer's tailnet device does not match the device in its Hello or its record. */
+  /** The peer's tailnet device does not match the device named in its Hello message or its member record. */
   | 'other-device'
   | 'protocol'
   | 'duplicate'
@@ -50,7 +50,7 @@ export type TransportEvent =
   /** This node rejected a connection. */
   | (PeerRefusal & { readonly kind: 'turned-away' })
   | { readonly kind: 'own-address'; readonly address: string }
-  /** This node rejected a connection from peer `id`, because it is already connected to a newer instance of that peer. */
+  /** This node is already connected to a newer instance of peer `id`, so it rejected a connection from the older one. */
   | { readonly kind: 'outdated'; readonly id: string; readonly address: string; readonly epoch: number }
   /** Another process uses this node's identity, for example because the disk was cloned. */
   | { readonly kind: 'duplicate-identity'; readonly address: string; readonly epoch: number }
@@ -74,13 +74,13 @@ export interface Greeting {
  * tested by test/contract/transport.suite.ts.
  */
 export interface PeerTransport {
-  /** Starts listening and sending events. Rejects with a StartError if it cannot listen on the address. */
+  /** Starts listening and emitting events. Rejects with a StartError if it cannot listen on the address. */
   open(greeting: Greeting, onEvent: (event: TransportEvent) => void): Promise<void>;
-  /** Tries to connect once. The result arrives as an event. */
+  /** Makes one connection attempt. The result arrives as an event. */
   dial(address: string): void;
   /** Opens a TCP connection and closes it without starting a TLS handshake. The result arrives as an event within `tcpProbeTimeoutMs`. */
   probeTcp(address: string): void;
-  /** Closes the stream to `id`. The peer sees `closed`, not `reset`; this side gets no event. */
+  /** Closes the stream to `id`. The peer sees `closed`, not `reset`. No event is emitted on this node. */
   disconnect(id: string): void;
   /** Like {@link disconnect}, but also closes all other connections from `id`. */
   expel(id: string): void;

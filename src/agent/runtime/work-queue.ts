@@ -17,7 +17,7 @@ export interface Core<Input, Effect> {
 
 /** Implemented by `MembershipEffects` and `ElectionEffects`. The comment on `Agent.#onTransport` links to both. */
 export interface EffectHandler<Effect> {
-  /** Performs one effect. A returned promise is awaited before the next effect. */
+  /** Performs one effect. If this returns a promise, the queue awaits it before performing the next effect. */
   perform(effect: Effect): void | Promise<void>;
   /** Called when the queue is empty. */
   idle?(): void;
@@ -49,7 +49,7 @@ export class WorkQueue<Input, Effect = unknown> {
 
   /**
    * Sets the handler that performs the core's effects. Call this before the first input. The handler is not a constructor argument, because
-   * each core's handler needs both queues to exist first.
+   * both queues must exist before either core's handler can be created.
    */
   start(handler: EffectHandler<Effect>): void {
     this.#handler = handler;

@@ -10,7 +10,7 @@ import { exitCode, StartError } from '../start-error.ts';
 export async function ensureDataFolder(dataDir: string): Promise<void> {
   try {
     await makeFolders(dataDir);
-    // Permission bits do not reveal a read-only mount, so write a file.
+    // Permission bits do not reveal a read-only mount, so try writing a file.
     await writeFile(join(dataDir, 'agent.pid.new'), '', { mode: 0o600 });
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
@@ -34,8 +34,8 @@ export interface Stores {
 }
 
 /**
- * Opens both stores. LevelDB locks the log, so a second agent cannot open it. The kernel releases the lock when the process ends, even
- * after a crash.
+ * Opens the log and the member table. LevelDB locks the log, so a second agent cannot open it. The kernel releases the lock when the
+ * process ends, even after a crash.
  * @param onTable called with a message if the member table was damaged
  */
 export async function openStores(dataDir: string, onTable: (what: string) => void): Promise<Stores> {

@@ -10,7 +10,7 @@ export type Tags = Readonly<Record<string, string>>;
 
 export class TagError extends Error {
   override readonly name = 'TagError';
-  /** gRPC status returned to other members. */
+  /** The gRPC status code that is returned to other members for this error. */
   readonly code = status.INVALID_ARGUMENT;
 }
 

@@ -64,7 +64,10 @@ const isAnyAddress = (ip: string) => ip === '0.0.0.0' || ip === '::';
 const isInstalled = async (values: Config['values'], host: Host): Promise<boolean> =>
   existsSync(values['integrations.tailscale.socket']) || (await host.which('tailscaled')) !== undefined;
 
-/** Waits indefinitely until this machine has its tailnet address. Logs each problem with its fix, and passes the problem to `onStage`. */
+/**
+ * Waits indefinitely until this machine has its tailnet address. Logs each problem with a suggested fix, and passes the problem to
+ * `onStage`.
+ */
 export function waitForAddress(
   link: TailnetWatcher,
   log: Logger,

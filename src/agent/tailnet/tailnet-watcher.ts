@@ -31,7 +31,7 @@ export interface TailnetWatcherOptions extends Pick<Environment, 'nowMs' | 'wall
 }
 
 export interface TailnetState {
-  /** How far this machine has got in connecting to the tailnet; undefined until tailscaled has been queried. */
+  /** This machine's progress in connecting to the tailnet; undefined until tailscaled has been queried. */
   readonly stage?: Stage;
   /** The tailnet address of this machine; empty if there is none. */
   readonly ip: string;
@@ -42,7 +42,7 @@ export interface TailnetState {
   readonly warnings: readonly TailnetWarning[];
 }
 
-/** Called with the current state, and again after each change. */
+/** Called once with the current state, and again after each change. */
 export type TailnetListener = (state: TailnetState, former: TailnetState) => void;
 
 const unknown: TailnetState = { ip: '', device: '', peers: [], warnings: [] };

@@ -35,7 +35,7 @@ export interface Device extends z.infer<typeof columns> {
 
 /** @throws BootError if lsblk fails */
 export async function inspectDevices(host: Host): Promise<readonly Device[]> {
-  // Request the NAME column: without it, lsblk prints a flat list that does not show the underlying devices.
+  // Request the NAME column: without it, lsblk prints a flat list that does not show each device's parents.
   const names = ['name', ...Object.keys(columns.shape)].join(',');
   const args = ['--json', '--bytes', '--output', names];
   const { exitCode: code, stdout, stderr } = await host.run('lsblk', args, { timeoutMs: probeTimeoutMs });

@@ -1,5 +1,5 @@
-// Creates this machine's identity on its first boot, and detects a disk that comes from another machine. The old identity files are not
-// deleted. They are moved to a subfolder on the same file system, so that an operator can restore them.
+// Creates this machine's identity on its first boot, and detects a disk that comes from another machine. In that case, the old identity
+// files are not deleted. They are moved to a subfolder on the same file system, so that an operator can restore them.
 import { z } from 'zod';
 import { textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host } from '../../integrations/host.ts';
@@ -32,7 +32,7 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
   ['/etc/ssh', /^ssh_host_/],
   // systemd would restore the old machine-id from this file.
   ['/var/lib/dbus', /^machine-id$/],
-  // A copy of a k3s server would use the original's identity in the etcd cluster.
+  // A cloned k3s server would use the original server's identity in the etcd cluster.
   ['/var/lib/rancher/k3s', /^server$/],
   // The old kubelet certificate would make the new node assume that this k3s installation belongs to another cluster. Keep only the
   // container images.

@@ -31,7 +31,7 @@ const ownFiles = new Set(['readme.txt', takenFile.toLowerCase(), problemsFile.to
  * because the machine already has a copy.
  */
 export const wipePrefix = 'clusteros-wipe-';
-/** Filler file for overwriting free space. If the file already exists, an earlier run was interrupted. */
+/** Filler file for overwriting free space. If this file already exists, an earlier run was interrupted. */
 export const wipeRestFile = `${wipePrefix}rest`;
 /** Files that macOS, Windows and Linux create on a stick automatically. */
 const systemFiles =
@@ -60,7 +60,7 @@ export function sorted(names: readonly string[]): Sorted {
   return { found, leftovers, unknown };
 }
 
-/** Decodes a text file and converts its line endings to LF. Returns a problem if the file is too large, empty or not text. */
+/** Decodes a text file and converts its line endings to LF. Returns a problem description if the file is too large, empty or not text. */
 export function textFrom(bytes: Uint8Array): string | Problem {
   if (bytes.length > settingsBytesMax)
     return {
@@ -115,7 +115,7 @@ export function clusterKeyProblem(text: string): Problem | undefined {
   };
 }
 
-/** Converts an error from `node-agent info --config` to a problem, omitting any setting values. */
+/** Converts an error from `node-agent info --config` to a problem description, omitting any setting values. */
 export function nodeYamlProblem(stderr: string): Problem {
   // Include only the error position or text that looks like a setting name (letters and dots). Anything else may be a secret.
   const [place] =

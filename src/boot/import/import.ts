@@ -129,7 +129,7 @@ async function install(host: Host, path: string, text: string): Promise<void> {
 
 /** Overwrites the file before deleting it. Otherwise, anyone who finds the stick could recover the deleted key. */
 async function wipe(folder: string, name: string): Promise<void> {
-  // Create the filler file now, so that the next run still overwrites the free space if the power fails.
+  // Create the filler file now. If the power fails, the next run finds this file and overwrites the free space.
   await writeFile(join(folder, wipeRestFile), '');
   // Rename the file first, so that a later run never imports a partly wiped file.
   const path = join(folder, name.startsWith(wipePrefix) ? name : `${wipePrefix}${name}`);
@@ -141,7 +141,8 @@ async function wipe(folder: string, name: string): Promise<void> {
 }
 
 /**
- * Overwrites the free space, which may still contain old copies of the files. Some text editors delete the old copy when they save a file.
+ * Overwrites the free space, which may still contain old copies of the files. Some text editors save by writing a new file and deleting the
+ * old one, which leaves the old content on the disk.
  */
 async function wipeFreeSpace(folder: string): Promise<void> {
   const path = join(folder, wipeRestFile);

@@ -25,7 +25,8 @@ function identityOf(line: string): string | undefined {
   const blob = Buffer.from(encoded, 'base64');
   // Like sshd, reject a key that is missing its trailing "=" padding. The padding is easily lost when a key is copied.
   if (blob.toString('base64') !== encoded) return undefined;
-  // The blob consists of length-prefixed fields, starting with the type (RFC 4253, section 6.6). A truncated key ends inside a field.
+  // The blob consists of length-prefixed fields, starting with the type (RFC 4253, section 6.6). If the key is truncated, its last field is
+  // incomplete.
   const fields: string[] = [];
   let at = 0;
   while (at + 4 <= blob.length) {

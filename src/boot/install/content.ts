@@ -86,7 +86,7 @@ async function hasBooted(host: Host, path: string, rootBytes: number): Promise<b
   return stdout.trim() !== '';
 }
 
-/** Whether the disk contains only zeros at its start, at its end, and in samples taken in between. */
+/** Whether the disk appears to be blank: its start, its end and samples taken in between must contain only zeros. */
 async function isBlank(disk: FileHandle, sizeBytes: number): Promise<boolean> {
   const samples = Array.from({ length: blankSamples }, (_, index) =>
     Math.floor((sizeBytes / blankSamples) * index),

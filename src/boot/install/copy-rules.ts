@@ -84,7 +84,7 @@ export function copyFilters(dataFolder: string): readonly string[] {
   ];
 }
 
-/** Folders that contain keys. The installer verifies its copy of every file in these folders. */
+/** Folders that contain keys. The installer verifies that every file in these folders was copied correctly. */
 export const keptFolders = ['etc/clusteros', 'root/.ssh'] as const;
 /** Boot-critical files, which are always verified. */
 export const vitalGlobs = [

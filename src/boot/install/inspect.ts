@@ -94,8 +94,8 @@ export async function inspectDisk(host: Host, device: Device): Promise<Disk> {
 }
 
 /**
- * Whether the kernel allows exclusive access to the disk. The kernel refuses while any part of the disk is mounted or in use, in any
- * namespace.
+ * Whether the kernel allows exclusive access to the disk. The kernel denies this access while any part of the disk is mounted or in use, in
+ * any namespace.
  */
 async function isFree(path: string): Promise<boolean> {
   try {

@@ -129,7 +129,7 @@ export class Installation {
     const fstab = fstabText(await this.#uuids(), await textOrEmpty(host, `${source}/etc/fstab`));
     await host.ensureFolder(`${target}/etc`, { mode: 0o755 });
     await host.writeFile(`${target}/etc/fstab`, fstab, { mode: 0o644 });
-    // The file must be empty. If it were missing or contained "uninitialized", systemd would also run its interactive first-boot setup
+    // The file must be empty. If it were missing or contained "uninitialized", systemd would run its interactive first-boot setup
     // (machine-id(5)).
     await host.writeFile(`${target}/etc/machine-id`, '', { mode: 0o444 });
     for (const folder of ['/proc', '/sys', '/dev', '/run', '/boot/efi', '/mnt', '/media'])

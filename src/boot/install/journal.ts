@@ -1,5 +1,5 @@
-// Prints the progress of an installation and keeps a log. The log contains no secrets: the programs that the installer runs receive only
-// paths and numbers as arguments, and never print the contents of a file.
+// Prints the progress of an installation and keeps a log. The log contains no secrets: the installer passes only paths and numbers to the
+// programs it runs, and they never print file contents.
 import type { Host, Outcome } from '../../integrations/host.ts';
 import { BootError } from '../exit.ts';
 import { installCommandTimeoutMs } from './limits.ts';

@@ -35,7 +35,7 @@ export const blankSamples = 64;
 /** Size in bytes of each sample that is read to decide whether a disk is blank. */
 export const blankSampleBytes = 4096;
 /**
- * Number of bytes at the start of a disk that must all be zero for the disk to count as blank. If a disk has lost only its partition table,
- * its first file system still starts in this area: at 31 KiB, at 1 MiB, or after a small partition.
+ * Number of bytes at the start of a disk that must all be zero for the disk to count as blank. This detects a disk that has lost only its
+ * partition table, because the first file system starts in this area: at 31 KiB, at 1 MiB, or after a small partition.
  */
 export const blankStartBytes = 16 * 2 ** 20;

@@ -17,7 +17,7 @@ export interface Machine {
   readonly missing: readonly string[];
   /** Folders on separate file systems, which the installation would not copy. */
   readonly apart: readonly string[];
-  /** Undefined outside of tests. */
+  /** Set only in test mode. */
   readonly testMode: TestMode | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface TestMode {
 
 export interface Disk {
   readonly device: Device;
-  /** Undefined if the disk could not be read. */
+  /** The disk's content, or undefined if the disk could not be read. */
   readonly content: Content | undefined;
   /** Whether the kernel allowed exclusive access. This check also detects mounts in other namespaces. */
   readonly isFree: boolean;
@@ -106,8 +106,8 @@ export function diskRefusals(
 }
 
 /**
- * Returns all kernel devices that refer to the same physical disk. A multipath disk appears as several devices, only one of which is
- * mounted.
+ * Returns all block devices that refer to the same physical disk as this one. A multipath disk appears as several devices, only one of
+ * which is mounted.
  */
 function pathsTo(device: Device, devices: readonly Device[]): readonly Device[] {
   const { serial, size, model } = device;
@@ -133,7 +133,7 @@ function autoRefusals(disk: Disk, machine: Machine): readonly string[] {
   return refusals;
 }
 
-/** How an operator selects a disk. `isStable` means that the name refers to the same disk even after other disks have been plugged in. */
+/** The operator's choice of disk. `isStable` means that the selector still refers to the same disk after other disks are plugged in. */
 export type DiskSelector =
   | { readonly kind: 'path'; readonly path: string; readonly isStable: boolean }
   | { readonly kind: 'serial'; readonly serial: string; readonly isStable: true }

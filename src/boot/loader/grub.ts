@@ -56,7 +56,7 @@ export function grubForBios(disk: string): readonly string[] {
 /** The command that writes grub.cfg. */
 export const grubMenu: readonly string[] = ['update-grub'];
 
-/** Checks the boot loaders of a disk whose root file system and ESP are mounted under `target`. Returns any problems. */
+/** Checks the boot loaders of a disk whose root file system and ESP are mounted under `target`. Returns a list of the problems found. */
 export async function bootProblems(
   host: Host,
   target: string,

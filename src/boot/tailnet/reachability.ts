@@ -57,14 +57,15 @@ function acceptsConnection(host: Host, { hostname, port, protocol }: URL): Promi
 }
 
 /**
- * Describes what has stopped working since `before`. Returns an empty string if nothing has. A tailnet failure is always reported, even if
- * it was already present in `before`.
+ * Describes what has stopped working since the earlier check, `before`. Returns an empty string if everything still works. A tailnet
+ * failure is always reported, even if it was already present in `before`.
  */
 export function lostSince(before: Reach, now: Reach): string {
   if (now.problem !== '') return now.problem;
   if (before.peers.length > 0 && now.peers.length === 0)
     return `lost the connection to ${before.peers.slice(0, 3).join(', ')}`;
-  // Check the control server only if no member was reachable before, because the control server may be down even though the network works.
+  // Check the control server only if no member was reachable before. It is a less reliable test, because the server may be down even though
+  // the network works.
   if (before.peers.length === 0 && before.hasControl && !now.hasControl)
     return "the tailnet's control server is not accepting connections";
   return '';

@@ -37,7 +37,7 @@ const checks: Readonly<Record<string, Check>> = {
   TAILSCALE_OAUTH_CLIENT_ID: credential,
   TAILSCALE_OAUTH_CLIENT_SECRET: value => problemOfClientSecret(value) ?? credential(value),
   TAILSCALE_AUTHKEY: value => {
-    // Tailscale would accept an OAuth client secret as an auth key, but the node would be ephemeral.
+    // Tailscale would accept an OAuth client secret as an auth key, but would register the node as ephemeral.
     if (value.startsWith('tskey-client-'))
       return 'is an OAuth client secret, which belongs in TAILSCALE_OAUTH_CLIENT_SECRET';
     return value.startsWith('tskey-api-') ? 'is an API access token, not an auth key' : credential(value);

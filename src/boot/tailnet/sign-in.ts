@@ -95,7 +95,7 @@ export class SignIn {
     if (state === 'Stopped' && hasKey) {
       if (isDryRun) return 'would run: tailscale up';
       say('tailscaled is signed in but switched off: switching it on');
-      // Pass no flags. As soon as one flag is given, `tailscale up` requires a flag for every non-default setting.
+      // Pass no flags. If any flag is passed, `tailscale up` requires flags for all non-default settings.
       await this.#untilRunning((await this.#tailscale(['up'])) ?? '');
       return await this.#done('switched on');
     }
@@ -162,7 +162,7 @@ export class SignIn {
     }
   }
 
-  /** Waits for the next check. @throws `error` if waiting would exceed the timeout */
+  /** Waits until the next check is due. @throws `error` if waiting would exceed the timeout */
   async #pause(error: BootError): Promise<void> {
     if (performance.now() + stagePollMs > this.#deadlineMs) throw error;
     await sleep(stagePollMs);
@@ -196,7 +196,7 @@ export class SignIn {
     const { settings, secrets, say, timeoutMs } = this.#options;
     const { tags, hostname, authKey } = settings;
     say(`requesting a single-use key from ${new URL(this.#apiUrl).host} for ${tags.join(', ')}`);
-    // If TAILSCALE_AUTHKEY is set, leave half of the timeout for trying it as a fallback.
+    // If TAILSCALE_AUTHKEY is set, reserve half of the timeout for falling back to that key.
     const limitMs = Math.min(timeoutMs / (authKey === undefined ? 1 : 2), 2 ** 31 - 1);
     const signal = AbortSignal.timeout(limitMs);
     const request = {
@@ -298,7 +298,7 @@ export class SignIn {
     });
   }
 
-  /** Runs the `tailscale` command. Resolves with the output on failure, or undefined on success. */
+  /** Runs the `tailscale` command. Resolves with its output if it fails, or with undefined if it succeeds. */
   async #tailscale(args: readonly string[], key = ''): Promise<string | undefined> {
     const { host, tailscale, api } = this.#options;
     // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node.js uses a socket for a child process's

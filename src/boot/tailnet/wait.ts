@@ -49,7 +49,7 @@ export async function waitUntilReady(api: LocalApi, { timeoutMs, onStage }: Wait
   }
 }
 
-/** Returns the delay before the next poll. The delay grows with the elapsed time, but adds at most 10% to a long wait. */
+/** Returns the delay before the next poll. The delay grows with the elapsed time, but never lengthens a long wait by more than 10%. */
 export function pollPauseMs(waitedMs: number): number {
   return Math.min(stagePollMsMax, Math.max(stagePollMs, waitedMs / 10));
 }

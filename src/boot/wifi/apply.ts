@@ -1,4 +1,4 @@
-// Applies wifi.env to this machine. Converts the settings to YAML and checks the YAML with netplan before installing and applying it. Does
+// Applies wifi.env to this machine. Converts the settings to YAML, validates it with netplan, and then installs and applies it. Does
 // nothing if the settings have already been applied.
 import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
 import type { Host, Outcome } from '../../integrations/host.ts';

@@ -44,7 +44,7 @@ const file: Check = value =>
   /^\/[\x21-\x7e]+$/.test(value) ? undefined : 'must be an absolute path without spaces';
 const regions = new Intl.DisplayNames(['en'], { type: 'region', fallback: 'none' });
 const country: Check = value => {
-  // Intl also accepts obsolete and unofficial codes, such as UK, and regions that are not countries.
+  // Intl alone is too lenient: it accepts obsolete and unofficial codes, such as UK, and regions that are not countries.
   const isOfficial =
     /^[A-Z]{2}$/.test(value) && Intl.getCanonicalLocales(`und-${value}`)[0] === `und-${value}`;
   if (isOfficial && regions.of(value) && !/^(EU|EZ|UN|QO|XA|XB|ZZ)$/.test(value)) return undefined;

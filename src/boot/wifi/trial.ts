@@ -77,7 +77,7 @@ export async function tryWifi(machine: WifiMachine, trial: WifiTrial): Promise<s
   await host.writeFile(machine.settings, text, { mode: 0o600 });
   await host.removeFile(trialFile(machine));
   await stopTimer();
-  // If the tailnet is using a wired connection, the new WiFi settings have not been tested.
+  // If the tailnet is using a wired connection, the new WiFi settings have not actually been tested.
   for (const card of await cardsOf(machine))
     if ((await textOrEmpty(host, `/sys/class/net/${card}/carrier`).catch(() => '')).trim() !== '1')
       say(`${card} has no link, so the new settings were not tested: the tailnet is using another interface`);

@@ -1,4 +1,4 @@
-// `clusterctl access`: shows and changes who is allowed to use the cluster from another computer on the tailnet.
+// `clusterctl access`: shows and changes who can access the cluster remotely over the tailnet.
 import { CliError, exitCode } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';

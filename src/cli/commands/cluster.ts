@@ -77,7 +77,7 @@ async function add(
   name: string,
   member: string,
 ): Promise<void> {
-  // Also accept the URL of the web page, because users are likely to paste it.
+  // Also accept the URL of the cluster's web page, because users are likely to paste it.
   const host = /^(?:https?:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(member)?.[1] ?? member;
   const client = openAdminClient(`tcp:${host}`, timeoutMs);
   const { members } = await client.members().finally(client.close);

@@ -1,4 +1,4 @@
-// `clusterctl doctor`: checks the machine on which the agent runs, and stops at the first problem.
+// `clusterctl doctor`: checks the agent's machine, and stops at the first problem.
 import type { Finding__Output } from '../../api/gen/clusteros/v1/Finding.ts';
 import { exitCode } from '../exit.ts';
 import { doctorTimeoutMsDefault } from '../limits.ts';

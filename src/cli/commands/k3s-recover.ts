@@ -76,7 +76,7 @@ export function addRecovery(k3s: Verb): void {
     .run(forget);
 }
 
-/** Starts the recovery and waits for it to finish. The recovery continues in the background if the command times out. */
+/** Starts the recovery and waits for it to finish. If the command times out, the recovery continues in the background. */
 async function recover(session: Session, { server, snapshot, ...flags }: RecoverFlags): Promise<void> {
   const { client, shell, timeoutMs } = session;
   const { members } = await client.members();
@@ -164,7 +164,10 @@ async function datastores(session: Session): Promise<readonly (Datastore & { rea
   return stores;
 }
 
-/** Returns the server to recover from: `wanted`, or the server with the newest datastore. @throws CliError if no datastore is found */
+/**
+ * Returns the server to recover from: `wanted` if it is set, or else the server with the newest datastore.
+ * @throws CliError if no datastore is found
+ */
 async function withDatastore(session: Session, wanted: string): Promise<string> {
   const stores = await datastores(session);
   const chosen = wanted === '' ? stores[0] : stores.find(({ member }) => member === wanted);

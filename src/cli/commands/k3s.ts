@@ -41,7 +41,7 @@ interface Flags {
 async function kubeconfig({ client, shell }: Session, { ttl, merge, server }: Flags): Promise<void> {
   const lifeMs = durationFrom('--ttl', ttl);
   const { mergeKubeconfig, readKubeconfig } = await import('../kubeconfig-file.ts');
-  // Read the file first, to avoid creating a credential that cannot be saved.
+  // Read the file first, so that no credential is created if the file turns out to be unusable.
   const file = merge ? await readKubeconfig(shell.env) : undefined;
   const { answer, member } = await client.callService({
     service: 'k3s',

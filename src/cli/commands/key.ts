@@ -1,5 +1,5 @@
-// `clusterctl key`, `clusterctl ticket` and `clusterctl service rotate-key`: create and replace keys. `key create` never prints the key. It
-// also never overwrites a file, because accidentally replacing an existing key would split the cluster.
+// `clusterctl key`, `clusterctl ticket` and `clusterctl service rotate-key`: create and replace keys. `key create` never prints the key.
+// That command also never overwrites a file, because accidentally replacing an existing key would split the cluster.
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { RotateKeyReply__Output } from '../../api/gen/clusteros/v1/RotateKeyReply.ts';

@@ -93,7 +93,9 @@ async function drain(
   await print(session, { id, name }, `${name} ${state}. ${undo}\n`);
 }
 
-/** Describes the work that is still on a member or still moving to another member. Returns undefined once the drain is complete. */
+/**
+ * Describes the work that is still running on a member or is being moved to another member. Returns undefined once the drain is complete.
+ */
 async function remaining(
   { client, shell }: Session,
   { id, name }: Member__Output,
@@ -124,8 +126,8 @@ async function remaining(
 }
 
 /**
- * The services that a drain affects. `workers` lists the roles that run jobs or pods. Other roles move to a member that holds the role
- * named in `successor`. Services not listed here, such as users and home folders, keep running on a drained member.
+ * The services that a drain affects. `workers` lists the roles that run jobs or pods. All other roles are moved to a member that holds the
+ * role named in `successor`. Services not listed here, such as users and home folders, keep running on a drained member.
  */
 const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
   slurm: { workers: ['worker'], successor: 'standby' },

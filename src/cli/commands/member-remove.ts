@@ -49,7 +49,7 @@ async function remove(
   const { client, shell } = session;
   const { members } = await client.members();
   const { name, state, role, id, services } = memberNamed(members, wanted);
-  // An offline machine may have been stolen, so replace the keys by default.
+  // Replace the keys by default if the machine is offline, because it may have been stolen.
   const isOff = ['dead', 'left'].includes(state);
   const rotates = rotate ?? isOff;
   const what = [

@@ -87,7 +87,7 @@ function wordsFrom(flag: string, text: string | undefined, allowed: readonly str
 }
 
 /**
- * Returns a function that converts a member to text, so that a watch can detect changes. The text omits fields that change constantly:
+ * Returns a function that converts a member to text, so that `--watch` can detect changes. The text omits fields that change constantly:
  * last-seen time, round-trip time and message loss.
  */
 function lastingText(session: Session): (member: Member__Output) => string {

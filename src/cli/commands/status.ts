@@ -41,7 +41,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
-/** Prints a one-sentence health summary, followed by the suggested fix if there is one, or by the current workload. */
+/** Prints a one-sentence health summary. Then prints the suggested fix or, if there is none, the current workload. */
 async function printShort({ client, shell }: Session, health: Health): Promise<void> {
   const { summary, fix } = summaryOf(health);
   const printLine = (line: string) => shell.stdout.write(`${plain(line)}\n`);

@@ -1,5 +1,5 @@
-// `clusterctl tailnet-key`: creates Tailscale auth keys for new machines, using an OAuth client that is stored in the cluster. Secrets are
-// read from files because command-line arguments are visible to other users.
+// `clusterctl tailnet-key`: creates Tailscale auth keys for new machines, using OAuth client credentials that are stored in the cluster.
+// Secrets are read from files because command-line arguments are visible to other users.
 import { spanText } from '../../api/text.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';

@@ -1,4 +1,4 @@
-// `clusterctl top`: shows the nodes and jobs, and updates them until the user presses Ctrl-C.
+// `clusterctl top`: shows the nodes and jobs, and refreshes the display until the user presses Ctrl-C.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askHealth } from '../../api/health.ts';
 import { type Overview, type OverviewMember, overviewOf } from '../../api/overview.ts';

@@ -111,7 +111,7 @@ async function add(session: Session, flags: AddFlags, name: string): Promise<num
   return code;
 }
 
-/** Replaces a user with the result of `edit`. If `edit` returns an empty list, the user is removed. */
+/** Replaces a user's record with the result of `edit`. If `edit` returns an empty list, the user is removed. */
 function changeUser(
   session: Session,
   name: string,

@@ -74,7 +74,7 @@ export interface Grant {
 export function grantFor({ entries }: AccessSettings, identity: TailnetIdentity): Grant | undefined {
   const found = entries.filter(({ who }) => isMatch(who, identity));
   const [best] = found.toSorted((a, b) => accessRoles.indexOf(b.role) - accessRoles.indexOf(a.role));
-  // The account in a user's own entry takes precedence over the account in the domain entry.
+  // The account in an entry for a specific user takes precedence over the account in the entry for that user's domain.
   const own = found.toSorted((a, b) => Number(a.who.startsWith('*')) - Number(b.who.startsWith('*')));
   return best && { role: best.role, account: own.find(({ account }) => account !== undefined)?.account };
 }

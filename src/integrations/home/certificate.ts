@@ -26,7 +26,7 @@ export function ensureCertificate(host: Host, view: ClusterView): Promise<void> 
     await host.writeFile(files.secureAccess, '', { mode: 0o600 });
     await host.writeFile(files.key, key, { mode: 0o600 });
     await host.writeFile(files.certificate, certificate, { mode: 0o644 });
-    // Write this file last, because it marks the setup as complete. An interrupted attempt is then retried.
+    // Write this file last, because it marks the setup as complete. This ensures that an interrupted setup is retried.
     await host.writeFile(files.authority, certificate, { mode: 0o644 });
     // glusterd reads its certificate only when it starts. The processes that serve files keep running during the restart.
     await systemctl(host, 'try-restart', 'glusterd');

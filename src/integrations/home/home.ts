@@ -152,7 +152,7 @@ function removalHarm(view: ClusterView, node: string): string {
   if (!own) return '';
   if (members.length === 1) return `${own.name} has the only copy of the home folders, in ${files.copy}`;
   const isOn = own.state === 'alive';
-  // If this member is down, do not require the others to be ready, because they might report problems until it is replaced.
+  // If this member is down, do not require the others to be ready, because they might report problems until this member is replaced.
   const others = members.filter(
     each => each.id !== node && each.state === 'alive' && (!isOn || storageReport(each)?.state === 'ready'),
   );

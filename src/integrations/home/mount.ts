@@ -43,8 +43,8 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, files.mountUnit))) return;
-  // Stop the unit before disabling it, so that it stays enabled if the folders are in use and stopping fails. The operator may then revert
-  // the settings.
+  // Stop the unit before disabling it. If stopping fails because the folders are in use, the unit stays enabled, in case the operator
+  // reverts the settings.
   await systemctl(host, 'stop', unit);
   await systemctl(host, 'disable', unit);
   await host.removeFile(files.mountUnit);
@@ -78,7 +78,8 @@ async function unitText(host: Host, view: ClusterView, storage: string): Promise
   const members = storageMembers(view);
   const isReady = members.some(each => storageReport(each)?.state === 'ready');
   const [first, ...others] = members.map(({ ip }) => ip);
-  // Wait for a ready member only if the folders are not mounted yet. Mounted folders stay available while the volume changes.
+  // Wait for a storage member to become ready only if the folders are not mounted yet. Mounted folders stay available while the volume
+  // changes.
   if ((!isReady && !(await isMounted(host))) || first === undefined)
     throw new Waiting('mount', 'waiting for a member that stores the home folders');
   await ensureCertificate(host, view);
@@ -119,8 +120,8 @@ async function mount(host: Host, text: string): Promise<void> {
   // Enabling the unit also makes systemd reload the unit file.
   if (former !== text || !(await isEnabled(host))) await systemctl(host, 'enable', unit);
   if (!present) {
-    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Once they are mounted, the file is
-    // hidden.
+    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the
+    // file.
     const hint = 'The shared home folders are not mounted.\n';
     await host.writeFile(volumesFolder, hint, { mode: 0o600 });
     return systemctl(host, 'start', unit);
@@ -131,7 +132,7 @@ async function mount(host: Host, text: string): Promise<void> {
   if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
 }
 
-/** Whether the unit is enabled and systemd has read the current file. An interrupted pass can leave either step undone. */
+/** Whether the unit is enabled and systemd has loaded the current unit file. A pass can be interrupted before either step. */
 async function isEnabled(host: Host): Promise<boolean> {
   const properties = '--property=UnitFileState,NeedDaemonReload';
   const { stdout } = await host.run('systemctl', ['show', properties, unit], { timeoutMs: commandTimeoutMs });

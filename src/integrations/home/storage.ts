@@ -21,7 +21,7 @@ interface Desired {
   /** Addresses of the other storage members that are alive and have not reported an error. */
   readonly awaited: readonly string[];
   readonly manages: boolean;
-  /** Whether the leader still has to choose other storage members. */
+  /** Whether the leader still has to choose more storage members. */
   readonly isIncomplete: boolean;
   /** Names of the members that have a copy but are down. */
   readonly copiesAway: readonly string[];
@@ -130,8 +130,8 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
 }
 
 /**
- * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding one later interrupts programs that
- * use the files. Members that are down or failing are skipped, and their replicas are added later.
+ * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding a replica later interrupts
+ * programs that use the files. Members that are down or failing are skipped, and their replicas are added later.
  */
 function planVolume(
   { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,

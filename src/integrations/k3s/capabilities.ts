@@ -37,8 +37,8 @@ export function idleReason(view: ClusterView): string {
 }
 
 /**
- * Reports why this node has no role. Returns no reports if the node is about to get a role, if no member runs Kubernetes, or if an operator
- * has excluded the node.
+ * Reports why this node has no role. Returns no reports if the node is about to be assigned a role, if no member runs Kubernetes, or if an
+ * operator has excluded the node.
  */
 export async function absence(
   host: Host,

@@ -43,8 +43,8 @@ export function k3sIntegration(
   return {
     name: service,
     keys: [serverToken],
-    // These secrets are tied to the running cluster: only the token that encrypted a datastore can decrypt it, and every server would stop
-    // if the certificate authority changed.
+    // These secrets are tied to the running cluster. A datastore can be decrypted only with the token that encrypted it, and every server
+    // would stop if the certificate authority changed.
     boundSecrets: [serverToken.name, caSecret],
     settings: settingsChecker,
     capabilities: host => k3sCapabilities(host, markFile),

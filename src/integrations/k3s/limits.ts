@@ -69,7 +69,7 @@ export const copyTimeoutMs = 600_000;
 export const snapshotTimeoutMs = 120_000;
 /** Maximum lifetime of an administrator credential. k3s's own credential has the same lifetime. */
 export const credentialLifeMaxMs = 365 * 86_400_000;
-/** How far new credentials are backdated to allow for clock skew. */
+/** Amount of time by which new credentials are backdated, to allow for clock skew. */
 export const credentialBackdateMs = 300_000;
 /** How far in advance to warn that a certificate will expire. On startup, k3s renews any certificate that expires within this period. */
 export const certificateWarningMs = 120 * 86_400_000;

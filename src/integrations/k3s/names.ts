@@ -45,7 +45,7 @@ export const isImageArchive = (name: string): boolean =>
   /\.(tar(\.(gz|zst|lz4|bz2))?|tgz|tzst|tbz)$/.test(name);
 
 export const files = {
-  /** Settings written by ClusterOS. k3s reads operator-provided files, such as 90-site.yaml, after this one. */
+  /** Settings written by ClusterOS. k3s reads operator-provided files, such as 90-site.yaml, after this file. */
   config: `${folders.drop}/10-clusteros.yaml`,
   serverToken: `${etc}/clusteros-server.token`,
   /** Previous server tokens, which are needed to restore older snapshots. */
@@ -57,7 +57,10 @@ export const files = {
   keptToken: `${data}/server/token`,
   tombstone: `${data}/server/db/etcd/tombstone`,
   authority: `${data}/server/tls/server-ca.crt`,
-  /** The StorageClass for the shared home folders. k3s applies all files in this folder (docs.k3s.io, installation/packaged-components). */
+  /**
+   * Manifest of the StorageClass for the shared home folders. k3s applies all files in the manifests folder (docs.k3s.io,
+   * installation/packaged-components).
+   */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
   /** Manifest of the storage provisioner that is bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,

@@ -63,7 +63,7 @@ export class NodeRoles implements RoleGroup {
         this.#last = undefined;
         return (await released(host, view, mark)) ?? (await absence(host, view, this.#means.markFile));
       }
-      // Stop the previous role before the new one starts.
+      // If k3s is still running in its previous role, stop it before starting it in the new role.
       if (mark && mark.kind !== assignment.role && (await isRunning(host, mark.kind)))
         await stopWithContainers(host, mark.kind);
       if (recovery && mark?.recovered !== recovery.id) {

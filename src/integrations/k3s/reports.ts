@@ -13,16 +13,19 @@ export function reportWith(
 export const evidence = {
   /** Hash of the certificate authority on a server. */
   ca: (hash: string) => `ca=${hash}`,
-  /** The server's datastore is encrypted with this version of the server token. */
+  /** Identifies the version of the server token that encrypts the server's datastore. */
   token: (id: string) => `token=${id}`,
-  /** A server can carry out this recovery operation. The leader waits for this evidence before it revokes the other servers' roles. */
+  /**
+   * Indicates that a server can carry out this recovery operation. The leader waits for this evidence before it revokes the other servers'
+   * roles.
+   */
   able: (operation: number) => `able=${operation}`,
-  /** A server has completed this recovery operation. */
+  /** Indicates that a server has completed this recovery operation. */
   restored: (operation: number) => `restored=${operation}`,
   // The coordinator reports the entries below. Each entry includes the token of the role assignment that it refers to.
   drained: (token: number) => `drained=${token}`,
   gone: (token: number) => `gone=${token}`,
-  /** The server has never joined and has been unreachable for a long time. */
+  /** Indicates that the server has never joined and has been unreachable for a long time. */
   away: (token: number) => `away=${token}`,
   /** A one-line message for the operator that explains what a `leave` operation is waiting for. */
   held: (token: number, why: string) => `held=${token} ${why}`,

@@ -1,4 +1,4 @@
-// Parses k3s versions such as `v1.34.9+k3s1`, and checks them for support, version skew and a known flannel bug.
+// Parses k3s versions such as `v1.34.9+k3s1`. Detects unsupported versions, version skew and a known flannel bug.
 import { flannelFixedIn } from './limits.ts';
 
 /** Supported Kubernetes minor versions: the tested version and one on either side. */
@@ -55,7 +55,7 @@ export function unsupportedText(version: Version | undefined): string {
   return `k3s v1.${version.minor}.${version.patch} is not supported (supported versions: ${supported}): ${fix}`;
 }
 
-/** True when flannel in this version permanently loses its interface if tailscaled restarts. */
+/** True when flannel in this version permanently loses its network interface when tailscaled restarts. */
 export function losesFlannel(version: Version | undefined): boolean {
   if (!version) return false;
   const fixed = flannelFixedIn[`1.${version.minor}`];

@@ -46,7 +46,7 @@ export function readyServers(view: ClusterView): readonly ViewNode[] {
   return ready.map(({ member }) => member).toSorted((a, b) => rank(a) - rank(b) || byId(a, b));
 }
 
-/** The role that an operator chose for a member; undefined when the leader chooses. */
+/** The role that an operator chose for a member; undefined if the choice is left to the leader. */
 export function wantedRole(view: ClusterView, { name }: ViewNode): K3sSettings['roles'][string] | undefined {
   return settingsIn(view).roles[name];
 }
@@ -86,7 +86,7 @@ export function candidates(
 }
 
 /**
- * Eligible servers, in order of preference: members that an operator has chosen, then those with a direct wired connection, then voters.
+ * Server candidates, in order of preference: members that an operator has chosen, then those with a direct wired connection, then voters.
  */
 export function serverCandidates(
   view: ClusterView,

@@ -60,7 +60,7 @@ export function isDrained({ words }: SlurmNode): boolean {
   return words.includes('drain') || words.includes('draining') || words.includes('drained');
 }
 
-/** Whether ClusterOS drained the node. False for a drain that was set directly in SLURM. */
+/** Whether ClusterOS drained the node. False if the node was drained directly in SLURM. */
 export function isOurDrain(node: SlurmNode): boolean {
   return isDrained(node) && node.reason.startsWith(drainMark);
 }

@@ -49,7 +49,7 @@ const reasons: readonly { readonly code: string; readonly pattern: RegExp; reado
   },
   {
     code: 'port-in-use',
-    // The second alternative is the message from SLURM 24.11.
+    // The second half of the pattern matches the wording in SLURM 24.11.
     pattern: /Address already in use|already is listening on the ports/i,
     fix: 'another program is using SLURM\'s port (6817 or 6818); find the program with "ss -ltnp", and stop it',
   },

@@ -1,8 +1,8 @@
 // Limits for the SLURM integration, with units and rationale.
 
-/** The supervisor tells slurmctld to save its queue and exit this long before the role lease expires. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
+/** When this much time is left on the role lease, the supervisor signals slurmctld to save its queue and exit. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
 export const controllerSaveMs = 700;
-/** How long a new SLURM controller waits for the previous controller's agent to restart, if the previous controller's machine is still up. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
+/** If the previous SLURM controller's machine is still up, the new controller waits this long for the agent on that machine to restart. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
 export const agentRestartTimeoutMs = 15_000;
 /** Timeout for connecting to a local SLURM daemon, or to slurmd on the previous controller's machine. If that slurmd does not respond, the machine is assumed to be off. */
 export const slurmdAnswerTimeoutMs = 1000;
@@ -26,7 +26,7 @@ export const registrationPollMs = 250;
 export const memoryReserveShare = 0.05;
 /** Minimum memory that a worker reserves for the operating system and the agent, in MiB. */
 export const memoryReserveMib = 512;
-/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. The small change that a kernel update causes stays within this tolerance. */
+/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. A kernel update changes the reported memory slightly, but by less than this tolerance. */
 export const memoryToleranceShare = 1 / 16;
 /** Default memory per CPU for a job, in MiB. The default is lowered if any worker has less memory per CPU. */
 export const memoryPerCpuMibDefault = 1024;
@@ -52,7 +52,7 @@ export const databaseAnswerTimeoutMs = 30_000;
 export const databaseCopyTimeoutMs = 600_000;
 /** How long to wait for slurmdbd to respond after it starts (measured: about 0.2 s). If slurmdbd is still converting tables after an upgrade, the next pass checks again. */
 export const accountingAnswerTimeoutMs = 5000;
-/** Maximum size of the compressed accounting dump, in bytes. Standby nodes copy the dump together with the queue, and a larger dump would delay these copies on a slow link. */
+/** Maximum size of the compressed accounting dump, in bytes. Standby nodes copy the dump together with the queue, and a larger dump would delay copying the queue over a slow link. */
 export const accountsBytesMax = 32 * 1024 * 1024;
 /** Minimum free disk space for an accounting dump, in bytes. The uncompressed dump is about ten times as large as the compressed one. A dump must not fill the disk, because slurmctld saves its queue there. */
 export const accountsRoomBytesMin = 1024 * 1024 * 1024;
@@ -62,7 +62,7 @@ export const accountsEndMs = 1000;
 export const accountsLastWriteMs = 1500;
 /** Minimum interval between accounting dumps. If the controller's machine fails, changes since the last dump may be lost. */
 export const accountsWriteMs = 15_000;
-/** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so dumping takes up at most 5% of the time. */
+/** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so the controller spends at most 5% of its time writing dumps. */
 export const accountsWriteMsPerMib = 3000;
 /** Maximum number of GPUs in a machine. The largest servers have 16. */
 export const gpusPerMachineMax = 64;
@@ -72,7 +72,7 @@ export const takeOverTimeoutMs = 20_000;
 export const controllersMax = 3;
 /** Maximum number of months by which the slurmd release can lag behind the slurmctld release. slurmctld accepts slurmd from the two previous releases. Since 24.11, it accepts the three previous releases (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
-/** Delay after slurmctld starts before nodes with running jobs re-register. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
+/** Nodes with running jobs re-register this long after slurmctld starts. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
 export const registrationDelayMs = 30_000;
 /** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register. A job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
@@ -94,9 +94,9 @@ export const usersShownMax = 3;
 export const stepsEndTimeoutMs = 20_000;
 /** Polling interval while waiting for the job steps on a removed node to end. */
 export const stepsEndPollMs = 200;
-/** Maximum number of jobs on a node that one pass handles. The next pass handles the rest. */
+/** Maximum number of jobs per node to process in one reconcile pass. The next pass handles the rest. */
 export const nodeJobsMax = 256;
-/** Maximum number of array tasks that the agent can cancel when their range has a step, such as 1-99:2. The tasks are listed in one argument, which Linux limits to 128 KiB. */
+/** Maximum number of array tasks that the agent can cancel in a stepped range such as 1-99:2. The task IDs are passed to scancel in a single argument, which Linux limits to 128 KiB. */
 export const cancelledTasksMax = 5000;
 /** Maximum number of jobs to list in a report. */
 export const jobsShownMax = 8;
@@ -106,7 +106,7 @@ export const slurmNodesMax = 1024;
 export const jobIdMax = 67_043_328;
 /** Number of job IDs to skip after the largest known ID when slurmctld starts. Without the gap, IDs could be reused, because srun jobs and array tasks use IDs without creating a job folder. slurmctld can assign up to 2000 IDs per second, but saves its state only every 5 s. */
 export const jobIdGap = 10_000;
-/** Maximum number of recorded job submissions. slurmctld saves its state every 5 s, so this is enough for 200 submissions per second. Each record is a small file in the state folder. */
+/** Maximum number of job submission records to keep. slurmctld saves its state every 5 s, so this is enough for 200 submissions per second. Each record is a small file in the state folder. */
 export const requestsMax = 1024;
 /** Timeout for sbatch when it resubmits a lost job. This leaves sbatch several seconds to retry. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
 export const offerTimeoutMs = 10_000;

@@ -29,12 +29,12 @@ export const files = {
   gresConf: '/etc/slurm/gres.conf',
   /** Specifies how slurmd limits jobs to the resources that they requested. */
   cgroupConf: '/etc/slurm/cgroup.conf',
-  /** Runs before each task of a job. */
+  /** Script that runs before each task of a job. */
   taskProlog: '/etc/slurm/clusteros-task-prolog',
   /** Specifies how slurmd runs containers. SLURM requires this file name. */
   containerConf: '/etc/slurm/oci.conf',
   containerScript: '/etc/slurm/clusteros-container',
-  /** slurmctld looks for this file next to its configuration file. */
+  /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
@@ -67,4 +67,4 @@ export const folders = {
 } as const;
 
 /** The supervisor writes this message to slurmctld's log, so that both the log and `clusterctl` show why slurmctld stopped. */
-export const leaseEndText = 'ClusterOS stops slurmctld because its lease is not renewed';
+export const leaseEndText = 'ClusterOS stopped slurmctld because its lease was not renewed';

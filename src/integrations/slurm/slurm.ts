@@ -51,7 +51,7 @@ export interface SlurmOptions extends Pick<Context, 'retry' | 'copies' | 'counte
 
 /** State shared by the role groups. */
 interface Parts extends SlurmOptions {
-  /** Keeps two roles from changing munged at once. */
+  /** Prevents two roles from starting or stopping munged at the same time. */
   readonly mutex: SerialQueue;
   /** Runs tasks on the accounting database one at a time. */
   readonly accounting: SerialQueue;
@@ -83,8 +83,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       const assignment = controllerAssignment(view);
       if (assignment?.node !== view.self.id) return;
       if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld can keep running while the agent restarts. Put PID 1 in the lease, because it never
-        // exits. The supervisor stops slurmctld when the process named in the lease exits.
+        // No other node can have the role, so slurmctld can keep running while the agent restarts. The supervisor stops slurmctld when the
+        // process named in the lease exits, so use PID 1, which never exits.
         await lease.renew(host, () => view.roleLease.leftMs(), 1);
         return;
       }
@@ -109,7 +109,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
   };
 }
 
-/** Returns the next step that a role still needs on this machine; undefined if it needs none. */
+/** Returns the next step needed to set up a role on this machine, or undefined if no steps remain. */
 type MissingStep = (host: Host, view: ClusterView, assignment: Assignment) => Promise<Step | undefined>;
 
 /**
@@ -148,7 +148,7 @@ function controllerGroup(parts: Parts): RoleGroup {
       const assignment = controllerAssignment(view);
       if (!assignment) return [];
       const holds = assignment.node === view.self.id;
-      // Write slurm.conf before any step that waits, because SLURM's commands contact the first controller in the file.
+      // Write slurm.conf before any step that might block, because SLURM's commands contact the first controller in the file.
       const failed = await writeSlurmConf(host, view, {
         ...assignment,
         role: holds ? 'controller' : 'standby',
@@ -252,7 +252,7 @@ async function writeSlurmConf(
   }
 }
 
-/** If the cluster runs SLURM but this member cannot, reports which packages to install. The report is not an error. */
+/** Reports which packages to install if the cluster uses SLURM but this member cannot run it. The report is not an error. */
 async function absence(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
   const own = ownNode(view);
   if (!own || !controllerAssignment(view) || own.capabilities.includes('slurm-worker')) return [];

@@ -45,7 +45,8 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   const command = pid === undefined ? '' : await textOrEmpty(host, `/proc/${pid}/cmdline`);
   const name = /\0-N\0([^\0]+)/.exec(command)?.[1];
   if (name === undefined) return [];
-  // Each step has a socket named NODE_JOB.STEP. After a crash, the folder can still contain sockets with an earlier node name.
+  // Each job step has a socket named after its node, job ID and step ID, such as node1_17.0. After a crash, the folder can still contain
+  // sockets with an earlier node name.
   const isStep = (file: string) => file.startsWith(`${name}_`) && /_\d+\.\S+$/.test(file);
   const steps = async () => (await host.listFolder(folders.spool)).filter(isStep);
   if ((await steps()).length === 0) return [];

@@ -46,10 +46,10 @@ export const realDisk = {
     const stats = await Promise.all([folder, ...folders].map(each => stat(each, { bigint: true })));
     return stats.map(({ ino, mtimeNs }) => `${ino} ${mtimeNs}`).join();
   },
-  /** Reads a file; undefined if it no longer exists. */
+  /** Reads a file. Returns undefined if the file no longer exists. */
   async read(path: string) {
     try {
-      // Do not follow links or block, because a symlink or a pipe may have replaced the file since it was listed.
+      // Open the file without blocking or following links, because a symlink or a pipe may have replaced the file since it was listed.
       await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const { ino, mtimeNs, size } = await file.stat({ bigint: true });
       // Match the format of `files`: find(1) prints the time with ten decimal places.
@@ -77,7 +77,7 @@ export const realDisk = {
   /** Recursively changes a folder's ownership to `user` and that user's group. */
   own: (folder: string, user: string) =>
     run('chown', ['--recursive', '--no-dereference', `${user}:`, folder]),
-  /** Syncs file contents and folder entries, so that they survive a power cut. All paths must be on the same disk. */
+  /** Flushes file contents and folder entries to disk, so that they survive a power cut. All paths must be on the same disk. */
   async sync([first = '', ...others]: readonly string[]): Promise<void> {
     await run('sync', others.length >= syncEachMax ? ['--file-system', first] : [first, ...others]);
   },

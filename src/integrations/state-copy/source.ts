@@ -34,7 +34,7 @@ export interface SourceOptions {
   readonly rules: FolderRules;
   /** Receives the newest generation after each read of the folder, even if nothing has changed. */
   readonly onManifest: (manifest: Manifest) => void;
-  /** Receives the reason when the folder cannot be read or published. Called again only if the reason changes or the problem returns. */
+  /** Called when the folder cannot be read or published. Called again only if the reason changes or the problem recurs. */
   readonly onProblem: (why: string) => void;
 }
 
@@ -78,7 +78,8 @@ export class StateSource {
       const startedMs = performance.now();
       const former = changes;
       changes = await disk.changesIn(folder).catch(() => '');
-      // Read the folder once more after a change, because the first read can find a file half-written or a new subfolder still empty.
+      // Read the folder once more after a change, because the first read may see a half-written file or a new subfolder that is still
+      // empty.
       if (changes !== former || isRecent || idleMs >= stateScanMs) {
         isRecent = (await this.#publish()) || changes !== former;
         idleMs = 0;
@@ -89,7 +90,10 @@ export class StateSource {
     }
   }
 
-  /** Publishes the folder, and returns whether it has changed. Never rejects: after a failure, the next call tries again. */
+  /**
+   * Stores a new generation if the files or the token have changed, and returns whether it did so. Never rejects: after a failure, the
+   * next call tries again.
+   */
   async #publish(): Promise<boolean> {
     const { store, folder, token, onManifest, onProblem } = this.#options;
     try {
@@ -130,7 +134,10 @@ export class StateSource {
     return files;
   }
 
-  /** Returns the missing top-level files. A file is expected if it is in the last manifest or its previous version still exists. */
+  /**
+   * Returns the missing top-level files. An absent file counts as missing if the last manifest lists it or its previous version still
+   * exists.
+   */
   #missingIn(files: Files): readonly string[] {
     const { store, rules } = this.#options;
     const former = [...files.keys()].filter(path => path.endsWith(rules.formerSuffix));

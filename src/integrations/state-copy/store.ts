@@ -1,5 +1,5 @@
-// Stores the newest state of a service's folder on the node that holds the role and on each standby. The copy is always one complete
-// generation, even after a power cut.
+// Stores the latest copy of a service's state folder. The role holder and each standby have their own store. The copy is always one
+// complete generation, even after a power cut.
 import { Level } from 'level';
 import { storeBatchBytes, storeRoomBytesMin } from '../limits.ts';
 import { SerialQueue } from '../serial.ts';
@@ -8,7 +8,7 @@ import { checkManifest, isNewer, type Manifest, type StateFile } from './manifes
 import { place } from './placement.ts';
 import { sha256Of } from './time-slices.ts';
 
-/** Key of the manifest. Every other key is the hash of its value. */
+/** Database key of the manifest. All other entries are file contents, keyed by their hash. */
 const manifestKey = 'manifest';
 const hashLength = 64;
 /** Errors that do not mean the copy is damaged: the disk is full, another process is using the copy, or the system is out of resources. */
@@ -51,7 +51,7 @@ export class CopyStore {
     return store;
   }
 
-  /** The current copy; undefined if there is none. */
+  /** Manifest of the current copy; undefined if there is no copy. */
   get manifest(): Manifest | undefined {
     return this.#manifest;
   }
@@ -85,8 +85,8 @@ export class CopyStore {
   }
 
   /**
-   * Makes `manifest` the current copy. Once this resolves, the copy survives a power cut. The previous copy's contents are kept until the
-   * next commit, because a standby may still be fetching them.
+   * Commits the copy that `manifest` describes, making it the current copy. Once this resolves, the copy survives a power cut. The previous
+   * copy's contents are kept until the next commit, because a standby may still be fetching them.
    * @throws Error if the manifest is invalid or not newer, if content is missing, or if the disk fails. After an error, the old copy
    * remains
    */
@@ -109,7 +109,7 @@ export class CopyStore {
     });
   }
 
-  /** The content with this hash; undefined if it is damaged or not in the store. */
+  /** Returns the file content with this hash, or undefined if the content is damaged or not in the store. */
   async content(sha256: string): Promise<Uint8Array | undefined> {
     if (!this.has(sha256)) return undefined;
     const content = await this.#db.get(sha256).catch(() => undefined);
@@ -145,13 +145,13 @@ export class CopyStore {
     });
   }
 
-  /** Waits for in-flight changes. Subsequent changes fail. */
+  /** Closes the store once in-flight changes have finished. Later attempts to change the store fail. */
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#mutex.run(() => this.#db.close());
   }
 
-  /** Runs one change at a time. */
+  /** Applies changes to the store one at a time. */
   #change<Result>(act: () => Promise<Result>): Promise<Result> {
     return this.#mutex.run(async () => {
       if (this.#isClosed) throw new Error("the store for the service's state is closed");

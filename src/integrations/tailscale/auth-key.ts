@@ -1,5 +1,6 @@
 // Uses Tailscale's API to create an auth key for one machine. The request needs an access token, which is obtained with an OAuth client's
-// credentials (RFC 6749, 4.4). Never stores or prints a secret. Rejects redirects, so that secrets are never sent to another server.
+// credentials (RFC 6749, 4.4). This module never stores or prints secrets. It does not follow redirects, so that secrets are never sent to
+// another server.
 // Sources: tailscale.com/kb/1215 (OAuth clients), "create key" in the API reference; error messages from Tailscale's issue tracker.
 import { z } from 'zod';
 import { apiMessageLengthMax, apiTimeoutMs, authKeyLifeS, keyDescriptionLengthMax } from './limits.ts';
@@ -16,9 +17,9 @@ export function isPrivateWay(url: string): boolean {
 export interface OAuthClient {
   readonly id: string;
   readonly secret: string;
-  /** Whether this client's keys admit a machine without administrator approval; true by default. */
+  /** Whether keys created with this client let a machine join without administrator approval; true by default. */
   readonly isPreauthorized?: boolean;
-  /** URL of the API, if the client secret contains one (client-secret.ts). */
+  /** API URL, if the client secret specifies one (see client-secret.ts). */
   readonly apiUrl?: string | undefined;
 }
 

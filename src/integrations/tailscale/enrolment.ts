@@ -1,6 +1,6 @@
 // Records the machine on which a tailnet node signed in. tailscaled keeps its identity in a file, so two machines with copies of the same
-// disk act as the same Tailscale node and compete for its address. The record identifies the hardware, which is the only way to tell the
-// two apart. The record contains no keys.
+// disk act as the same Tailscale node and compete for its address. Only their hardware distinguishes them, so the record stores a hardware
+// identifier. The record contains no keys.
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Host } from '../host.ts';
@@ -66,7 +66,7 @@ export type EnrolmentVerdict =
   | 'same'
   /** tailscaled's state was created on another machine. */
   | 'cloned'
-  /** The machine is the same, but it has since become a different tailnet node. */
+  /** The hardware matches the record, but the machine has since signed in as a different tailnet node. */
   | 'renewed';
 
 /** @param stableId stable ID of the current node; undefined if this machine is not on a tailnet */
@@ -76,7 +76,8 @@ export function enrolmentVerdict(
   stableId: string | undefined,
 ): EnrolmentVerdict {
   if (!enrolment || machine === undefined) return 'unknown';
-  // A machine with a different stable ID is no longer a clone: it has signed in again, so it has its own tailscaled state.
+  // If the stable ID differs from the record, the machine has signed in again. It then has its own tailscaled state and is no longer a
+  // clone.
   if (enrolment.machine !== machine)
     return stableId === undefined || stableId === enrolment.stableId ? 'cloned' : 'unknown';
   return stableId === undefined || stableId === enrolment.stableId ? 'same' : 'renewed';

@@ -14,7 +14,7 @@ export const defaultSocket = '/run/tailscale/tailscaled.sock';
 /** tailscaled did not respond, or its response was invalid. */
 export class LocalApiError extends Error {
   override readonly name = 'LocalApiError';
-  /** How far this machine has got in joining the tailnet, judging by this error. Includes the fix. */
+  /** The stage of joining the tailnet that this error indicates, including the suggested fix. */
   readonly stage: Stage;
   /** HTTP status, if there was a response. */
   readonly status: number | undefined;
@@ -40,7 +40,7 @@ export interface LocalApi {
   readonly socket: string;
   /** @param options with `peers: false`, the response is small even in a large tailnet */
   status(options?: { readonly peers?: boolean }): Promise<Status>;
-  /** Finds the device for an `IP` or `IP:port`; undefined if no device in this tailnet has that address. */
+  /** Finds the device for an `IP` or `IP:port`. Returns undefined if no device in this tailnet has that address. */
   whois(address: string): Promise<WhoIs | undefined>;
   prefs(): Promise<Prefs>;
 }
@@ -74,11 +74,11 @@ async function get<T extends z.ZodType>(socketPath: string, path: string, shape:
   let status: number | undefined;
   let answer: string;
   try {
-    // tailscaled rejects any other host name, and any Referer, to keep browsers out (ipn/localapi).
+    // To keep browsers out, tailscaled rejects requests with any other host name or with a Referer header (ipn/localapi).
     const headers = { Host: 'local-tailscaled.sock' };
     const asked = request({ socketPath, path: `/localapi/v0/${path}`, headers, agent: false, signal });
     const answered = once(asked, 'response') as Promise<[IncomingMessage]>;
-    // Ignore later error events. If an error occurs after the response has started, reading the body throws it.
+    // Ignore later error events. If an error occurs after the response has started, it is thrown when the body is read.
     asked.on('error', () => {});
     asked.end();
     const [response] = await answered;

@@ -23,7 +23,7 @@ async function linesOf(host: Host, path: string): Promise<readonly (readonly str
     .map(line => line.split(':'));
 }
 
-/** The IDs of these users or groups on this machine, from its files or from a directory service. */
+/** Looks up the IDs of these users or groups, either in this machine's local files or in a directory service. */
 async function idsOf(
   host: Host,
   database: 'passwd' | 'group',
@@ -144,7 +144,7 @@ async function updateUser(host: Host, { name, home, shell, groups }: User): Prom
 
 async function deleteUser(host: Host, name: string, uid: number): Promise<void> {
   if ((await localUser(host, name))?.uid !== uid) return;
-  // userdel refuses to delete a user with running processes. pkill exits with 1 if there are none.
+  // userdel refuses to delete a user with running processes. pkill exits with 1 if the user has no processes.
   await run(host, 'pkill', ['--signal', 'KILL', '--uid', String(uid)], [0, 1]);
   await host.pause(processEndMs);
   await run(host, 'userdel', [name]);

@@ -11,7 +11,7 @@ import type { User } from './settings.ts';
 const umask = '0067';
 
 /**
- * Resolves with one message for each home folder that cannot be created.
+ * Resolves with an error message for each home folder that could not be created.
  * @param storage the `storage` setting of the `home` service
  */
 export async function createHomes(

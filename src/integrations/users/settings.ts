@@ -70,8 +70,8 @@ export type UserSettings = Omit<z.infer<typeof shape>, 'users'> & { readonly use
 export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1 };
 
 /**
- * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. Users and groups without an ID
- * keep their ID from `before`, or get the next free one.
+ * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. A user or group with no ID in
+ * `value` keeps its ID from `before`, or is assigned the next free ID.
  * @param isSystemGroup whether a group, such as `video`, is expected to exist on every machine and therefore needs no ID
  */
 export function settingsFrom(
@@ -139,7 +139,7 @@ export function changesBetween(before: UserSettings, after: UserSettings): reado
   });
 }
 
-/** Describes each user and group. */
+/** Returns a human-readable description of each user and group. */
 function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
   const userText = ({ uid, home, shell, groups: its, sshKeys }: User) => {
     const keys = sshKeys.map(each => {

@@ -1,5 +1,5 @@
 // Lets users log in to this machine with their SSH keys. The keys are stored in a folder owned by root. Login therefore works even if the
-// home folders are unavailable, and a removed user cannot keep a key installed.
+// home folders are unavailable. Root ownership also prevents a removed user from leaving a key behind.
 import { confMark, textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
@@ -37,7 +37,9 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
     : [];
 }
 
-/** The files in which sshd looks for keys. Undefined until sshd has host keys, because it cannot print its settings without them. */
+/**
+ * Returns the files in which sshd looks for keys. Returns undefined until host keys exist, because sshd needs them to print its settings.
+ */
 async function keyFiles(host: Host): Promise<string | undefined> {
   const { exitCode, stdout } = await host.run('sshd', ['-T'], { timeoutMs: commandTimeoutMs });
   return exitCode === 0 ? (/^authorizedkeysfile (.*)$/m.exec(stdout)?.[1] ?? '') : undefined;

@@ -23,7 +23,7 @@ export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Int
     settings,
     // Every machine supports accounts, so there are no capabilities to report.
     capabilities: async () => [],
-    // The settings apply to all members, so the leader assigns nothing.
+    // The settings apply to all members, so the leader has no roles to assign.
     decide: () => [],
     async withdraw(host) {
       await removeSshKeys(host);

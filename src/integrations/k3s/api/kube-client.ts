@@ -170,8 +170,8 @@ function kubernetesCalls(root: string) {
 function datastoreCalls(root: string) {
   return {
     /**
-     * Uses a new server token to re-encrypt the bootstrap data that servers need to join. Each server must then restart with the new token.
-     * This call can safely be repeated while this server is still running with the old token.
+     * Re-encrypts the bootstrap data (which servers need in order to join) with a new server token. Each server must then restart with the
+     * new token. This call can safely be repeated while this server is still running with the old token.
      */
     async replaceServerToken(former: string, next: string): Promise<void> {
       // Send the same request as "k3s token rotate" (k3s, pkg/cli/token). Running the command itself would expose both tokens in its

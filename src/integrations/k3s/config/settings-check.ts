@@ -62,7 +62,10 @@ function changesBetween(before: K3sSettings, after: K3sSettings): readonly strin
     .map(key => `${key}: ${JSON.stringify(before[key])} becomes ${JSON.stringify(after[key])}`);
 }
 
-/** Warns about each node that will leave Kubernetes, because its pods move to other nodes but the data on its disk does not. */
+/**
+ * Returns a warning for each node that will leave Kubernetes. The node's pods will move to other nodes, but the data on its disk will stay
+ * behind.
+ */
 function harmsOf(
   { nodes, assignments }: ClusterView,
   before: K3sSettings,

@@ -16,7 +16,7 @@ const tagName = z
   .string()
   .regex(/^[\p{L}\p{N}_.:/@-]{1,63}$/u, 'expected a tag of 1 to 63 letters, digits or . _ : / @ -');
 const tagValue = textual.pipe(tagName);
-/** A taint rule, which applies to the node of every member that has the given tags. */
+/** A rule that taints the Kubernetes node of every member with the given tags. */
 const taint = z.strictObject({
   tags: z
     .record(tagName, tagValue)
@@ -198,7 +198,8 @@ export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<
 }
 
 /**
- * Caches the parsed settings, because the leader reads them many times per decision. The key is the settings object in the cluster state.
+ * Caches the parsed settings, because the leader reads them many times per decision. The cache key is the settings object in the cluster
+ * state.
  */
 const parsed = new WeakMap<object, K3sSettings>();
 

@@ -27,7 +27,7 @@ export class Admissions {
 
   /**
    * Handles a member's admission request. If the member repeats its request while the admission is in progress, both requests get the same
-   * response. A second admission could mistake the newly joined node for a previous node with the same name.
+   * response. If the admission ran twice, the second run could mistake the newly joined node for a previous node with the same name.
    */
   async answer(host: Host, view: ClusterView, asker: string, role: string): Promise<Admission> {
     const key = `${role} ${asker}`;

@@ -45,7 +45,7 @@ export class Coordinator implements RoleGroup {
   #seen: Observation = { nodes: [], members: [], pods: new Map(), atMs: 0 };
   /** UIDs of pods that a PodDisruptionBudget protects from eviction. */
   readonly #forbidden = new Set<string>();
-  /** When the coordinator first noticed each orphaned etcd member, and each server that went down while joining (wall-clock time). */
+  /** Wall-clock time at which the coordinator first noticed each orphaned etcd member and each server that went down while joining. */
   #lostSince: ReadonlyMap<string, number> = new Map();
   #last: ServiceReport | undefined;
   #lastAtMs = 0;
@@ -167,7 +167,7 @@ export class Coordinator implements RoleGroup {
       ...newcomers.filter(({ token }) => isLong(`${token}`)).map(({ token }) => evidence.away(token)),
       ...operationsUnderWay(view, 'leave').flatMap(leave => this.#progressOf(view, seen, leave, problems)),
     ];
-    // The list may be truncated, so evidence that completes a step comes first, ahead of messages for the operator.
+    // The list may be truncated, so put the evidence that a step has finished before the messages for the operator.
     const sorted = words.toSorted((a, b) => Number(isText(a)) - Number(isText(b)));
     return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
   }

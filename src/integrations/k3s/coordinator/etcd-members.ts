@@ -54,8 +54,8 @@ export function assertMajorityWithout(view: ClusterView, etcd: Etcd, leaving: Et
 }
 
 /**
- * True if etcd would keep its majority without `leaving`. A voter counts as available if its node has recently renewed its lease and its
- * ClusterOS member is alive. A learner has no vote, so removing it is always safe.
+ * True if etcd would still have a quorum after `leaving` is removed. A voter counts as available if its node has recently renewed its lease
+ * and its ClusterOS member is alive. A learner has no vote, so removing it is always safe.
  */
 export function holdsWithout(view: ClusterView, { members, nodes }: Etcd, leaving: EtcdMember): boolean {
   if (leaving.isLearner) return true;

@@ -1,5 +1,5 @@
-// Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves external changes to the node. Also
-// describes which pods block a drain. Pure.
+// Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves changes made outside ClusterOS. Also describes
+// which pods block a drain. All functions are pure.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import { oneLine } from '../../service-error.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
@@ -23,7 +23,7 @@ export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining
 /** Returns the member ID from the Node's label, or an empty string if the label is missing. */
 export const memberOf = (node: KubeNode) => node.labels[memberLabel] ?? '';
 
-/** True when the node has stopped, judging by its lease. */
+/** True when the node's lease indicates that the node has stopped. */
 export function isGone({ ready, leaseAgeMs }: KubeNode): boolean {
   // Check `ready` too, because the lease age is subject to clock skew.
   return !ready && leaseAgeMs > leaseGoneMs;
@@ -53,7 +53,7 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
 /** Keeps the labels for a member's tags and hardware up to date, because a kubelet sets them only when it first registers. */
 function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   const wanted: Readonly<Record<string, string | null>> = labelsOf(member);
-  // An operator may have set the zone label. ClusterOS treats it as its own only if it has the same value as the label for the site tag.
+  // An operator may have set the zone label. ClusterOS manages this label only if its value matches the label for the site tag.
   const isOurZone = node.labels[zoneLabel] === node.labels[`${tagPrefix}site`];
   const isOurs = (key: string) =>
     key === zoneLabel ? isOurZone : key.startsWith(tagPrefix) || key.startsWith('clusteros.io/');

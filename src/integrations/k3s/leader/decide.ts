@@ -79,7 +79,7 @@ function founding(view: ClusterView): Decision[] {
   return /^[0-9a-f]{64}$/.test(hash) ? [{ kind: 'keep', name: caSecret, text: hash }] : [];
 }
 
-/** Moves the coordinator role to another server when the current coordinator cannot do its work. */
+/** Moves the coordinator role to another server when the current coordinator cannot perform the role. */
 function coordinatorMoves(view: ClusterView): Decision[] {
   const mayCoordinate = (member: ViewNode) =>
     member.standing !== 'observer' && !member.drain && mayStay(view, member);
@@ -123,9 +123,9 @@ function serverChanges(view: ClusterView): Decision[] {
 }
 
 /**
- * Returns the servers to remove. These are the servers that an operator has reassigned or, if there are none, one server that is surplus or
- * must be replaced. If there are too many servers, those that cannot join are removed first, followed by those that are unreachable. Never
- * returns the coordinator.
+ * Returns the servers to remove. These are the servers that an operator has reassigned. If there are none, returns one server that is
+ * surplus or must be replaced. If there are too many servers, those that cannot join are removed first, followed by those that are
+ * unreachable. Never returns the coordinator.
  */
 function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly Holder[] {
   const coordinator = coordinatorOf(view)?.node;
@@ -142,7 +142,7 @@ function leavingServers(view: ClusterView, servers: readonly Holder[]): readonly
 
 /**
  * The members that will soon become servers. Members that have failed as servers come last. Members without a role come before agents,
- * because an agent must be drained first. The list is empty while a server is unable to join and has no replacement.
+ * because an agent must be drained first. The list is empty as long as there is a server that can neither join nor be replaced.
  */
 function nextServers(view: ClusterView): readonly ViewNode[] {
   const servers = holdersOf(view, roles.server);

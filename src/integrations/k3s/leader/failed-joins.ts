@@ -21,7 +21,7 @@ const serverJoins = ({ operations }: ClusterView) =>
 
 /**
  * True when neither the server's report nor the operation history shows that the server has joined. A server with no join operation in the
- * history is assumed to have joined. This happens if the server joined long ago or is only just starting to join.
+ * history is assumed to have joined. The operation is missing if the server joined long ago or is only just starting to join.
  */
 export function hasNeverJoined(view: ClusterView, { token, report }: Holder): boolean {
   const joins = serverJoins(view).filter(each => each.token === token);
@@ -69,7 +69,7 @@ export function replaceable(view: ClusterView, unjoinable: readonly Holder[]): H
 }
 
 /**
- * True if etcd has a majority now and would keep it without `leaving`, according to the members' own reports. If `leaving` has never
+ * True if etcd has a quorum now and would keep it after `leaving` is removed, according to the members' own reports. If `leaving` has never
  * joined, only servers that have joined count as voters. If `leaving` has joined, any server that has not yet joined counts as an
  * unreachable voter, because etcd might already have given it a vote. The coordinator repeats this check against etcd's own member list
  * before removing a member.

@@ -1,6 +1,6 @@
-// The leader's decisions in a recovery, which resets one server's datastore or restores it from a snapshot. The leader first revokes the
-// roles of all other servers, because former etcd members would otherwise rejoin with stale data (k3s#7841). This includes unreachable
-// servers, which must join from scratch when they come back. Pure.
+// Makes the leader's decisions during a recovery. A recovery resets one server's datastore or restores it from a snapshot. The leader first
+// revokes the roles of all other servers, because former etcd members would otherwise rejoin with stale data (k3s#7841). Unreachable
+// servers also lose their roles, and must join from scratch when they come back. All functions are pure.
 import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { roles, service } from '../names.ts';
 import { evidence } from '../reports.ts';

@@ -154,8 +154,8 @@ const endsBy = /level=fatal|Shutdown request received: |leaderelection lost/;
 const isEtcdChatter = (line: string) => /^\{"level":"(debug|info|warn|error)"/.test(line);
 
 /**
- * Searches the log of a single k3s run and returns the last recognised failure, if any. After an exit, only the last lines count, because
- * k3s may have recovered from earlier failures.
+ * Searches the log of a single k3s run and returns the last recognised failure, if any. After an exit, only the last lines are searched,
+ * because k3s may have recovered from earlier failures.
  */
 export function failureIn(output: string): { readonly failure: Failure; readonly line: string } | undefined {
   const lines = output.split('\n').filter(line => !isEtcdChatter(line));

@@ -62,8 +62,8 @@ export async function letIn(view: ClusterView, counterparts: Counterparts, role:
 }
 
 /**
- * Deletes the kubelet certificate, in case the cluster has removed this node. Otherwise, k3s would try the old certificate first, and its
- * fallback to the token would fail because the second request has no body ("ContentLength=189 with Body length 0", k3s v1.35.1,
+ * Deletes the kubelet certificate, in case the cluster has removed this node. Otherwise, k3s would try the old certificate first. It would
+ * then fall back to the token, but fail because the second request has no body ("ContentLength=189 with Body length 0", k3s v1.35.1,
  * pkg/agent/config, getNodeNamedCrt). k3s must not be running.
  */
 export async function forgetKubelet(host: Host): Promise<void> {

@@ -8,7 +8,7 @@ import { errorFrom, failureIn, isPermanent } from './failures.ts';
 /** The state of k3s on this machine, as observed by a pass. */
 export interface Life {
   readonly running: boolean;
-  /** Identifies the settings. The backoff is skipped when they change. */
+  /** A key that identifies the current settings. The backoff is skipped when the key changes. */
   readonly key: string;
   /** The log since the last start. */
   readonly output: string;
@@ -21,7 +21,8 @@ export class Restarts {
   #count = 0;
   #startedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * When the startup timeout began: the last time that k3s was started or seen to be ready, or when this process first noticed a problem.
+   * The time from which the startup timeout is measured. It is set when k3s starts, when k3s is found to be ready, or when this process
+   * first notices a problem.
    */
   #soundAtMs: number | undefined;
   #wasReady = false;

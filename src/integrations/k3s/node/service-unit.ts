@@ -18,8 +18,8 @@ const mark = '# Written by ClusterOS.';
 const pidFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.pid`;
 const logFile = (kind: Kind) => `/var/log/clusteros/k3s-${kind}.log`;
 /**
- * This file exists while the agent wants k3s to run. The unit does not start without the file, so even an enabled unit cannot start before
- * the agent at boot.
+ * This file exists only while the agent allows k3s to run. The unit does not start without the file, so even an enabled unit cannot start
+ * before the agent at boot.
  */
 const leaveFile = (kind: Kind) => `/run/clusteros/k3s-${kind}.may-start`;
 const unitFile = (kind: Kind) => `/etc/systemd/system/${unitOf(kind)}.service`;
@@ -166,8 +166,8 @@ export async function stopWithContainers(host: Host, kind: Kind): Promise<void> 
 }
 
 /**
- * Runs a program outside the agent's own unit, because that unit's sandbox blocks operations such as unmounting. Two programs with the
- * same `name` never run at the same time.
+ * Runs a program outside the agent's own unit, because that unit's sandbox blocks operations such as unmounting. Only one program with a
+ * given `name` can run at a time.
  */
 export async function runFreely(
   host: Host,

@@ -1,5 +1,5 @@
 // Creates a kubeconfig for an administrator. The kubeconfig contains a new client certificate whose lifetime the operator chooses. The
-// certificate is signed by the client CA, which every k3s server has. ClusterOS never hands out k3s's own credential.
+// certificate is signed by the client CA, which every k3s server has. ClusterOS never hands out the admin credential that k3s generates.
 import 'reflect-metadata';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import {

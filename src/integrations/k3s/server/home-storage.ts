@@ -1,4 +1,4 @@
-// Exposes the shared home folders to pods as the `home` StorageClass. k3s controls the settings of its bundled local-path provisioner, so
+// Exposes the shared home folders to pods as the `home` StorageClass. k3s manages the settings of its built-in local-path provisioner, so
 // the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
 import type { ClusterView } from '../../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
@@ -18,8 +18,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const settings = settingsIn(view);
   if (!settings) return '';
   const present = await textOf(host, files.homeManifest);
-  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is the helper, which has a
-  // shell. No images are found if an operator has disabled the built-in provisioner.
+  // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is for the provisioner's
+  // helper pod and includes a shell. No images are found if an operator has disabled the built-in provisioner.
   const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
     ([, image]) => image,
@@ -27,7 +27,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   const isOffered = provisioner !== undefined && helper !== undefined;
   const text = `${confMark}\n${isOffered ? manifest(provisioner, helper) : ''}`;
   if (present === text || (present === undefined && !isOffered)) return '';
-  // Without the mount, the folder would be created on the local disk.
+  // Wait until the shared storage is mounted. Otherwise, the folder for the volumes would be created on the local disk.
   if (isOffered && !(await isMounted(host))) return '';
   const problem = isOffered ? await prepareFolder(host) : '';
   if (problem === '') await host.writeFile(files.homeManifest, text, { mode: 0o600 });
@@ -35,8 +35,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
 }
 
 /**
- * Creates the folder for all volumes. Also checks its type and owner, because anyone can create files in /home and a user could have put a
- * symbolic link there.
+ * Creates the parent folder of all volumes. Also checks its type and owner, because anyone can create files in /home and a user could have
+ * put a symbolic link there.
  * @returns why the folder cannot be used; empty when there is no problem
  */
 async function prepareFolder(host: Host): Promise<string> {

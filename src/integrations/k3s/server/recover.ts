@@ -88,7 +88,7 @@ async function prepareServer(host: Host, view: ClusterView, snapshot: string): P
     throw new ServiceError('no-snapshot', false, `cannot read the snapshot ${snapshot}`, true);
   const token = `${present.slice(0, present.lastIndexOf(':') + 1)}${secret}`;
   await writeServerFiles(host, token, serverConfig(placeOf(host, view), settingsIn(view), 'found'));
-  // A restore requires k3s's own token file, even if the configuration specifies a different one (k3s, pkg/cli/server).
+  // A restore requires k3s's own token file, even if the configuration specifies a different token file (k3s, pkg/cli/server).
   await writeSecret(host, files.keptToken, token);
 }
 

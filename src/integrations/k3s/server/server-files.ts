@@ -23,7 +23,7 @@ export function tokenFrom(view: Pick<ClusterView, 'secret'>): string | undefined
 /** Extracts the secret from a server token. Accepts either a full token or a bare secret. */
 export const secretIn = (token: string): string => token.slice(token.lastIndexOf(':') + 1);
 
-/** Identifies the settings and the token that a server runs with. The server must restart when either changes. */
+/** Returns a fingerprint of a server's settings and token. The server must restart when either changes. */
 export const startedWithOf = (config: string, token: string): string =>
   `${essenceOf(config)}# token ${sha256(secretIn(token)).slice(0, 8)}\n`;
 

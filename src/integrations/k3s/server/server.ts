@@ -29,7 +29,7 @@ interface Pass extends OwnK3s {
   readonly assignment: Assignment;
   /** The server token. */
   readonly token: string;
-  /** True if this server is creating the cluster, which is the case until the certificate authority is recorded. */
+  /** True if this server is creating the cluster. Becomes false once the certificate authority has been recorded. */
   readonly isFirst: boolean;
   readonly isCoordinator: boolean;
   readonly isLeaving: boolean;
@@ -114,8 +114,8 @@ export class K3sServer {
   }
 
   /**
-   * Replaces the server token. k3s accepts only the token it was started with. After several token changes, that could be any of the older
-   * tokens, so try all of them.
+   * Replaces the server token. k3s accepts only the token it was started with. After several token changes, k3s could be using any of the
+   * older tokens, so this method tries each one.
    */
   async #replaceToken(host: Host, next: string): Promise<void> {
     const present = secretIn((await textOrEmpty(host, files.serverToken)).trim());
@@ -130,7 +130,7 @@ export class K3sServer {
     throw refusal;
   }
 
-  /** The step that starts or restarts k3s, or fixes what keeps it from becoming ready. @param text the settings */
+  /** The step that starts or restarts k3s, or fixes a problem that prevents it from becoming ready. @param text the settings */
   async #run(host: Host, pass: Pass, text: string): Promise<Step | undefined> {
     const { view, assignment, running, traces, mark, problem, node, isLeaving } = pass;
     const { restarts, markFile } = this.#means;
@@ -218,14 +218,14 @@ export class K3sServer {
   async #readdress(host: Host, life: Life): Promise<void> {
     const { restarts } = this.#means;
     await stopK3s(host, 'server');
-    // Keep the label after a failure, so that the next attempt reuses the same backup of the datastore.
+    // Keep the label if the reset fails, so that the next attempt reuses the same backup of the datastore.
     this.#asideLabel ||= `address-${life.nowMs}`;
     await restarts.attempt(life, () => resetDatastore(host, this.#asideLabel, ''));
     this.#asideLabel = '';
   }
 }
 
-/** Failures that the coordinator fixes for a server that has a datastore. */
+/** Failures that the coordinator can fix when the affected server already has a datastore. */
 const fixedInEtcd: ReadonlySet<string> = new Set([
   'etcd-member-removed',
   'address-changed',
@@ -254,8 +254,8 @@ function isReencrypted(view: ClusterView): boolean {
 }
 
 /**
- * Servers restart one at a time, in ID order. Each server restarts once all preceding servers are running with the latest
- * settings and all others are ready.
+ * Servers restart one at a time, in ID order. Each server restarts once all preceding servers are running with the latest settings and
+ * every other server is ready.
  */
 function isOwnTurn(view: ClusterView): boolean {
   const version = view.settings[service]?.version ?? 0;

@@ -55,8 +55,8 @@ export async function missingAccountingStep(
   for (const [program, packageName] of programs)
     if ((await host.which(program)) === undefined)
       return failure('database', `${program} is not installed`, missingProgram(program, packageName));
-  // Report this wait under a different part than the database steps. Otherwise, they would not replace the report, and it would still show
-  // this message while the database is being created.
+  // Use a different stage (`Step.part`) from the database steps. Otherwise, those steps would not update the report, and this message would
+  // still be shown while the database is being created.
   if (stateToken < token)
     return waiting(
       'slurmctld',
@@ -90,7 +90,7 @@ export async function missingAccountingStep(
 
 async function startAccounting(host: Host, conf: string): Promise<void> {
   await stopDaemon(host, slurmdbd);
-  // slurmdbd refuses a configuration file that other users can read.
+  // slurmdbd rejects a configuration file that other users can read.
   await host.writeFile(files.accountingConf, conf, { mode: 0o600, owner: 'slurm' });
   await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
   await startDaemon(host, slurmdbd, ['env', `MYSQL_UNIX_PORT=${databaseSocket}`, 'slurmdbd', '-D']);
@@ -130,8 +130,8 @@ export async function endRecording(host: Host): Promise<void> {
 }
 
 /**
- * Dumps the accounting data for the next controller, with a short timeout. Call this after slurmdbd has stopped. Resolves with the reason
- * why data may be lost, or an empty string if the dump succeeded or there is nothing to dump.
+ * Dumps the accounting data for the next controller, with a short timeout. Call this after slurmdbd has stopped. Resolves with a message if
+ * data may have been lost. Resolves with an empty string if the dump succeeded or there is nothing to dump.
  */
 export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
   if (!(await isOurs(host))) return '';
@@ -151,7 +151,7 @@ export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: st
   });
 }
 
-/** Stops slurmdbd and the database, without a dump. */
+/** Stops slurmdbd and the database without dumping the data. */
 export async function endAccounting(host: Host): Promise<void> {
   if (await isOurs(host)) await stopDaemon(host, slurmdbd);
   await stopDaemon(host, mariadbd);

@@ -21,7 +21,7 @@ const conf = `${folders.accounting}/database.cnf`;
 const markFile = `${folders.accounting}/taken`;
 /** Only root can read this folder, because it holds all accounting data during a dump or load. */
 const work = `${folders.accounting}/work`;
-/** This folder is in memory, so it is recreated after a reboot. It is owned by the mysql user. */
+/** This folder is on an in-memory file system, so it must be recreated after a reboot. It is owned by the mysql user. */
 const runFolder = '/run/clusteros-database';
 export const databaseSocket = `${runFolder}/socket`;
 
@@ -87,7 +87,7 @@ export async function contentMark(host: Host): Promise<string> {
   return (await textOrEmpty(host, markFile)).trim();
 }
 
-/** Identifies a role assignment. Includes the cluster ID, because tokens from different clusters cannot be compared. */
+/** Identifies a role assignment. Includes the cluster ID, because assignment tokens from different clusters cannot be compared. */
 export function assignmentMark(clusterId: string, token: number): string {
   return `${clusterId} ${token}`;
 }

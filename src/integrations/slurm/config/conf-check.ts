@@ -40,7 +40,7 @@ export async function faultIn(host: Host, text: string): Promise<string> {
 /**
  * The fatal error that slurmd reports for the checked configuration, such as "PrologFlags=Contain is required for use with
  * job_container/tmpfs"; empty if there is none. With -G, slurmd prints the node's GPUs and exits (slurmd(8)). In 24.11, however, slurmd
- * keeps running, so it is killed after the timeout.
+ * keeps running and has to be killed after the timeout.
  */
 async function contradictionIn(host: Host): Promise<string> {
   const args = ['-G', '-N', 'x', '-f', files.checkedConf];

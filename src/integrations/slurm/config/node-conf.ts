@@ -39,7 +39,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   await maskUnits(host);
   await ensureOperatorConf(host);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
-  // Write the files that slurm.conf refers to first, because jobs fail without them.
+  // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
   for (const file of jobFiles(ips, host.interfaceWith(view.self.ip), confines(view)))
     if (await generate(host, file)) isNew = true;

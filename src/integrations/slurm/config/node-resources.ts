@@ -32,8 +32,8 @@ export function jobMemoryMib(node: Pick<ViewNode, 'capabilities'> | undefined): 
 
 /**
  * Memory per CPU, in MiB, for jobs that do not request memory. Returns the operator's setting, if there is one. Otherwise, returns
- * `memoryPerCpuMibDefault`, lowered if necessary so that each worker can run one such job per CPU. Without a default, a job would get all
- * of a machine's memory.
+ * `memoryPerCpuMibDefault`, reduced if necessary so that every worker has that much memory for each of its CPUs. Without a default, a job
+ * would get all of a machine's memory.
  */
 export function memoryPerCpuMib(view: ClusterView): number {
   const { memoryPerCpuMib: set } = settingsIn(view);
@@ -47,7 +47,7 @@ export function memoryPerCpuMib(view: ClusterView): number {
     .filter(({ id }) => workers.has(id))
     .flatMap(node => {
       const memory = jobMemoryMib(node);
-      // If the number of CPUs is unknown, assume one, so that at least one such job fits.
+      // If the number of CPUs is unknown, assume one, so that at least one job with the default amount of memory fits.
       return memory === undefined ? [] : [memory / Math.max(1, numberOf(node, 'cores'))];
     });
   const least = Math.min(memoryPerCpuMibDefault, ...shares);
@@ -93,7 +93,7 @@ function featureWord(text: string): string {
   return text.replace(/[^A-Za-z0-9_.]/g, '_');
 }
 
-/** The value of the capability `key=number`; 0 if the machine does not report it. */
+/** The value of a numeric capability, such as 8 for `cores=8`; 0 if the machine does not report it. */
 function numberOf(node: Pick<ViewNode, 'capabilities'> | undefined, key: string): number {
   const text = node?.capabilities.find(each => each.startsWith(`${key}=`));
   return Number(text?.slice(key.length + 1) ?? 0);

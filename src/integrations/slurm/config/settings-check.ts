@@ -61,8 +61,8 @@ export function accountingFromStart(view: ClusterView): Decision[] {
 }
 
 /**
- * The settings to save in the cluster state. Omits default values, because older versions of ClusterOS reject all the settings if they find
- * one that they do not recognise.
+ * The settings to save in the cluster state. Omits default values, because a single unrecognised setting makes older versions of ClusterOS
+ * reject all the settings.
  */
 function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>> {
   const isUsual = ([key, value]: [string, unknown]) =>

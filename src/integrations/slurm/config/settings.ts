@@ -124,7 +124,7 @@ export function plainSettings(settings: SlurmSettings): SlurmSettings {
   return { ...settings, extra: [], partitions: settings.partitions.map(each => ({ ...each, options: {} })) };
 }
 
-/** Describes the changes for the operator; empty when nothing changes. */
+/** Describes the changes to the settings, for display to the operator. The result is empty if nothing changes. */
 export function changesBetween(before: SlurmSettings, after: SlurmSettings): readonly string[] {
   const [was, is] = [textsOf(before), textsOf(after)];
   const removed = [...was.keys()].filter(name => !is.has(name)).map(name => `${name} is removed`);

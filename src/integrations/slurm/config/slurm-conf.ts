@@ -1,6 +1,6 @@
 // Renders slurm.conf for a cluster of dynamic nodes. Each agent writes this file for its own node, and lists all controllers in it.
 // slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
-// nodes (in SLURM 22.05, they lose their port).
+// nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../file-text.ts';
 import { slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, workerPort } from '../names.ts';
@@ -27,7 +27,7 @@ export interface SlurmConf {
 }
 
 export interface ControllerHost {
-  /** The machine's host name. slurmctld refuses to start if the name does not match. */
+  /** The machine's host name. slurmctld refuses to start if this differs from the actual host name. */
   readonly hostName: string;
   readonly ip: string;
 }
@@ -91,7 +91,7 @@ const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|Slurmct
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
 const accountingKey = /^(AccountingStorage(Type|Host|Port|BackupHost)|JobAcctGather(Type|Frequency))$/i;
 
-/** Returns the first key in the operator's extra lines that ClusterOS manages, if any. */
+/** Searches the operator's extra lines for keys that ClusterOS manages, and returns the first match, if any. */
 export function ownKeyIn(settings: SlurmSettings): string | undefined {
   const controllers = [{ hostName: '', ip: '' }];
   const text = slurmConfText({ clusterName: '', controllers, settings: plainSettings(settings) });

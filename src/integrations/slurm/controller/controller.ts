@@ -82,8 +82,8 @@ export async function missingControllerStep(
   const pid = await pidOf(host, slurmctld);
   if (pid !== undefined && !(await hasKey(host, key)))
     return action('munge', 'restart slurmctld with the new munge key', async () => {
-      // slurmctld must not run while the machines change their keys. If it sent a job to a machine with a different key, SLURM would delay
-      // the job for three minutes.
+      // slurmctld must not run while the machines switch to the new munge key. If it sent a job to a machine with a different key, SLURM
+      // would delay the job for three minutes.
       const saved = await mutex.run(async () => {
         const hasSaved = await stopDaemon(host, slurmctld);
         await restartMunged(host, key);
@@ -101,7 +101,8 @@ export async function missingControllerStep(
       await claimState();
       await pauseScheduling(host, view.wallMs);
     });
-  // The step above ends early if slurmctld starts slowly or the agent dies. Finish its work here, or accounting will never start.
+  // The step above is interrupted if slurmctld is slow to start or the agent crashes. Complete that step here, or accounting will never
+  // start.
   if ((await takenBy(host, takenFile)) < assignment.token)
     return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
   if (await isSuspended(host, pid))
@@ -118,7 +119,7 @@ export async function missingControllerStep(
       if (why === '') await start(wanted, present, await stopDaemon(host, slurmctld));
       else Object.assign(refusal, { text: wanted, why });
     });
-  // slurmctld is using the current settings, so clear the earlier rejection.
+  // slurmctld is using the current settings, so clear the record of any rejected configuration.
   if (present === wanted) Object.assign(refusal, { text: '', why: '' });
   // Report a full disk only after slurmctld has started. If no other node can take over, running with a full disk is better than not
   // running at all.

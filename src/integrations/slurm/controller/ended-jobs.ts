@@ -19,7 +19,7 @@ export async function registerAgain(host: Host): Promise<string> {
   return '';
 }
 
-/** Returns a function that makes the nodes with running jobs re-register, once per slurmctld start. */
+/** Returns a function that asks the nodes with running jobs to register again. It does so once after each slurmctld start. */
 export function endedJobs(counterparts: Counterparts): (host: Host, view: ClusterView) => Promise<void> {
   /** Process ID of the running slurmctld. */
   let known: number | undefined;

@@ -11,10 +11,10 @@ import { files, leaseEndText } from '../names.ts';
  * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
  * ID. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
- * SIGTERM makes slurmctld save its state and exit. The supervisor sends this signal if the agent has exited, because the state is then no
- * longer replicated. It also sends the signal if the lease is about to end, for example because the agent is hung. slurmctld holds the
- * other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited, and a status above 128
- * after a timeout (bash(1)).
+ * SIGTERM makes slurmctld save its state and exit. The supervisor sends this signal if the agent has exited, because slurmctld's state is
+ * no longer being replicated. It also sends the signal if the lease is about to end, for example because the agent is hung. slurmctld holds
+ * the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited. If `read` times
+ * out instead, it returns a status above 128 (bash(1)).
  */
 const supervisor = `lease=$1
 shift
@@ -32,7 +32,10 @@ while read -r end agent <"$lease" && read -r now _ </proc/uptime && ((\${now/./}
 done
 kill -KILL "$controller"`;
 
-/** The command for a supervised slurmctld. If the supervisor is killed, the kernel kills slurmctld (prctl(2), PR_SET_PDEATHSIG). */
+/**
+ * The command that runs slurmctld under the supervisor. If the supervisor is killed, the kernel kills slurmctld (prctl(2),
+ * PR_SET_PDEATHSIG).
+ */
 export const supervisedSlurmctld: readonly [string, ...string[]] = [
   'bash',
   '-c',
@@ -57,8 +60,8 @@ export class ControllerLease {
   readonly #mutex = new SerialQueue();
 
   /**
-   * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock before calling `leftMs`, so that a delay between the two can
-   * only shorten the lease.
+   * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock before calling `leftMs`, so that a delay between the two calls
+   * can only shorten the lease.
    * @throws Error when /proc/uptime cannot be read
    */
   renew(host: Host, leftMs: () => number, agent = process.pid): Promise<void> {

@@ -1,6 +1,6 @@
 // Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if an
-// operator has drained the member. It resumes the node when the reason no longer applies, and deletes the nodes of removed members. It
-// never changes a drain that was set directly in SLURM.
+// operator has drained the member. The controller resumes the node once the reason no longer applies, but never overrides a drain that was
+// set directly in SLURM. When a member is removed, the controller deletes its node.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
 import {
@@ -65,7 +65,7 @@ async function deleteNode(host: Host, name: string): Promise<void> {
 
 /**
  * Updates partitions that select their machines by tags. SLURM 22.05 evaluates node features only when slurmctld starts, so the controller
- * must update these partitions when features change later.
+ * must update these partitions if the features change while slurmctld is running.
  */
 async function keepPartitions(
   host: Host,

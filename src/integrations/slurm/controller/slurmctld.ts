@@ -33,7 +33,7 @@ export interface Start {
   /** Renews slurmctld's lease. slurmctld is stopped if the lease is not renewed in time (lease.ts). */
   readonly renewLease: () => Promise<void>;
   readonly conf: string;
-  /** The configuration to use if slurmctld rejects `conf`. Running with old settings is better than not running. */
+  /** The configuration to use if slurmctld rejects `conf`. Running with old settings is better than not running at all. */
   readonly fallback: string;
   /** Whether the previous slurmctld ran on this machine and saved its whole state. */
   readonly saved?: boolean;
@@ -57,8 +57,8 @@ async function startAnswering(host: Host, start: Start): Promise<void> {
   try {
     await startController(host, start);
   } catch (error) {
-    // Without accounting, slurmctld 24.11 chooses an ID for its cluster and saves it in the file `clustername`. If slurmdbd later chooses
-    // another ID, slurmctld does not start until that file is deleted.
+    // Without accounting, slurmctld 24.11 generates a cluster ID and saves it in the file `clustername`. If slurmdbd later assigns a
+    // different ID, slurmctld refuses to start until that file is deleted.
     if (!(error instanceof ServiceError && /CLUSTER ID MISMATCH/.test(error.message))) throw error;
     await host.removeFile(`${folders.state}/clustername`);
     await startController(host, start);
@@ -81,7 +81,7 @@ async function startController(
     await renewLease();
     await startDaemon(host, slurmctld, supervisedSlurmctld);
   });
-  // Check the role lease again. If it expired before slurmctld was running, the agent had no process to stop at that time.
+  // Check the role lease again: it may have expired during startup, before there was a slurmctld process for the agent to stop.
   if (begins() > 0) {
     await endController(host);
     throw expired();
@@ -102,8 +102,8 @@ const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
 export async function awaitController(host: Host): Promise<void> {
   const times = { timeoutMs: controllerAnswerTimeoutMs, pollMs: stopPollMs };
   await waitUntil(host, times, async () => {
-    // Check the port first. If this machine does not respond, a SLURM command tries the other controllers, which takes several seconds if
-    // one of them is down.
+    // Check the port first. If the local slurmctld does not respond, SLURM's commands try the other controllers, which takes several
+    // seconds if one of them is down.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if (listens && (await answers(host))) return true;
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
@@ -118,7 +118,7 @@ export async function answers(host: Host): Promise<boolean> {
   return (await host.run('squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs })).exitCode === 0;
 }
 
-/** Whether a signal has suspended the process (proc(5): state T). A suspended process keeps its port but does not respond. */
+/** Whether a signal has suspended the process (proc(5): state T). A suspended process keeps its port open but does not respond. */
 export async function isSuspended(host: Host, pid: number): Promise<boolean> {
   return /^\d+ \(.*\) T /s.test(await textOrEmpty(host, `/proc/${pid}/stat`));
 }
@@ -136,8 +136,8 @@ export async function ownController(host: Host): Promise<number | undefined> {
 }
 
 /**
- * Returns an error if there is too little disk space for slurmctld's state; undefined if there is enough or the free space is unknown. With
- * a full disk, slurmctld keeps running but rejects batch jobs, and any unsaved state is lost when it exits.
+ * Returns an error if there is too little disk space for slurmctld's state. Returns undefined if there is enough space, or if the amount of
+ * free space is unknown. With a full disk, slurmctld keeps running but rejects batch jobs, and any unsaved state is lost when it exits.
  */
 export async function diskProblem(host: Host): Promise<ServiceError | undefined> {
   // On a node that has never been the controller, the state folder does not exist yet.

@@ -23,7 +23,7 @@ export interface StandbySettings {
   isEnding: boolean;
 }
 
-/** Runs one pass on a node that does not have the controller role. `assignment` is the current controller's assignment. */
+/** Runs one reconcile pass on a node that does not hold the controller role. `assignment` is the current controller's assignment. */
 export async function standBy(
   host: Host,
   settings: StandbySettings,

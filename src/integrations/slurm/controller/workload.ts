@@ -6,7 +6,7 @@ import type { Allocation, Job, Workload } from '../../workload.ts';
 import { outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
 
-/** Field separator for job records. The name comes last, because it can contain any character. */
+/** Field separator for job records. The job name is the last field, because it can contain any character. */
 const separator = '\x1f';
 /** See squeue(1). */
 const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
@@ -128,8 +128,8 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
 }
 
 /**
- * squeue prints a limit (`%2`) and ranges with a step (`1-99:2`), but scancel accepts neither. Returns the ID without the limit, and
- * expands any range with a step into a list.
+ * Converts a job ID from squeue to a form that scancel accepts. Removes any limit on concurrent array tasks (`%2`), and expands stepped
+ * ranges (`1-99:2`) into lists.
  * @throws Error if the list would be empty or too long
  */
 export function idForScancel(id: string): string {

@@ -1,5 +1,5 @@
-// Starts and stops SLURM's daemons. They run in the background and outlive the agent. Never starts a daemon that is already running: a
-// second slurmctld would find the first one by its PID file and kill it.
+// Starts and stops SLURM's daemons. The daemons run in the background and outlive the agent. A daemon is never started if it is already
+// running: a second slurmctld would find the first one by its PID file and kill it.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
@@ -74,7 +74,7 @@ function inUnit(unit: string, command: Command): Command {
     // Job steps must keep running when the unit stops, and slurmd must be able to create its own cgroups.
     'KillMode=process',
     'Delegate=yes',
-    // The same limits as in the packaged units.
+    // These limits match the unit files in the SLURM packages.
     'TasksMax=infinity',
     'LimitNOFILE=131072',
     'LimitMEMLOCK=infinity',

@@ -7,7 +7,7 @@ import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 
 const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.service'];
-/** Masked only while ClusterOS runs accounting, because a site may have its own slurmdbd. */
+/** These units are masked only while ClusterOS manages accounting, because a site may run its own slurmdbd. */
 export const accountingUnits: readonly string[] = ['slurmdbd.service'];
 
 /**

@@ -44,7 +44,7 @@ export function mungeCheck(
   };
 }
 
-/** Decodes a `credential` that `controller` has just created, and describes what differs between the two machines. */
+/** Decodes a `credential` that `controller` has just created, and reports any key or clock mismatch between the two machines. */
 async function causeIn(host: Host, credential: string, controller: string): Promise<Partial<ServiceReport>> {
   const options = { timeoutMs: commandTimeoutMs, input: credential };
   const { stdout, stderr } = await host.run('unmunge', [], options);

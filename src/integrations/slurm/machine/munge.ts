@@ -43,7 +43,7 @@ export async function restartMunged(host: Host, key: Uint8Array): Promise<void> 
   await stopDaemon(host, munged);
   for (const [folder, mode] of mungeFolders) await host.ensureFolder(folder, { mode, owner: 'munge' });
   if (!isInstalled) await host.writeFile(files.mungeKey, key, { mode: 0o400, owner: 'munge' });
-  // Without --origin, munged resolves the host name, which fails on a tailnet without DNS.
+  // Without --origin, munged tries to resolve the host name, which fails on a tailnet without DNS.
   await startDaemon(host, munged, [...asMunge, 'munged', '--foreground', '--origin', '127.0.0.1']);
   await credentialFrom(host, ['munge', '--no-input']);
 }
@@ -81,7 +81,7 @@ export async function runningKeyHash(host: Host): Promise<string> {
   return key === undefined ? '' : hashOf(key);
 }
 
-/** Whether munged on `peer` is running with `key`. Undefined if `peer` does not respond. */
+/** Whether munged on `peer` is running with `key`. Returns undefined if `peer` does not respond. */
 export async function runsWithKey(
   peer: Counterpart,
   key: Uint8Array,

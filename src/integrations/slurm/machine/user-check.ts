@@ -9,7 +9,7 @@ import { queueUsersMax, userCheckMs, usersShownMax } from '../limits.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { every } from './interval.ts';
 
-/** The request that returns `QueueUsers.text`. */
+/** The request that a worker sends to fetch the controller's `QueueUsers.text`. */
 export const usersQuestion = 'users';
 
 /** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
@@ -20,7 +20,7 @@ const fix = 'give each user the same UID on all nodes';
 /** On the controller: the users who have jobs in the queue, and their user names on this machine. */
 export class QueueUsers {
   readonly #isDue = every(userCheckMs);
-  /** One line for each user, `UID NAME`. The name is empty if the UID does not exist on this machine. */
+  /** One line per user, such as `1000 alice`. The name is empty if the UID does not exist on this machine. */
   text = '';
 
   /** Finds owners of queued jobs who have no account on this machine. */

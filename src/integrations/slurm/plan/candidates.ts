@@ -27,8 +27,8 @@ export function isServing(view: ClusterView): boolean {
 /**
  * Up to three controller candidates: the current controller, then voters, then learners. All candidates run the current controller's SLURM
  * release, because an older slurmctld cannot read the state of a newer one. If the controller has been removed from the cluster, its
- * release is unknown, so a candidate can run any release. If there is no controller yet, all candidates run the newest installed release,
- * because slurmctld rejects a newer slurmd.
+ * release is unknown, so nodes with any release are eligible. If there is no controller yet, all candidates run the newest installed
+ * release, because slurmctld rejects a newer slurmd.
  */
 export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   const releaseIn = (node: ViewNode) => releaseOf(versionOf(node));

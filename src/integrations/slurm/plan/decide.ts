@@ -1,12 +1,12 @@
-// Runs on the leader. Creates the munge key, chooses the controller and the workers, and opens an operation to track each node that takes
-// on a role. Pure.
+// Runs on the leader. Creates the munge key, chooses the controller and the workers, and creates an operation to track each node's progress
+// as it takes on a role. Pure.
 import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { controllerAssignment, controllerCandidates } from './candidates.ts';
 
-/** Returns the decisions that are still needed; empty if there are none. */
+/** Returns the changes that the leader still needs to make to the cluster state, if any. */
 export function decideSlurm(view: ClusterView): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
@@ -15,8 +15,8 @@ export function decideSlurm(view: ClusterView): Decision[] {
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
   const decisions: Decision[] = [];
-  // The munge key may be missing even if there is a controller, because an earlier leader may have committed the role assignment but not
-  // the key before it failed.
+  // The munge key may be missing even if there is a controller, because an earlier leader may have failed after committing the role
+  // assignment but before committing the key.
   if (!view.secretNames.includes(mungeKey.name)) decisions.push({ kind: 'secret', ...mungeKey });
   if (next)
     decisions.push({
@@ -31,7 +31,7 @@ export function decideSlurm(view: ClusterView): Decision[] {
   return decisions;
 }
 
-/** Whether `node` can replace the current controller: the role must move, and `node` has a copy of the controller's queue. */
+/** Returns true if the current controller must be replaced and `node` has a copy of the controller's queue. */
 function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations }: ClusterView): boolean {
   const { token, former } = assignment;
   const holder = nodes.find(({ id }) => id === assignment.node);

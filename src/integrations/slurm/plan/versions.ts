@@ -7,12 +7,12 @@ export function versionOf(node: Pick<ViewNode, 'capabilities'> | undefined): str
   return node?.capabilities.find(each => each.startsWith('slurm='))?.slice('slurm='.length);
 }
 
-/** Extracts the release from a version, such as `22.05` for `22.05.8`; undefined for an invalid version. */
+/** Extracts the release from a version, such as `22.05` from `22.05.8`. Returns undefined if the version is invalid. */
 export function releaseOf(version: string | undefined): string | undefined {
   return /^\d\d\.\d\d(?=\.|$)/.exec(version ?? '')?.[0];
 }
 
-/** Whether slurmctld release `controller` accepts slurmd release `worker`. */
+/** Whether a slurmctld from the `controller` release is compatible with a slurmd from the `worker` release. */
 export function accepts(controller: string, worker: string): boolean {
   const olderMonths = monthOf(controller) - monthOf(worker);
   return olderMonths >= 0 && olderMonths <= olderSlurmdMonthsMax;

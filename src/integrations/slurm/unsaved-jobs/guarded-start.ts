@@ -1,6 +1,6 @@
 // Starts slurmctld without losing jobs or reusing their IDs. First sets aside the jobs that the previous slurmctld had not saved. Then sets
-// the next job ID and installs job_submit.lua, which records submissions. If slurmctld cannot load the script, the agent starts it without
-// the script.
+// the next job ID and installs job_submit.lua, which records submissions. If the script fails to load, the agent starts slurmctld without
+// it.
 
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
@@ -11,8 +11,8 @@ import { jobSubmitText } from './job-submit.ts';
 import { setAside } from './set-aside.ts';
 
 /**
- * The lines after this marker apply to one slurmctld start only, and are not part of the desired configuration. Never change this text:
- * agents look for it in files written by older versions.
+ * The lines after this marker apply only to a single run of slurmctld, and are not part of the desired configuration. Never change this
+ * text: agents look for it in files written by older versions.
  */
 const startMark = '# Of this start only.\n';
 const problemMark = '# Problem: ';
@@ -22,7 +22,7 @@ const notFound =
 const notRecorded = `jobs lost in a failover will be listed but not resubmitted: ${files.jobSubmit} was not installed by ClusterOS, or slurmctld cannot load job_submit/lua`;
 
 /**
- * Writes slurmctld's configuration, including the lines that apply only to this start, and then starts slurmctld.
+ * Writes slurmctld's configuration, including the lines that apply only to this run, and then starts slurmctld.
  * @param saved true if the previous slurmctld ran on this machine and saved its full state, so all job IDs are known
  * @param start starts slurmctld once the configuration has been written
  */

@@ -2,7 +2,7 @@
 // guesses the user. Pure.
 
 export interface JobRequest {
-  /** Name of the record, which also appears in the job's environment. */
+  /** Name of the submission record. The same name is stored in the job's environment. */
   readonly request: string;
   readonly userId: string;
   readonly groupId: string;
@@ -16,7 +16,7 @@ export interface JobRequest {
   readonly scriptArguments: readonly string[];
 }
 
-/** Parses a recorded submission; undefined if the record is incomplete. */
+/** Parses a recorded submission. Returns undefined if the record is incomplete. */
 export function jobRequestFrom(text: string): JobRequest | undefined {
   const lines = text.split('\n').map(line => {
     const at = line.indexOf('=');
@@ -41,7 +41,7 @@ export function jobRequestFrom(text: string): JobRequest | undefined {
 
 const commentMark = 'clusteros: recovered job ';
 
-/** Extracts the original job ID from a resubmitted job's comment; undefined for any other comment. */
+/** Extracts the original job ID from a resubmitted job's comment. Returns undefined for any other comment. */
 export function formerIdIn(comment: string): number | undefined {
   const id = comment.startsWith(commentMark) && /^\d+/.exec(comment.slice(commentMark.length))?.[0];
   return id ? Number(id) : undefined;
@@ -129,7 +129,7 @@ const flag =
     value === '1' ? `--${name}` : [];
 const mebibytes = (value: string) => `${value}M`;
 const minutes = (value: string) => (value === '4294967295' ? 'UNLIMITED' : value);
-/** For example, turns `gres:gpu:2` into `2`. */
+/** Strips the GPU prefix, so that `gres:gpu:2` becomes `2`. */
 const gpus = (value: string) => value.replaceAll('gres:gpu:', '');
 const hasBit = (value: string, bit: number) => Math.floor(Number(value) / 2 ** bit) % 2 === 1;
 /** The value of the `nice` field for `--nice=0`. */

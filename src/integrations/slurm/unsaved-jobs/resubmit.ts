@@ -1,6 +1,6 @@
-// Resubmits the lost jobs that set-aside.ts has preserved. Runs on the active controller. Each job is submitted once, on hold, as its
-// owner. A crash can interrupt any step, so the agent identifies a resubmitted job by the job's comment field. The agent deletes the lost
-// job's files only after slurmctld has saved the new job.
+// Resubmits the lost jobs that set-aside.ts has preserved. Runs on the active controller. Each job is resubmitted once, under its owner's
+// account, and is initially on hold. A crash can interrupt any step, so the agent identifies a resubmitted job by the job's comment field.
+// The agent deletes the lost job's files only after slurmctld has saved the new job.
 import { textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
@@ -40,7 +40,7 @@ export async function offerUnrecorded(host: Host, remember: Remember): Promise<s
     }
   } finally {
     for (const path of Object.values(offerFiles)) await host.removeFile(path);
-    // If slurmctld has temporarily rejected a job, still list the jobs that were handled before it.
+    // If slurmctld has temporarily rejected a job, record the jobs that were already processed anyway.
     areKnown = jobs.length > 0 && (await remember(jobs));
   }
   const next = areKnown ? ((await nextSavedId(host)) ?? 0) : 0;
@@ -76,7 +76,10 @@ async function recovered(host: Host, formerId: number, result: string): Promise<
   return { formerId, id: Number(id), note, user: reported(request?.user), name: reported(request?.name) };
 }
 
-/** Resubmits a job. Resolves with the new ID and a note about the changes, or with 0 and the reason why the job was not resubmitted. */
+/**
+ * Resubmits a job. Resolves with the new ID and a note on how the new job differs from the original. If the job cannot be resubmitted,
+ * resolves with 0 and the reason.
+ */
 async function offer(
   host: Host,
   formerId: number,

@@ -10,8 +10,8 @@ import { requestVariable } from './job-submit.ts';
 import { environmentFrom, nextJobIdIn } from './state-files.ts';
 
 /**
- * The path of a file that belongs to a set-aside job, such as `1234.script`. The `offered` or `refused` file contains the result: the job's
- * new ID (0 if it was not resubmitted) and a note.
+ * The path of a file that belongs to a set-aside job, such as `1234.script`. The `offered` or `refused` file contains the result of the
+ * resubmission: the job's new ID (0 if it was not resubmitted) and a note.
  */
 export function unrecordedFile(
   id: number,
@@ -74,7 +74,7 @@ async function jobFolders(host: Host): Promise<ReadonlyMap<number, string>> {
   return found;
 }
 
-/** Deletes the results of resubmitted jobs whose new ID is `next` or higher. These jobs were lost again and must be resubmitted. */
+/** Deletes the saved resubmission results for jobs whose new ID is `next` or higher. These jobs were lost again and must be resubmitted. */
 async function forgetLostResults(host: Host, next: number): Promise<void> {
   for (const id of await unrecordedIds(host)) {
     const path = unrecordedFile(id, 'offered');

@@ -1,4 +1,4 @@
-// Reads slurmctld's binary files: the next job ID in job_state, and a job's environment. Pure.
+// Reads the next job ID and job environments from slurmctld's binary state files. Pure.
 import { jobIdMax } from '../limits.ts';
 
 const mark = 'PROTOCOL_VERSION';
@@ -9,9 +9,9 @@ const mark = 'PROTOCOL_VERSION';
 const versions = { oldest: 0x2600, newest: 0x2a00 };
 
 /**
- * The ID after the last assigned job ID; 0 if slurmctld has not assigned any. Undefined if `bytes` is not the beginning of a job_state file
- * from SLURM 22.05 to 24.11. The file begins with big-endian fields: the marker's length, the marker and a zero byte, a 16-bit version, a
- * 64-bit time and a 32-bit job ID.
+ * Returns the ID after the last assigned job ID, or 0 if slurmctld has not assigned any. Returns undefined if `bytes` is not the beginning
+ * of a job_state file from SLURM 22.05 to 24.11. The file begins with big-endian fields: the marker's length, the marker and a zero byte, a
+ * 16-bit version, a 64-bit time and a 32-bit job ID.
  */
 export function nextJobIdIn(bytes: Uint8Array): number | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

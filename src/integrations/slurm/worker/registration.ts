@@ -37,7 +37,7 @@ export async function missingRegistrationStep(
   const update = (...change: readonly string[]) => scontrol(host, ['update', `nodename=${name}`, ...change]);
   const awaitUse = step(`wait until the controller can use ${name}`, () => awaitRegistration(host, name));
   const drains = ownNode(view)?.drain !== undefined;
-  // If slurmctld does not respond, the next step reports the problem.
+  // If slurmctld does not respond, the `awaitUse` step reports the problem.
   const node = await registeredNode(host, name).catch(() => undefined);
   if (!node) return awaitUse;
   if (node.address !== ip)
@@ -54,8 +54,8 @@ export async function missingRegistrationStep(
     return step(`update the features of ${name} in slurmctld`, () =>
       update(`availablefeatures=${features}`, `activefeatures=${features}`),
     );
-  // SLURM 22.05 saves a dynamic node only after the node is modified. Setting the comment forces a save, so that the next controller knows
-  // about the node.
+  // SLURM 22.05 saves a dynamic node only after the node is modified. Setting the comment forces a save, so that the next controller still
+  // lists the node.
   if (node.member !== id) return step(`save ${name} in slurmctld`, () => update(`comment=${commentOf(id)}`));
   if (isDrained(node) && node.reason === duplicateJobReason && !drains)
     return step(`restart the jobs on ${name} that the controller did not know about`, () =>
@@ -69,7 +69,7 @@ export async function missingRegistrationStep(
   return drains ? waiting('registered', `waiting for the controller to drain ${name}`) : undefined;
 }
 
-/** Whether the memory or the GPUs differ from what the node registered. slurmctld rejects a node that has fewer resources than before. */
+/** Whether the node's memory or GPUs have changed since it registered. slurmctld rejects a node that has fewer resources than before. */
 function hasOtherResources(
   node: SlurmNode,
   { memoryMib, gres, isGresOurs }: Resources & { readonly isGresOurs: boolean },
@@ -97,14 +97,14 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);
   });
   if (isRegistered) return;
-  // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Job steps are
-  // separate processes, so they keep running.
+  // A node that was deleted from slurmctld registers again only after slurmd restarts; SIGHUP is not enough (SLURM 22.05). Job steps
+  // survive the restart, because they are separate processes.
   await stopDaemon(host, slurmd);
   const detail = `the controller does not list ${name} although slurmd is running: the agent is restarting slurmd`;
   throw new ServiceError('not-registered', false, detail, true);
 }
 
-/** This node as slurmctld lists it; undefined if slurmctld does not list it. @throws ServiceError when slurmctld does not respond */
+/** Returns slurmctld's record for this node, or undefined if there is none. @throws ServiceError when slurmctld does not respond */
 async function registeredNode(host: Host, name: string): Promise<SlurmNode | undefined> {
   const unknown = /not found|Invalid node name/i;
   return nodesFrom(await scontrol(host, ['--oneliner', 'show', 'node', name], unknown))[0];

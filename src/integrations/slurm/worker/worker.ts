@@ -35,7 +35,7 @@ export async function missingWorkerStep(
   const own = ownNode(view);
   const controller = controllerNode(view);
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
-  // Keep the old munge key until the controller has switched to the new one. With the new key, this node could not decode messages from
+  // Keep the old munge key until the controller has switched to the new one. If this node switched first, it could not decode messages from
   // slurmctld, and SLURM would delay its jobs for three minutes.
   const isEarly = async () =>
     controller.id === view.self.id
@@ -54,7 +54,8 @@ export async function missingWorkerStep(
   const present = (await textOrEmpty(host, files.gresConf)) || gresConfText([]);
   if (isOurs(present) && present !== gresConf)
     return action('slurmd', `write ${files.gresConf} with ${counted(gpus.length, 'GPU')}`, async () => {
-      // Stop slurmd first, because it does not detect new GPUs and exits if a GPU is missing. Job steps keep running without slurmd.
+      // Stop slurmd first, because it does not detect new GPUs while running and exits if a configured GPU is missing. Job steps keep
+      // running without slurmd.
       await stopDaemon(host, slurmd);
       await host.writeFile(files.gresConf, gresConf, { mode: 0o644 });
     });
