@@ -180,7 +180,7 @@ test('a disconnected host stops its slurmctld, and keeps the changes of the new 
     1,
     'slurmctld is still running on the disconnected host',
   );
-  assert.match(old.readFile('/var/log/slurm/slurmctld.log'), /because its lease is not renewed/);
+  assert.match(old.readFile('/var/log/slurm/slurmctld.log'), /because its lease was not renewed/);
   await cluster.lab.heal();
   await untilStandby(one, former);
   assert.equal(await controllerSeenBy(one), holder);

@@ -97,7 +97,8 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
       throw new KeyRefusal('an operator has removed this node from the cluster', true);
     if (agent.isAdmitted(node)) {
       // If this agent's key is unconfirmed, its cluster state may be stale and may not yet show the caller's removal.
-      if (!keys.isConfirmed) throw new Error('this agent is still checking its own cluster key');
+      if (!keys.isConfirmed)
+        throw new Error('this agent has not yet confirmed that its cluster key is current');
       return;
     }
     const { tickets = {} } = agent.state;

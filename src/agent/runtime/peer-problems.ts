@@ -1,5 +1,4 @@
-// Reports problems with peers, such as a duplicate identity, a different cluster key or rejected data. Stops this node if the problem is
-// caused by its own identity or key.
+// Reports problems with peers, such as a duplicate identity, a different cluster key or rejected data. Stops this node if its own identity or key caused a problem.
 import { keyRefusalsMax, problemRepeatMs, problemsRememberedMax } from '../limits.ts';
 import { exitCode, IdentityConflict, StartError } from '../start-error.ts';
 import type { AgentContext } from './context.ts';

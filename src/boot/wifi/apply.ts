@@ -30,7 +30,7 @@ export interface WifiMachine {
 export const trialFile = ({ settings }: WifiMachine): string => `${settings}.trial`;
 
 /**
- * Applies this machine's settings, rolling back any interrupted trial. Resolves with a one-line summary.
+ * Applies this machine's settings, after rolling back any interrupted `wifi-setup set`. Resolves with a one-line summary.
  * @throws BootError
  */
 export async function applyWifi(machine: WifiMachine): Promise<string> {

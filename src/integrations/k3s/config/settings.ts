@@ -55,7 +55,9 @@ const names = z.strictObject({
     .string()
     .regex(/^(v1\.\d{1,3}\.\d{1,3})?$/, 'expected a version such as v1.33.13')
     .default('')
-    .describe('Minimum k3s version required for a member to be assigned a role. Empty means no minimum.'),
+    .describe(
+      'Minimum k3s version required for a member to be assigned a role. If empty, any version is accepted.',
+    ),
   clusterCidr: cidr.default('10.42.0.0/16').describe('Address range for pods.'),
   serviceCidr: cidr.default('10.43.0.0/16').describe('Address range for services.'),
   clusterDns: ip

@@ -109,7 +109,7 @@ export function regularDumps(
   let dumpedAtMs = Number.NEGATIVE_INFINITY;
   let pauseMs = accountsWriteMs;
   return async (host, { wallMs, roleLease }, token) => {
-    // Also dump if the clock has been set back.
+    // Use the absolute difference so that dumps continue if the clock is set back.
     if (Math.abs(wallMs - dumpedAtMs) < pauseMs) return;
     await mutex.run(async () => {
       if (!roleLease.stands(token)) return;
