@@ -60,3 +60,11 @@ test('a server that was off when its cluster was discarded joins the new cluster
   assert.equal(bench.k3s.etcd.voters.length, 3);
   assert.deepEqual(bench.readyNodes(), ['atlas', 'borea', 'ceres']);
 });
+
+test('an agent that joined just before its cluster was discarded gets a token for the new cluster', async () => {
+  const bench = await readyBench(2);
+  bench.forget();
+  await bench.settle();
+  assert.deepEqual(bench.k3s.founders, ['atlas', 'atlas']);
+  assert.deepEqual(bench.readyNodes(), ['atlas', 'borea']);
+});

@@ -7,7 +7,7 @@ import type { Kube, KubeNode } from '../api/kube-client.ts';
 import type { Admission } from '../api/member-requests.ts';
 import { joinTokenLifeMs, joinTokenReuseMs, joinWaitMs, k3sCommandTimeoutMs } from '../limits.ts';
 import { roles } from '../names.ts';
-import { coordinatorOf, holdersOf, isHere, isServing, leaveOf, nodeOf } from '../view.ts';
+import { coordinatorOf, type Holder, holdersOf, isHere, isServing, leaveOf, nodeOf } from '../view.ts';
 import { type Etcd, etcdOf, nodeNameOf, removeNode } from './etcd-members.ts';
 import { isGone, memberOf } from './node-changes.ts';
 
@@ -17,7 +17,11 @@ export class Admissions {
   readonly #kube: Kube;
   /** Admissions in progress, keyed by member. */
   readonly #underWay = new Map<string, Promise<string>>();
-  readonly #tokens = new Map<string, { readonly token: string; readonly atMs: number }>();
+  /** The latest join token of each member, with the fencing token of the role assignment that it was created for. */
+  readonly #tokens = new Map<
+    string,
+    { readonly token: string; readonly atMs: number; readonly assignment: number }
+  >();
   /** The most recently admitted server, and the time of its admission. */
   #newest: { readonly id: string; readonly atMs: number } | undefined;
 
@@ -48,13 +52,13 @@ export class Admissions {
 
   /** Resolves with a join token for an agent, or with an empty string for a server. */
   async #admit(host: Host, view: ClusterView, asker: string, role: string): Promise<string> {
-    const member = holdersOf(view, role).find(({ node }) => node === asker)?.member;
-    if (!member) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
+    const holder = holdersOf(view, role).find(({ node }) => node === asker);
+    if (!holder) throw wait(`the coordinator has not yet seen this member's ${role} role assignment`);
     // k3s exits when its server is removed from etcd. Readmitting the server at this point would keep the `leave` operation from finishing.
     if (leaveOf(view, asker)) throw wait("this node's role is being unassigned");
     if (role === roles.server) this.#assertNoneJoins(view, asker);
-    const etcd = await this.#removeFormer(view, member);
-    if (role === roles.agent) return this.#joinToken(host, view, member);
+    const etcd = await this.#removeFormer(view, holder.member);
+    if (role === roles.agent) return this.#joinToken(host, view, holder);
     assertNoneStale(view, etcd);
     this.#newest = { id: asker, atMs: view.wallMs };
     return '';
@@ -93,16 +97,22 @@ export class Admissions {
    * Creates a join token. If the member repeats its request shortly afterwards, the token is resent once, in case the first response was
    * lost.
    */
-  async #joinToken(host: Host, view: ClusterView, { id, name }: ViewNode): Promise<string> {
+  async #joinToken(
+    host: Host,
+    view: ClusterView,
+    { member: { id, name }, token: assignment }: Holder,
+  ): Promise<string> {
     const made = this.#tokens.get(id);
     this.#tokens.delete(id);
-    if (made && Math.abs(view.wallMs - made.atMs) < joinTokenReuseMs) return made.token;
+    // A token for an earlier assignment may belong to a cluster that "clusterctl k3s forget" has discarded.
+    if (made?.assignment === assignment && Math.abs(view.wallMs - made.atMs) < joinTokenReuseMs)
+      return made.token;
     const life = `${joinTokenLifeMs / 60_000}m`;
     const args = ['token', 'create', '--ttl', life, '--description', `clusteros: ${name}`];
     const { exitCode, stdout, stderr } = await host.run('k3s', args, { timeoutMs: k3sCommandTimeoutMs });
     const token = stdout.trim();
     if (exitCode !== 0) throw wait(`cannot create a join token yet: ${stderr.trim().split('\n').at(-1)}`);
-    this.#tokens.set(id, { token, atMs: view.wallMs });
+    this.#tokens.set(id, { token, atMs: view.wallMs, assignment });
     return token;
   }
 }
