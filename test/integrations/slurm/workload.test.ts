@@ -50,7 +50,7 @@ test('a person can cancel only the jobs of their own account', async () => {
   assert.equal(await cancelAnswer(host, cancelQuestion('18_[1-4,7%2]', '')), '');
   assert.equal(await cancelAnswer(host, cancelQuestion('19_[1-10:3%2]', '')), '');
   for (const id of ['19_[0-99999999999:1]', '19_[1-9:0]', '19_[9-1:2]'])
-    await assert.rejects(cancelAnswer(host, cancelQuestion(id, '')), /invalid or too long/);
+    await assert.rejects(cancelAnswer(host, cancelQuestion(id, '')), /invalid or too large/);
   await assert.rejects(cancelAnswer(host, cancelQuestion('--user=ada', '')), /invalid job ID/);
   assert.deepEqual(
     host.commands.filter(each => each.startsWith('scancel')),
