@@ -13,9 +13,9 @@ import { missingForLab } from './requirements.ts';
 import { waitFor } from './wait-for.ts';
 
 const attackMs = 1000 * Number(process.env.ATTACK_SECONDS ?? 20);
-/** Maximum time by which the second attack is extended until the cluster has admitted a node of the attacker. */
-const admissionTimeoutMs = 120_000;
-const test = testUnless(missingForLab(), 200_000 + attackMs + admissionTimeoutMs);
+/** Maximum time by which the second attack is extended until its effects appear in the events. */
+const extensionMs = 120_000;
+const test = testUnless(missingForLab(), 200_000 + attackMs + extensionMs);
 const cluster = new LabCluster({ 'integrations.slurm.enabled': false });
 after(() => cluster.stop());
 
@@ -81,10 +81,11 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   });
   const invented = () =>
     cluster.eventsOf(first.name, 'node.admitted').filter(({ member }) => member.startsWith('invented'));
+  const isReported = () => cluster.eventsOf(first.name, 'member.message-rejected').length > 0;
   const untilMs = performance.now() + attackMs;
   const answers: number[] = [];
-  // On a busy machine, the attacker may need longer than `attackMs` to get a node admitted.
-  while (performance.now() < untilMs + (invented().length > 0 ? 0 : admissionTimeoutMs)) {
+  // On a busy machine, the attacker may need longer than `attackMs` to get a node admitted and a message rejected.
+  while (performance.now() < untilMs + (invented().length > 0 && isReported() ? 0 : extensionMs)) {
     await new Promise(resolve => setTimeout(resolve, 2000));
     for (const { name } of hosts)
       assert.ok(cluster.agentOn(name).child.isRunning, cluster.agentOn(name).logTail());
@@ -100,10 +101,7 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
     `nodes admitted for the attacker: ${invented().length}, memory growth: ${grown} MiB, elections: ${elected}, slowest response: ${slowest} ms`,
   );
   assert.ok(Math.max(...elected) <= 1, `number of elections on each host: ${elected}`);
-  assert.ok(
-    cluster.eventsOf(first.name, 'member.message-rejected').length > 0,
-    'the events do not show the attack',
-  );
+  assert.ok(isReported(), 'the events do not show the attack');
   await untilCluster(first, 60, 'leader');
   // The leader may still be recording events, so the state can change between two backups.
   const haveSameState = async () => {

@@ -120,7 +120,7 @@ test('a removed member cannot join again with its old disk, and its agent report
   assert.equal(alive.exitCode, 2);
   assert.match(
     alive.stderr,
-    /cannot remove node-b while it is online: use --force to remove it anyway\. To let its jobs finish, drain it first/,
+    /cannot remove node-b while it is online: drain it first if its jobs must finish, then use --force/,
   );
   const gone = async () =>
     (await membersOn(first)).some(({ name, state }) => name === 'node-c' && state === 'dead');
