@@ -170,10 +170,10 @@ test('a member creates a key with the OAuth client stored in the cluster, and a 
   const kept = await first.host.run(argv, { input: `${secret}\n` });
   assert.equal(kept.exitCode, 0, kept.stderr);
   await guide.follow('clusterctl tailnet-key create --ttl 15m', script =>
-    shellOn(second.host, '/root', dirname(clusterctlProgram))(`${script} > tailnet.key`),
+    shellOn(second.host, '/run', dirname(clusterctlProgram))(`${script} > tailnet.key`),
   );
   guide.assertFinished();
-  assert.equal(second.host.readFile('/root/tailnet.key'), `${key}\n`);
+  assert.equal(second.host.readFile('/run/tailnet.key'), `${key}\n`);
   newcomer.writeSettings({
     TAILSCALE_AUTHKEY: key,
     TAILSCALE_LOGIN_SERVER: tailnet.control.url,
