@@ -1,13 +1,13 @@
 // Checks whether this computer can run virtual machines.
 import { accessSync, constants, readFileSync } from 'node:fs';
+import { programsForPackages } from '../../deploy/package/packages.ts';
 import { missingFor } from '../lab/requirements.ts';
 
 const programs: Readonly<Record<string, string>> = {
   'qemu-system-x86_64': 'qemu-system-x86',
   'qemu-img': 'qemu-utils',
   mmdebstrap: 'mmdebstrap',
-  'dpkg-deb': 'dpkg',
-  'x86_64-linux-gnu-strip': 'binutils',
+  ...programsForPackages('amd64'),
   mke2fs: 'e2fsprogs',
   ssh: 'openssh-client',
   'ssh-keygen': 'openssh-client',
