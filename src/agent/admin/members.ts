@@ -75,16 +75,16 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   const { agent } = admin;
   const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
-  if (isReachable(state) && !force)
-    throw rejected(
-      'still-alive',
-      `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
-    );
   const view = agent.view();
   const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
   if (harm && (isReachable(state) || !force))
     throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);
+  if (isReachable(state) && !force)
+    throw rejected(
+      'still-alive',
+      `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
+    );
   const { voters } = agent.configuration;
   if (voters.length === 1 && voters[0] === id) await replaceOnlyVoter(admin, id);
   await decide(admin, { kind: 'remove', node: id, atMs: Math.round(agent.wallMs) });
