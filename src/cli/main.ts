@@ -1,23 +1,17 @@
 // Entry point of `clusterctl`. Runs the requested command and exits only after all output has been written.
 import { createInterface } from 'node:readline/promises';
-import { endProcess } from '../api/end-process.ts';
+import { endProcess, whenPipeCloses } from '../api/end-process.ts';
 import { exitCode } from './exit.ts';
 import { run } from './program.ts';
 
-let code: number = exitCode.failed;
-
 process.on('SIGINT', () => process.exit(exitCode.interrupted));
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', (error: NodeJS.ErrnoException) => {
-    // A program such as `head` may close the pipe early. This is not an error.
-    if (error.code === 'EPIPE') process.exit(exitCode.done);
-    throw error;
-  });
-}
+// A command continues when nobody reads its messages, so that it finishes its change and exits with its own code.
+void whenPipeCloses(process.stderr);
 
-code = await run(process.argv.slice(2), {
+const code = await run(process.argv.slice(2), {
   env: process.env,
   stdout: process.stdout,
+  stdoutClosed: whenPipeCloses(process.stdout),
   stderr: process.stderr,
   nowMs: Date.now,
   ...(process.stdin.isTTY ? { ask } : {}),

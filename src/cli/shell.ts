@@ -10,6 +10,8 @@ export interface Shell {
     /** Terminal height. */
     readonly rows?: number;
   };
+  /** Resolves when the reader of `stdout` has closed the pipe. */
+  readonly stdoutClosed?: Promise<void>;
   /** For summaries, hints, progress and errors. */
   readonly stderr: { write(text: string): unknown; readonly isTTY?: boolean };
   /** Wall-clock time, in milliseconds since the Unix epoch. */

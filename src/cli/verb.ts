@@ -117,7 +117,12 @@ export class Verb extends Command {
         if (shell.stderr.isTTY) note(shell, `connecting to ${endpoint} ...`);
       });
       try {
-        const result = await code({ shell, format, header, timeoutMs, client }, this.opts<Flags>(), ...args);
+        const flags = this.opts<Flags>();
+        const work = code({ shell, format, header, timeoutMs, client }, flags, ...args);
+        // A watch has no end of its own, so it ends when nobody reads its output.
+        const result = await (flags.watch && shell.stdoutClosed
+          ? Promise.race([work, shell.stdoutClosed])
+          : work);
         this.#run.exitCode = result ?? exitCode.done;
       } catch (error) {
         throw error instanceof AdminError ? agentFailure(error, endpoint, timeoutMs) : error;

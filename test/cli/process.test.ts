@@ -121,6 +121,30 @@ test('a slow reader of a pipe gets the whole output, and a reader can close the 
   assert.deepEqual(await brief.ended, { code: 0, stdout: '[\n0\n', stderr: '' });
 });
 
+/** Runs a command whose stdout and stderr go to a pipe that its reader has already closed. */
+const unread = ['bash', '-c', 'exec 3> >(:); wait $!; exec "$@" >&3 2>&3', 'bash'];
+
+test('a closed pipe does not change the exit code of any program', () => {
+  for (const [program, argument, code] of [
+    ['cli/main.ts', 'nope', 2],
+    ['cli/main.ts', '--help', 0],
+    ['agent/main.ts', 'nope', 2],
+    ['agent/main.ts', '--help', 0],
+    ['boot/cluster-os-install.ts', '--nope', 2],
+    ['boot/cluster-os-install.ts', '--help', 0],
+  ] as const) {
+    const file = fileURLToPath(new URL(`../../src/${program}`, import.meta.url));
+    const { status } = spawnSync('bash', [...unread.slice(1), process.execPath, file, argument]);
+    assert.equal(status, code, `${program} ${argument}`);
+  }
+});
+
+test('a closed pipe ends a watch', async () => {
+  await using agent = await fakeAgent(watched('watchMembers', healthy().members));
+  const { code } = await startClusterctl('members -w', agent.endpoint, { before: unread }).ended;
+  assert.equal(code, 0);
+});
+
 test('the help and "key create" start without loading gRPC', () => {
   const program = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
   const hook = `import { registerHooks } from 'node:module';
