@@ -12,6 +12,8 @@ export const roleLeaseMarginMs = 500;
 export const exclusiveRolePollMs = 50;
 /** Timeout for commands that read local state, such as munge. Slower commands have their own timeouts. */
 export const commandTimeoutMs = 10_000;
+/** Timeout for commands that make systemd reload its units, including `systemctl mask`. A reload runs all generators, and has taken 20 s on an emulated machine. Retrying with a shorter timeout only queues more reloads. */
+export const systemdReloadTimeoutMs = 90_000;
 /** How long to wait for a daemon's PID file after starting the daemon in the background (measured for slurmctld: 4 to 20 ms). */
 export const daemonAppearTimeoutMs = 3000;
 /** How long to keep reading output after a program exits. A daemon started by the program may keep the pipe open indefinitely. */

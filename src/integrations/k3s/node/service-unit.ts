@@ -4,7 +4,7 @@
 // exit, because a restart does not fix every failure.
 import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';
-import { daemonAppearTimeoutMs } from '../../limits.ts';
+import { daemonAppearTimeoutMs, systemdReloadTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
@@ -83,7 +83,7 @@ async function startUnit(host: Host, kind: Kind, program: string): Promise<void>
   if (isOwn) await host.writeFile(unitFile(kind), unitText(kind, program), { mode: 0o644 });
   await host.ensureFolder(`${unitFile(kind)}.d`, { mode: 0o755 });
   await host.writeFile(dropInFile(kind), dropInText(kind), { mode: 0o644 });
-  await commanded(host, 'systemctl', ['daemon-reload']);
+  await commanded(host, 'systemctl', ['daemon-reload'], systemdReloadTimeoutMs);
   await host.writeFile(leaveFile(kind), '', { mode: 0o644 });
   // Reset systemd's start counter, so that a failed unit does not hit the start limit.
   await systemctl(host, 'reset-failed', name);
@@ -198,7 +198,8 @@ export async function runFreely(
 export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
   if ((await textOrEmpty(host, unitFile(kind))).startsWith(mark)) await host.removeFile(unitFile(kind));
   await host.removeFile(dropInFile(kind));
-  if (await hasSystemd(host)) await systemctl(host, 'daemon-reload');
+  if (await hasSystemd(host))
+    await host.run('systemctl', ['daemon-reload'], { timeoutMs: systemdReloadTimeoutMs });
 }
 
 export function missingK3s(): ServiceError {
@@ -213,8 +214,13 @@ const systemctl = (host: Host, ...args: readonly string[]) =>
   host.run('systemctl', args, { timeoutMs: commandTimeoutMs });
 
 /** @throws ServiceError when the command fails */
-async function commanded(host: Host, program: string, args: readonly string[]): Promise<void> {
-  const { exitCode, stderr, stdout } = await host.run(program, args, { timeoutMs: commandTimeoutMs });
+async function commanded(
+  host: Host,
+  program: string,
+  args: readonly string[],
+  timeoutMs = commandTimeoutMs,
+): Promise<void> {
+  const { exitCode, stderr, stdout } = await host.run(program, args, { timeoutMs });
   if (exitCode === 0) return;
   throw new ServiceError('unexpected', false, `${program} ${args[0]} failed: ${`${stderr}${stdout}`.trim()}`);
 }

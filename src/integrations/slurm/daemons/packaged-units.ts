@@ -2,7 +2,7 @@
 // and slurmd at boot as soon as slurm.conf exists. The cluster could then have two running slurmctld processes, one of them with an
 // outdated queue.
 import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
+import { systemdReloadTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 
@@ -21,7 +21,9 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
   const contents = await Promise.all(which.map(unit => host.readFile(fileOf(unit))));
   const due = which.filter((_, at) => contents[at]?.length !== 0);
   if (due.length === 0) return;
-  const { exitCode, stderr } = await host.run('systemctl', ['mask', ...due], { timeoutMs: commandTimeoutMs });
+  const { exitCode, stderr } = await host.run('systemctl', ['mask', ...due], {
+    timeoutMs: systemdReloadTimeoutMs,
+  });
   if (exitCode === 0) return;
   const fix = `move ${due.map(fileOf).join(', ')} aside, then run "systemctl mask ${due.join(' ')}"`;
   const detail = `cannot mask SLURM's systemd units (${stderr.trim()}): ${fix}`;
@@ -32,5 +34,5 @@ export async function maskUnits(host: Host, which: readonly string[] = units): P
 export async function unmaskUnits(host: Host, which: readonly string[] = units): Promise<void> {
   if (!(await hasSystemd(host))) return;
   // Ignore errors: they do not affect the rest of the clean-up.
-  await host.run('systemctl', ['unmask', ...which], { timeoutMs: commandTimeoutMs });
+  await host.run('systemctl', ['unmask', ...which], { timeoutMs: systemdReloadTimeoutMs });
 }
