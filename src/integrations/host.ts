@@ -230,12 +230,13 @@ async function which(program: string): Promise<string | undefined> {
   return undefined;
 }
 
-/** A user's UID and primary GID, from passwd(5). @throws Error if the user does not exist */
+/** A user's UID and primary GID, from passwd(5). @throws Error if the user does not exist, or the lookup fails */
 async function idsOf(user: string): Promise<{ uid: number; gid: number }> {
-  const { exitCode, stdout } = await run('getent', ['passwd', user], { timeoutMs: 5000 });
+  const { exitCode, stdout, stderr } = await run('getent', ['passwd', user], { timeoutMs: 5000 });
+  if (exitCode === 2) throw new Error(`user ${user} does not exist`);
   const [, , uid, gid] = stdout.split(':');
   if (exitCode !== 0 || uid === undefined || gid === undefined)
-    throw new Error(`user ${user} does not exist`);
+    throw new Error(`cannot look up user ${user}: ${stderr.trim() || 'getent returned no entry'}`);
   return { uid: Number(uid), gid: Number(gid) };
 }
 

@@ -211,6 +211,47 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
   assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
 });
 
+/** The log of a slurmctld 24.11 whose lease ended while it was loading its queue. */
+const stoppedWhileStarting = `[2026-12-26T14:55:47.071] slurmctld version 24.11.5 started on cluster lab(1326)
+error: ClusterOS stopped slurmctld because its lease was not renewed
+${'[2026-12-26T14:55:47.836] Recovered JobId=20001 Assoc=2\n'.repeat(20)}[2026-12-26T14:55:48.090] Running as primary controller
+[2026-12-26T14:55:48.734] Terminate signal SIGTERM received
+[2026-12-26T14:55:48.962] Saving all slurm state
+`;
+
+test('new settings are not treated as rejected if the lease ends while slurmctld starts with them', async () => {
+  const { bench, a } = await readyCluster();
+  const { accepting } = a.host;
+  const former = a.host.pidOf('slurmctld');
+  a.host.accepting = (ip, port) => {
+    if (port !== 6817 || a.host.pidOf('slurmctld') === former) return accepting(ip, port);
+    a.host.accepting = accepting;
+    a.host.kill('slurmctld');
+    a.host.put('/var/log/slurm/slurmctld.log', stoppedWhileStarting);
+    return false;
+  };
+  bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
+  await bench.pass(a);
+  assert.equal(reportOf(a, 'controller').reason, 'lease-ended');
+  await bench.settle(a);
+  assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
+  assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
+});
+
+test('new settings are not treated as rejected if their check times out', async () => {
+  const { bench, a } = await readyCluster();
+  const { programs } = a.host;
+  const check = programs.get('env');
+  assert.ok(check);
+  programs.set('env', () => ({ exitCode: -1, stderr: '/usr/bin/env did not finish within 5000 ms' }));
+  bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
+  await bench.pass(a);
+  assert.match(reportOf(a, 'controller').detail, /cannot check the SLURM settings/);
+  programs.set('env', check);
+  await bench.settle(a);
+  assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
+});
+
 test('the lines in an operator’s local.conf are used, and the file is not changed', async () => {
   const { bench, a } = await readyCluster();
   assert.match(a.host.text('/etc/slurm/local.conf'), /^# Lines of slurm.conf/);

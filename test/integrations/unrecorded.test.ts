@@ -30,7 +30,9 @@ class Machine {
     const { programs } = this.host;
     this.save(nextId);
     programs.set('sbatch', () => ({}));
-    programs.set('getent', args => ({ exitCode: args[1] === '404' ? 2 : 0 }));
+    programs.set('getent', ([, uid]) =>
+      uid === '404' ? { exitCode: 2 } : { stdout: `games:x:${uid}:60::/:\n` },
+    );
     programs.set('squeue', () => ({ stdout: [...this.queue].map(job => `${job.join(' ')}\n`).join('') }));
     programs.set('setpriv', args => this.#submit(args));
   }
@@ -121,6 +123,20 @@ test('if job_state is missing, its previous version is used, and a file of an un
   await host.removeFile(`${state}/hash.7/job.7/script`);
   await host.removeFile(`${state}/hash.7/job.7/environment`);
   assert.equal(await machine.firstJobId(), jobIdGap, 'jobs without a script may also have used IDs');
+});
+
+test('a job is resubmitted in the next pass if the lookup of its owner times out', async () => {
+  const machine = new Machine(4);
+  const { programs } = machine.host;
+  const getent = programs.get('getent');
+  assert.ok(getent);
+  machine.job(5);
+  await setAside(machine.host);
+  programs.set('getent', () => ({ exitCode: -1, stderr: '/usr/bin/getent did not finish within 5000 ms' }));
+  await assert.rejects(machine.offer(), /getent did not finish/);
+  programs.set('getent', getent);
+  await machine.offer();
+  assert.deepEqual(machine.reported, [{ formerId: 5, id: 10_001, user: 'games', name: 'x', note: '' }]);
 });
 
 test('each job is resubmitted once with its script and environment, and its files are deleted after the new job is saved', async () => {

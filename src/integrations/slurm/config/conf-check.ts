@@ -2,7 +2,7 @@
 // such as a missing plugin, appear only when a daemon starts.
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
-import { oneLine } from '../../service-error.ts';
+import { oneLine, ServiceError } from '../../service-error.ts';
 import { confCheckTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -16,7 +16,10 @@ const companionFiles: readonly (readonly [RegExp, string])[] = [
   [/^BurstBufferType=burst_buffer\//im, 'burst_buffer.conf'],
 ];
 
-/** Why SLURM cannot use the configuration `text`; empty if it can, or if SLURM is not installed. */
+/**
+ * Why SLURM cannot use the configuration `text`; empty if it can, or if SLURM is not installed.
+ * @throws ServiceError if scontrol does not finish, which says nothing about the configuration
+ */
 export async function faultIn(host: Host, text: string): Promise<string> {
   if ((await host.which('scontrol')) === undefined) return '';
   for (const [pattern, name] of companionFiles) {
@@ -30,6 +33,8 @@ export async function faultIn(host: Host, text: string): Promise<string> {
     const parse = [`SLURM_CONF=${files.checkedConf}`, 'scontrol', 'show', 'hostnames', 'x'];
     const { exitCode, stdout, stderr } = await host.run('env', parse, { timeoutMs: commandTimeoutMs });
     if (exitCode === 0) return await contradictionIn(host);
+    if (exitCode < 0)
+      throw new ServiceError('unexpected', false, `cannot check the SLURM settings: ${stderr}`, true);
     const output = `${stderr}${stdout}`.replaceAll(/^scontrol: (error|fatal): (_parse_next_key: )?/gm, '');
     return oneLine(output.replace(/^Unable to process configuration.*/m, ''));
   } finally {

@@ -45,8 +45,10 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
   try {
     await startAnswering(host, start);
   } catch (error) {
-    if (!(error instanceof ServiceError) || error.reason === 'lease-expired' || conf === fallback)
-      throw error;
+    // The end of the lease says nothing about the configuration.
+    const isRejection =
+      error instanceof ServiceError && !['lease-expired', 'lease-ended'].includes(error.reason);
+    if (!isRejection || conf === fallback) throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });

@@ -2,8 +2,8 @@
 // account, and is initially on hold. A crash can interrupt any step, so the agent identifies a resubmitted job by the job's comment field.
 // The agent deletes the lost job's files only after slurmctld has saved the new job.
 import { textOf } from '../../file-text.ts';
+import { entriesOf } from '../../getent.ts';
 import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
 import { oneLine } from '../../service-error.ts';
 import { squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
@@ -96,8 +96,10 @@ async function offer(
   if (!script || !environment) return "0\nthe job's script or environment was not copied in time";
   const blocker = resubmitBlocker(request);
   if (blocker !== undefined) return refused(blocker);
-  const user = await host.run('getent', ['passwd', request.userId], { timeoutMs: commandTimeoutMs });
-  if (user.exitCode !== 0) return refused(`this machine has no user with UID ${request.userId}`);
+  // A failed lookup throws, so the next pass tries again. A refusal would be final.
+  const users = await entriesOf(host, 'passwd', [request.userId]);
+  if (!users.some(([, , uid]) => uid === request.userId))
+    return refused(`this machine has no user with UID ${request.userId}`);
   const owned = { mode: 0o400, owner: request.userId };
   await host.ensureFolder(folders.offer, { mode: 0o711 });
   await host.writeFile(offerFiles.environment, exportFileText(environment), owned);
