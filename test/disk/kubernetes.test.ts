@@ -138,11 +138,11 @@ interface KubernetesPod {
 
 /**
  * Repeats `command` until it succeeds. The loop runs on the machine, because repeated SSH commands would keep an emulated machine too busy
- * to make progress.
+ * to make progress. Even kubectl is expensive there: with a pause of 5 s, the loop used almost as much CPU time as k3s.
  */
 async function until(machine: DiskMachine, what: string, command: string): Promise<void> {
   const seconds = kubernetesTimeoutMs / 1000;
-  const loop = `until ${command}; do sleep 5; done > /dev/null 2>&1`;
+  const loop = `until ${command}; do sleep 30; done > /dev/null 2>&1`;
   const { exitCode } = await machine.run(['timeout', String(seconds), 'sh', '-c', loop], {
     timeoutMs: kubernetesTimeoutMs + 60_000,
   });
