@@ -4,8 +4,8 @@
 export const roleLeaseMs = 2500;
 /** Role lease duration in a single-member cluster. No other node can take the role, so a long lease is safe. The node then keeps the role even if a resource-intensive job stalls the agent. */
 export const roleLeaseAloneMs = 60_000;
-/** Minimum interval between role lease renewals. This is much shorter than the lease, so that a late renewal on a busy machine does not let the lease expire. */
-export const roleLeaseRenewMs = 700;
+/** Minimum interval between role lease renewals. This is shorter than the heartbeat interval, so that every heartbeat renews the lease. A follower's lease is already two heartbeats old when it is renewed, so skipping renewals would leave almost no time for a late heartbeat. */
+export const roleLeaseRenewMs = 200;
 /** Minimum time that a role's next holder waits after the previous holder's lease expires. This allows for clock drift and the time it takes to kill a process. */
 export const roleLeaseMarginMs = 500;
 /** Interval at which the next holder of an exclusive role checks whether it may start. */

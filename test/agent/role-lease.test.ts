@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openRoleLease } from '../../src/agent/reconcile/role-lease.ts';
+import { heartbeatMs } from '../../src/election/limits.ts';
 import { roleLeaseAloneMs, roleLeaseMs } from '../../src/integrations/limits.ts';
+import { controllerSaveMs } from '../../src/integrations/slurm/limits.ts';
 import { Timeline } from '../simulation/timeline.ts';
 
 function setUp() {
@@ -40,6 +42,22 @@ test('a lease is valid while it is renewed, and its expiry is reported once', ()
   advanceTo(roleLeaseMs + 1500);
   assert.deepEqual([results.lapses, roleLease.leftMs()], [['s'], 0]);
   assert.deepEqual(results.renewals, [['s']]);
+});
+
+test('slurmctld keeps running on a follower if the next heartbeat is 800 ms late', () => {
+  const { roleLease, results, advanceTo } = setUp();
+  roleLease.decided([held]);
+  let stopsAtMs = 0;
+  for (let nowMs = 0; nowMs < 10 * heartbeatMs; nowMs += heartbeatMs) {
+    advanceTo(nowMs);
+    // A follower's lease starts two heartbeats in the past (election/lease.ts).
+    roleLease.renew(nowMs - 2 * heartbeatMs);
+    if (results.renewals.splice(0).length > 0) stopsAtMs = nowMs + roleLease.leftMs() - controllerSaveMs;
+    assert.ok(
+      stopsAtMs > nowMs + heartbeatMs + 800,
+      `at ${nowMs} ms, slurmctld would stop at ${stopsAtMs} ms`,
+    );
+  }
 });
 
 test('after a restart the only member has time to renew its lease', () => {
