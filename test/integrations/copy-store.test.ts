@@ -259,6 +259,8 @@ test('the size of the store does not grow with the number of generations', async
     const texts = { job_state: block, [`hash.1/job.${generation % 5}/script`]: 'same' };
     await commit(store, manifestOf(1, generation, texts));
   }
+  // LevelDB deletes files in the background while the store is open.
+  await store.close();
   const sizes = readdirSync(folder).map(name => statSync(join(folder, name)).size);
   const total = sizes.reduce((sum, size) => sum + size, 0);
   assert.ok(total < 40_000_000, `${total} bytes of the 90 million that were written`);
