@@ -211,12 +211,10 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
   assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
 });
 
-/** The log of a slurmctld 24.11 whose lease ended while it was loading its queue. */
-const stoppedWhileStarting = `[2026-12-26T14:55:47.071] slurmctld version 24.11.5 started on cluster lab(1326)
+/** The log of a slurmctld 24.11 whose lease ended while it was starting. */
+const stoppedWhileStarting = `[2026-12-26T16:03:49.435] error: Configured MailProg is invalid
 error: ClusterOS stopped slurmctld because its lease was not renewed
-${'[2026-12-26T14:55:47.836] Recovered JobId=20001 Assoc=2\n'.repeat(20)}[2026-12-26T14:55:48.090] Running as primary controller
-[2026-12-26T14:55:48.734] Terminate signal SIGTERM received
-[2026-12-26T14:55:48.962] Saving all slurm state
+[2026-12-26T16:03:49.520] fatal: slurmscriptd_init: slurmctld: Can not read return code from slurmscriptd: Interrupted system call
 `;
 
 test('new settings are not treated as rejected if the lease ends while slurmctld starts with them', async () => {

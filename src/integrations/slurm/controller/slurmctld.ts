@@ -7,6 +7,7 @@ import type { Host } from '../../host.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { deathOf, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { errorFrom } from '../errors.ts';
 import {
   controllerAnswerTimeoutMs,
   slurmdAnswerTimeoutMs,
@@ -14,7 +15,7 @@ import {
   stateRoomBytesMin,
   stopPollMs,
 } from '../limits.ts';
-import { controllerPort, files, folders } from '../names.ts';
+import { controllerPort, files, folders, leaseEndText } from '../names.ts';
 import { startKeeping } from '../unsaved-jobs/guarded-start.ts';
 import { supervisedSlurmctld } from './lease.ts';
 
@@ -42,13 +43,22 @@ export interface Start {
 /** @throws ServiceError when slurmctld fails with both configurations */
 export async function startWithFallback(host: Host, start: Start): Promise<void> {
   const { conf, fallback, refusal } = start;
+  const logLength = (await textOrEmpty(host, files.controllerLog)).length;
   try {
     await startAnswering(host, start);
   } catch (error) {
-    // The end of the lease says nothing about the configuration.
-    const isRejection =
-      error instanceof ServiceError && !['lease-expired', 'lease-ended'].includes(error.reason);
-    if (!isRejection || conf === fallback) throw error;
+    // The end of the lease says nothing about the configuration. Search the whole log of this start: after SIGTERM, a starting slurmctld
+    // may log many more lines, or even a fatal error.
+    const logged = (await textOrEmpty(host, files.controllerLog)).slice(logLength);
+    if (error instanceof ServiceError && error.reason !== 'lease-expired' && logged.includes(leaseEndText))
+      throw new ServiceError(
+        'lease-ended',
+        false,
+        errorFrom('starting slurmctld', leaseEndText).message,
+        true,
+      );
+    if (!(error instanceof ServiceError) || error.reason === 'lease-expired' || conf === fallback)
+      throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });

@@ -8,7 +8,7 @@ import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { errorFrom } from '../errors.ts';
 import { logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
-import { files, leaseEndText } from '../names.ts';
+import { files } from '../names.ts';
 
 export interface Daemon {
   readonly program: 'munged' | 'slurmctld' | 'slurmd' | 'slurmdbd' | 'mariadbd';
@@ -117,15 +117,8 @@ export async function awaitAnswer(
 
 /** Returns an error that explains why a daemon exited, based on the last lines of its log. */
 export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError> {
-  const log = await textOrEmpty(host, daemon.log);
-  const tail = log.trim().split('\n').slice(-logTailLines).join('\n');
-  // slurmctld finishes its start before it handles SIGTERM, and logs a line for each job. The supervisor's line can be far from the end.
-  const lostLease =
-    log.lastIndexOf(leaseEndText) > log.lastIndexOf(' started on cluster ') && !/fatal/i.test(tail);
-  const { reason, permanent, message } = errorFrom(
-    attempt(daemon),
-    lostLease ? leaseEndText : fatalLineOf(tail),
-  );
+  const tail = (await textOrEmpty(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
+  const { reason, permanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
   // Do not retry in this pass, because waiting will not bring the daemon back.
   return new ServiceError(reason, permanent, message, true);
 }
