@@ -5,7 +5,7 @@ import { exitCode } from './exit.ts';
 import { run } from './program.ts';
 
 process.on('SIGINT', () => process.exit(exitCode.interrupted));
-// A command continues when nobody reads its messages, so that it finishes its change and exits with its own code.
+// Keep running if stderr is closed, so that the command finishes and returns the right exit code.
 void whenPipeCloses(process.stderr);
 
 const code = await run(process.argv.slice(2), {

@@ -119,7 +119,7 @@ export class Verb extends Command {
       try {
         const flags = this.opts<Flags>();
         const work = code({ shell, format, header, timeoutMs, client }, flags, ...args);
-        // A watch has no end of its own, so it ends when nobody reads its output.
+        // A watch would run forever, so end it when the reader closes the pipe.
         const result = await (flags.watch && shell.stdoutClosed
           ? Promise.race([work, shell.stdoutClosed])
           : work);

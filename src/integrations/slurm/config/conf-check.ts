@@ -18,7 +18,7 @@ const companionFiles: readonly (readonly [RegExp, string])[] = [
 
 /**
  * Why SLURM cannot use the configuration `text`; empty if it can, or if SLURM is not installed.
- * @throws ServiceError if scontrol does not finish, which says nothing about the configuration
+ * @throws ServiceError if scontrol times out or is killed; the configuration may still be valid
  */
 export async function faultIn(host: Host, text: string): Promise<string> {
   if ((await host.which('scontrol')) === undefined) return '';

@@ -47,8 +47,8 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
   try {
     await startAnswering(host, start);
   } catch (error) {
-    // The end of the lease says nothing about the configuration. Search the whole log of this start: after SIGTERM, a starting slurmctld
-    // may log many more lines, or even a fatal error.
+    // A lost lease does not mean that the configuration is wrong. Search everything logged since the start, because after SIGTERM,
+    // slurmctld may log many more lines, or even a fatal error.
     const logged = (await textOrEmpty(host, files.controllerLog)).slice(logLength);
     if (error instanceof ServiceError && error.reason !== 'lease-expired' && logged.includes(leaseEndText))
       throw new ServiceError(
