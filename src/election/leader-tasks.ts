@@ -1,4 +1,4 @@
-// Chooses the leader's next task: admitting a new node, raising the cluster version, or changing the voters and standbys.
+// Chooses the leader's next task: admitting a new node, raising the cluster version, or changing the voters and learners.
 import { isApproved } from './admission.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Command } from './command.ts';

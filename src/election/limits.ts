@@ -56,14 +56,14 @@ export const discoveryWindowMs = 3000;
 export const aloneMaxMs = 10_000;
 /** Default number of voters. A cluster with fewer than three nodes has a single voter. */
 export const votersWanted = 3;
-/** How long a voter must be unresponsive or degraded before a standby replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
+/** How long a voter must be unresponsive or degraded before a learner replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
 export const replaceVoterAfterMs = 60_000;
 /** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must stay healthy during the delay. */
 export const spreadVotersAfterMs = 300_000;
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */
 export const steadyAfterMs = 30_000;
-/** Maximum number of standbys (learners that can replace a voter). All other nodes fetch committed entries from their neighbours. */
-export const standbysMax = 2;
+/** Maximum number of learners, which receive the log so that they can replace a voter. All other nodes fetch committed entries from their neighbours. */
+export const learnersMax = 2;
 /** Delay before a node announces a new commit index to its neighbours, so that one message can cover several changes. */
 export const noticeWindowMs = 20;
 /** Interval at which a node re-announces its commit index in case earlier messages were lost. Each announcement goes to a single neighbour. */

@@ -1,6 +1,6 @@
-// Chooses the voters and standbys, and explains the choice. The leader runs this code after it handles each input, and proposes the result
+// Chooses the voters and learners, and explains the choice. The leader runs this code after it handles each input, and proposes the result
 // as the new Raft configuration.
-import { replaceVoterAfterMs, spreadVotersAfterMs, standbysMax, steadyAfterMs } from './limits.ts';
+import { learnersMax, replaceVoterAfterMs, spreadVotersAfterMs, steadyAfterMs } from './limits.ts';
 import { type Configuration, sameMembers } from './quorum.ts';
 
 /** An operator's override, which forces a node to be a voter or a non-voter. */
@@ -44,7 +44,7 @@ export function decideConfiguration(
   if (present.outgoing.length > 0) return undefined;
   const known = new Map(admitted.map(node => [node.id, node]));
   const voters = chooseVoters(present, known, wanted, self);
-  const learners = chooseStandbys(present, admitted, voters, known);
+  const learners = chooseLearners(present, admitted, voters, known);
   const same = sameMembers(voters, present.voters) && sameMembers(learners, present.learners);
   return same ? undefined : { voters, learners };
 }
@@ -61,13 +61,13 @@ function chooseVoters(present: Configuration, known: Known, wanted: number, self
   };
   if (voters.length > wanted) return fewer(wanted);
   const removed = voters.filter(id => !known.has(id)).length;
-  const replaceable = Math.min(removed, readyStandbys(present, voters, known).length);
-  // If there are not enough standbys to replace all the removed voters, continue with fewer voters, but keep their number odd.
+  const replaceable = Math.min(removed, readyLearners(present, voters, known).length);
+  // If there are not enough learners to replace all the removed voters, continue with fewer voters, but keep their number odd.
   const left = voters.length - removed + replaceable;
   if (removed > replaceable) return fewer(Math.max(1, left - (left % 2 === 0 ? 1 : 0)));
-  const ready = readyStandbys(present, voters, known);
+  const ready = readyLearners(present, voters, known);
   const lacking = wanted - voters.length;
-  // Add two voters at a time, because there are not enough standbys to grow from one voter to five in a single step.
+  // Add two voters at a time, because there are not enough learners to grow from one voter to five in a single step.
   if (lacking > 0 && ready.length >= 2) return [...voters, ...ready.slice(0, 2)];
   if (lacking > 0 && voters.length === 1) {
     // In a two-node cluster, an operator can still replace the only voter by setting that node's voter override to `never`.
@@ -94,7 +94,7 @@ function voterScore(id: string, self: string, known: Known): number {
 }
 
 /** Learners that could become voters now, best first. */
-function readyStandbys(present: Configuration, voters: readonly string[], known: Known): string[] {
+function readyLearners(present: Configuration, voters: readonly string[], known: Known): string[] {
   const ready = present.learners.filter(id => {
     const node = known.get(id);
     return node?.alive === true && node.caughtUp && node.override !== 'never';
@@ -141,7 +141,7 @@ function spreadsSites(
   return asGood && crowded && better.site !== '' && !sites.includes(better.site);
 }
 
-function chooseStandbys(
+function chooseLearners(
   present: Configuration,
   admitted: readonly VoterCandidate[],
   voters: readonly string[],
@@ -156,7 +156,7 @@ function chooseStandbys(
     .map(({ id }) => id)
     .filter(id => known.get(id)?.alive === true || present.learners.includes(id))
     .sort((a, b) => rank(b) - rank(a) || byId(a, b))
-    .slice(0, standbysMax);
+    .slice(0, learnersMax);
 }
 
 /**
@@ -196,7 +196,7 @@ export function explainVoter(
   if (node.weakLink !== '') parts.push(`${node.weakLink} connection, so other nodes are preferred`);
   if (present.voters.includes(id)) {
     if (node.override === 'never' || node.problem !== '' || !node.alive)
-      parts.push('will be replaced once a healthy, up-to-date standby is available');
+      parts.push('will be replaced once a healthy, up-to-date learner is available');
     if (parts.length > 0) return parts.join('; ');
     return present.voters.length === 1 ? 'the only voter' : `one of the ${present.voters.length} voters`;
   }
@@ -207,7 +207,7 @@ export function explainVoter(
     return parts.join('; ');
   }
   if (parts.length > 0) return parts.join('; ');
-  return `the cluster has enough voters (${wanted}) and standbys (${standbysMax})`;
+  return `the cluster has enough voters (${wanted}) and learners (${learnersMax})`;
 }
 
 const textOfProblem: Readonly<Record<string, string>> = {

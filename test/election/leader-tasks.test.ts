@@ -41,7 +41,7 @@ test('a machine replaces a member with the same name only if it has the same har
   assert.partialDeepStrictEqual(replaced(''), { replaces: 'c' }, text);
 });
 
-test('a standby that does not lead knows that it is up to date itself', () => {
+test('a learner that does not lead knows that it is up to date itself', () => {
   const tasks = new LeaderTasks('d', 2);
   tasks.advise([member('d', 'C')], 0);
   const configuration = { voters: ids, outgoing: [], learners: ['d'] };

@@ -1,8 +1,8 @@
-// Tests the choice of voters and standbys.
+// Tests the choice of voters and learners.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { replaceVoterAfterMs, spreadVotersAfterMs, standbysMax } from '../../src/election/limits.ts';
+import { learnersMax, replaceVoterAfterMs, spreadVotersAfterMs } from '../../src/election/limits.ts';
 import type { Configuration } from '../../src/election/quorum.ts';
 import { decideConfiguration, explainVoter, type VoterCandidate } from '../../src/election/voters.ts';
 
@@ -28,13 +28,13 @@ const voting = (voters: string, learners = ''): Configuration => ({
   learners: [...learners],
 });
 
-/** Formats the leader's choice as two words: the sorted IDs of the voters, and those of the standbys. */
+/** Formats the leader's choice as two words: the sorted IDs of the voters, and those of the learners. */
 function chosen(present: Configuration, nodes: readonly VoterCandidate[], wanted = 3, self = 'a'): string {
   const choice = decideConfiguration(present, nodes, wanted, self) ?? present;
   return [choice.voters, choice.learners].map(ids => [...ids].sort().join('')).join(' ');
 }
 
-test('new nodes become standbys, and the number of voters increases from one to three in a single step', () => {
+test('new nodes become learners, and the number of voters increases from one to three in a single step', () => {
   const fresh = { caughtUp: false };
   assert.equal(chosen(voting('a'), [node('a'), node('b', fresh)]), 'a b');
   assert.equal(chosen(voting('a', 'b'), [node('a'), node('b')]), 'a b', 'two nodes have one voter');
@@ -42,7 +42,7 @@ test('new nodes become standbys, and the number of voters increases from one to 
   assert.equal(chosen(voting('a', 'bc'), [node('a'), node('b'), node('c')]), 'abc ');
 });
 
-test('a silent voter is replaced after a while, and only by a standby that is up to date', () => {
+test('a silent voter is replaced after a while, and only by a learner that is up to date', () => {
   const nodes = (forMs: number, caughtUp = true) => [
     node('a'),
     node('b'),
@@ -57,12 +57,12 @@ test('a silent voter is replaced after a while, and only by a standby that is up
   assert.equal(chosen(voting('abc'), late.slice(0, 3)), 'abc ', 'there is no other node');
 });
 
-test('a healthy node replaces a degraded voter, and a degraded standby is the last choice', () => {
+test('a healthy node replaces a degraded voter, and a degraded learner is the last choice', () => {
   const degraded = { problem: 'degraded' };
   const nodes = [node('a'), node('b'), node('c', degraded), node('d', degraded), node('e')];
   assert.equal(chosen(voting('abc', 'de'), nodes), 'abe cd');
   const alike = nodes.slice(0, 4);
-  assert.equal(chosen(voting('abc', 'd'), alike), 'abc d', 'the standby is no better than the voter');
+  assert.equal(chosen(voting('abc', 'd'), alike), 'abc d', 'the learner is no better than the voter');
 });
 
 test('wireless, relayed or unstable nodes are the last choice, and are eventually replaced by better ones', () => {
@@ -85,7 +85,7 @@ test('wireless, relayed or unstable nodes are the last choice, and are eventuall
   );
 });
 
-test('removed voters are replaced by standbys; without a standby, the number of voters decreases, but never to two', () => {
+test('removed voters are replaced by learners; without a learner, the number of voters decreases, but never to two', () => {
   assert.equal(chosen(voting('abc', 'd'), [node('a'), node('b'), node('d')]), 'abd ');
   assert.equal(chosen(voting('abc'), [node('a'), node('b')]), 'a b', 'two nodes have one voter');
   assert.equal(chosen(voting('abcde'), [node('a'), node('b'), node('c')], 5), 'abc ');
@@ -97,7 +97,7 @@ test('an operator can force a node to vote or prevent it from voting, and the le
     [...'abcd'].map(id => node(id, change[id]));
   const present = voting('abc', 'd');
   assert.equal(chosen(present, nodes({ d: { override: 'always' } })), 'acd b', 'a leads, so b makes room');
-  assert.equal(chosen(present, nodes({ c: { override: 'never' } })), 'abd ', 'it is no standby either');
+  assert.equal(chosen(present, nodes({ c: { override: 'never' } })), 'abd ', 'it is not a learner either');
   assert.equal(chosen(present, nodes({ d: { override: 'never' } })), 'abc ');
   const three = nodes({ c: { override: 'never' } }).slice(0, 3);
   assert.equal(chosen(voting('abc'), three), 'abc ', 'there is no other node');
@@ -135,7 +135,7 @@ test('silent and removed voters are replaced even if there are too few nodes for
   assert.equal(chosen(voting('abc', 'd'), others, 5), 'acd ');
 });
 
-test('property: there are always 1, 3 or 5 voters and at most two standbys, and voters are replaced one at a time', () => {
+test('property: there are always 1, 3 or 5 voters and at most two learners, and voters are replaced one at a time', () => {
   const anyNode = (id: string) =>
     fc.record({
       id: fc.constant(id),
@@ -164,7 +164,7 @@ test('property: there are always 1, 3 or 5 voters and at most two standbys, and 
       assert.ok(choice.voters.every(id => !choice.learners.includes(id)));
       assert.equal(new Set(choice.voters).size, choice.voters.length);
       assert.equal(new Set(choice.learners).size, choice.learners.length);
-      assert.ok(choice.learners.length <= standbysMax);
+      assert.ok(choice.learners.length <= learnersMax);
       const fresh = choice.voters.filter(id => !present.voters.includes(id));
       for (const id of fresh) assert.ok(present.learners.includes(id), 'a new voter was a learner before');
       assert.ok(choice.voters.length !== voters || fresh.length <= 1, 'one replacement at a time');
@@ -190,7 +190,7 @@ test('each choice is explained', () => {
   assert.match(why('c'), /^an operator set this node to never vote; will be replaced/);
   assert.equal(why('d'), 'up to date, can replace a voter');
   assert.equal(why('e'), 'an operator set this node to always vote; catching up');
-  assert.equal(why('f'), 'the cluster has enough voters (3) and standbys (2)');
+  assert.equal(why('f'), 'the cluster has enough voters (3) and learners (2)');
   assert.match(why('g'), /^most messages are late or lost/);
   assert.equal(why('z'), 'not admitted to the cluster');
 });

@@ -285,7 +285,7 @@ inWorld('S14: duplicated and reordered messages do no harm', 3, 40, async world 
   await world.settleDown();
 });
 
-inCluster('S37: a standby replaces a lost voter after a minute', 5, 20, async world => {
+inCluster('S37: a learner replaces a lost voter after a minute', 5, 20, async world => {
   await world.run(10_000);
   const leader = leaderOf(world);
   const victim = followerOf(world);
@@ -295,12 +295,12 @@ inCluster('S37: a standby replaces a lost voter after a minute', 5, 20, async wo
     assert.equal(leader.voters.length, 3, 'there are always three voters');
     return !leader.voters.includes(victim.id);
   };
-  await world.runUntil(replaced, 90_000, 'a standby has replaced it');
+  await world.runUntil(replaced, 90_000, 'a learner has replaced it');
   const tookMs = world.timeline.nowMs - sinceMs;
   assert.ok(tookMs >= replaceVoterAfterMs, 'a voter that reboots is not replaced');
-  await writeThrough(world, 'with-the-standby');
+  await writeThrough(world, 'with-the-learner');
   world.boot(victim);
-  await allHold(world, ['with-the-standby']);
+  await allHold(world, ['with-the-learner']);
   await world.settleDown();
   assert.ok(
     !leader.voters.includes(victim.id),
@@ -308,7 +308,7 @@ inCluster('S37: a standby replaces a lost voter after a minute', 5, 20, async wo
   );
 });
 
-inCluster('S39: the leader is demoted, and a standby becomes a voter', 5, 20, async world => {
+inCluster('S39: the leader is demoted, and a learner becomes a voter', 5, 20, async world => {
   await world.run(10_000);
   for (const round of ['first', 'second']) {
     const former = leaderOf(world);

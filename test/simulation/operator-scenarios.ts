@@ -29,7 +29,7 @@ inCluster('S33: a removed voter that boots again learns this and exits', 4, 25, 
   await decideThrough(world, { kind: 'remove', node: gone.id, atMs: 1 });
   const rest = world.others(gone);
   const replaced = () => haveVoters(rest, 3) && rest.every(({ voters }) => !voters.includes(gone.id));
-  await world.runUntil(replaced, 20_000, 'a standby votes in its place');
+  await world.runUntil(replaced, 20_000, 'a learner votes in its place');
   const { term } = leaderOf(world);
   world.boot(gone);
   await world.runUntil(() => gone.fatal !== undefined, 60_000, 'the process exits');
