@@ -48,6 +48,7 @@ export async function changeSettings<Settings>(
   const settings = Buffer.from(JSON.stringify(edit(settingsIn(before))));
   const plan = await client.configure({ service, settings, force, dryRun: true });
   if (dryRun || plan.changes.length === 0) {
+    if (plan.changes.length > 0) note(shell, 'Planned changes:');
     await printChanges(session, plan);
     const same = plan.changes.length === 0 ? 'The service already has these settings. ' : '';
     note(shell, `${same}Nothing was changed.`);
