@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import type { AdminContext } from '../../src/agent/admin/handler.ts';
-import { tagMember } from '../../src/agent/admin/members.ts';
+import { removeMember, tagMember } from '../../src/agent/admin/members.ts';
 import { callService, showService } from '../../src/agent/admin/services.ts';
 import { TagError } from '../../src/agent/storage/tags.ts';
 
@@ -112,5 +112,17 @@ test('an invalid tag of the own node is reported without the name of the error c
   await assert.rejects(tagMember(own, { member: 'atlas', set: {}, remove: [] }), {
     reason: 'bad-tag',
     message: 'the tag is too long',
+  });
+});
+
+test('if a service objects to the removal of a member, --force is suggested only when it would help', async () => {
+  const context = admin();
+  Object.assign(context.agent.options, { integrations: [{ removalHarm: () => 'it has the only copy' }] });
+  for (const force of [false, true])
+    await assert.rejects(async () => removeMember(context, { member: 'atlas', force }), {
+      message: 'it has the only copy',
+    });
+  await assert.rejects(async () => removeMember(context, { member: 'borea', force: false }), {
+    message: 'it has the only copy; use --force to remove it anyway',
   });
 });
