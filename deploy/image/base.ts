@@ -1,13 +1,13 @@
 // Bootstraps the distribution's base system with mmdebstrap, which does not require root. Caches the archive for a few days, because
 // bootstrapping takes minutes and downloads 300 MB. The archive does not contain ClusterOS.
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ownArchitecture } from '../package/architectures.ts';
-import { run } from '../package/tools.ts';
+import { BuildError, type RunOptions, run } from '../package/tools.ts';
 import { identities } from './configuration.ts';
-import { baseDaysMax, programTimeoutMs } from './limits.ts';
+import { baseDaysMax, errorLinesMax, programTimeoutMs } from './limits.ts';
 import { imagePackages, sourcesOf } from './packages.ts';
 import type { ImageSettings } from './settings.ts';
 
@@ -76,13 +76,28 @@ export function distributionBase(settings: ImageSettings, kept: string, work: st
     INITRD: 'No',
     LEND_PROGRAMS: lendPrograms,
   };
-  const words = [...argv, unfinished, '-'];
-  const options = { input: sources, env, timeoutMs: programTimeoutMs };
-  // mmdebstrap creates its own namespaces only for an ordinary user. For root, run it in new namespaces to keep its mounts private.
-  if (process.getuid?.() === 0) run('unshare', [...namespaceFlags, 'mmdebstrap', ...words], options);
-  else run('mmdebstrap', words, options);
+  bootstrap([...argv, unfinished, '-'], { input: sources, env }, join(kept, 'mmdebstrap.log'));
   renameSync(unfinished, archive);
   return archive;
+}
+
+/** Runs mmdebstrap. @throws BuildError with the end of its output, after saving the whole output to `log` */
+function bootstrap(words: readonly string[], given: RunOptions, log: string): void {
+  const options = { ...given, timeoutMs: programTimeoutMs };
+  try {
+    // mmdebstrap creates its own namespaces only for an ordinary user. For root, run it in new namespaces to keep its mounts private.
+    if (process.getuid?.() === 0) run('unshare', [...namespaceFlags, 'mmdebstrap', ...words], options);
+    else run('mmdebstrap', words, options);
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    writeFileSync(log, `${error.message}\n`);
+    // After a failure, mmdebstrap cannot delete the programs that lend-programs has mounted. These errors would hide the cause.
+    const lines = error.message.split('\n').filter(line => !line.startsWith('rm: '));
+    const end = lines.slice(-errorLinesMax).join('\n');
+    throw new BuildError(
+      `mmdebstrap could not build the base system\n${end}\nhint: see ${log} for the full output`,
+    );
+  }
 }
 
 const ageDays = (file: string) => (Date.now() - statSync(file).mtimeMs) / 86_400_000;

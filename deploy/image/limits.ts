@@ -23,6 +23,8 @@ export const sectorBytes = 512;
 export const baseDaysMax = 7;
 /** Timeout for a single build command, in milliseconds. On two busy cores, bootstrapping takes 3 minutes, and compiling tailscaled takes 9 minutes. */
 export const programTimeoutMs = 45 * 60_000;
+/** Number of lines of mmdebstrap's output in an error message. The whole output has about a thousand lines. */
+export const errorLinesMax = 30;
 /** Maximum disk size that write-usb accepts without --yes-really, in bytes. A larger disk is unlikely to be a USB stick. */
 export const stickBytesMax = 256e9;
 /** Write chunk size, in bytes. */
