@@ -48,7 +48,8 @@ export async function faultIn(host: Host, text: string): Promise<string> {
  * keeps running and has to be killed after the timeout.
  */
 async function contradictionIn(host: Host): Promise<string> {
-  const args = ['-G', '-N', 'x', '-f', files.checkedConf];
+  // slurmd logs "Unable to find node record for NAME" to the journal. The name tells the reader that this is harmless.
+  const args = ['-G', '-N', 'dummy-node-for-settings-check', '-f', files.checkedConf];
   const { stdout, stderr } = await host.run('slurmd', args, { timeoutMs: confCheckTimeoutMs });
   return oneLine(/fatal: (.*)/.exec(`${stderr}${stdout}`)?.[1] ?? '');
 }
