@@ -23,6 +23,9 @@ await endWithBuildError(async () => {
     settings;
   requireTools(architecture, formats);
   requireEmulator(architecture);
+  // By default, QEMU emulates the pointer authentication in Debian's arm64 programs, which made Perl eight times slower (QEMU 7.2). This
+  // processor does not have that feature.
+  if (architecture === 'arm64') process.env.QEMU_CPU ??= 'cortex-a72';
   const warnOfKey = () => {
     if (clusterKey !== undefined)
       warn(
