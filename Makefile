@@ -47,7 +47,7 @@ test-package: node_modules/.installed
 	@$(NODE) test/run.ts --tier package
 
 # Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Takes hours without KVM. Needs the same as
-# test-image, plus Go, gdisk, mtools, dosfstools and ovmf.
+# test-image, plus Go, gdisk, mtools, dosfstools, ovmf and libfaketime.
 test-disk: node_modules/.installed
 	@$(NODE) test/run.ts --tier disk
 

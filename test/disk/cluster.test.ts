@@ -10,9 +10,10 @@ import { testUnless } from '../test-unless.ts';
 import type { DiskMachine } from './disk-machine.ts';
 import { diskImage, ensureImage, missingForDisk } from './image.ts';
 import { clusterTimeoutMs, jobTimeoutMs, stickMib, threeTimeoutMs } from './limits.ts';
+import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 import { wiredMachines, wiredName } from './wired-machines.ts';
 
-const missing = missingForDisk();
+const missing = missingForDisk() ?? missingForSlowClock();
 const test = testUnless(missing);
 const names = [1, 2, 3].map(wiredName);
 let folder: WatchedFolder;
@@ -54,7 +55,10 @@ test('three machines form a cluster after power-on and run a job together', asyn
       const { stdout } = await first.run(argv, { timeoutMs: jobTimeoutMs });
       return stdout.trim().split('\n').sort().join() === names.join();
     };
-    await waitFor(ranOnAll, { what: 'a job on all three machines', timeoutMs: threeTimeoutMs });
+    await waitFor(ranOnAll, {
+      what: 'a job on all three machines',
+      timeoutMs: threeTimeoutMs * clusterSlowdown,
+    });
     const seconds = (at: number) => Math.round((at - onAt) / 1000);
     t.diagnostic(
       `all three machines had a shell after ${seconds(shellAt)} s, and had run a job together after ${seconds(performance.now())} s`,

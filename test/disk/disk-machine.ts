@@ -6,13 +6,19 @@ import { stripVTControlCharacters } from 'node:util';
 import { must } from '../command.ts';
 import { freePort } from '../free-port.ts';
 import { dieWithUs } from '../image/build.ts';
-import { connectPauseMs, consoleLinesMax, memoryMib as usualMemoryMib } from '../image/limits.ts';
+import {
+  connectPauseMs,
+  consoleLinesMax,
+  runTimeoutMs,
+  memoryMib as usualMemoryMib,
+} from '../image/limits.ts';
 import { acceleration } from '../image/requirements.ts';
 import { Shell } from '../image/shell.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
 import { bootTimeoutMs, menuPollMs, powerOffTimeoutMs } from './limits.ts';
 import { takePicture } from './screen.ts';
+import { clusterSlowdown, removeSlowClockFiles, withSlowClock } from './slow-clock.ts';
 
 const ovmf = '/usr/share/OVMF';
 const aavmf = '/usr/share/AAVMF';
@@ -60,7 +66,7 @@ export interface DiskMachineOptions {
   readonly menuPicture?: string;
   /**
    * Second network card, which connects the machine to other machines. `group` is the ADDRESS:PORT of a multicast group on the loopback
-   * interface.
+   * interface. Without KVM, a machine with this card has a slow clock (slow-clock.ts).
    */
   readonly wire?: { readonly group: string; readonly mac: string };
   /** Memory in MiB. Default: enough for SLURM and an agent. */
@@ -81,11 +87,14 @@ export function makeDisk(file: string, sizeMib: number, base?: string): string {
 
 export class DiskMachine {
   readonly #options: DiskMachineOptions;
+  /** Real seconds per second on the machine's clock. All timeouts refer to the machine's clock. */
+  readonly #slowdown: number;
   #qemu: Child | undefined;
   #shell: Shell | undefined;
 
   constructor(options: DiskMachineOptions) {
     this.#options = options;
+    this.#slowdown = options.wire === undefined ? 1 : clusterSlowdown;
     const { firmware, variablesOf, folder } = options;
     if (firmware === 'bios') return;
     const from = variablesOf === undefined ? blankVariables[firmware] : `${folder}/${variablesOf}.variables`;
@@ -98,7 +107,7 @@ export class DiskMachine {
 
   /** Resolves when a shell is available. @throws Error with the last lines of the console output if the machine does not boot in time */
   async powerOn(): Promise<void> {
-    const deadline = performance.now() + bootTimeoutMs;
+    const deadline = performance.now() + bootTimeoutMs * this.#slowdown;
     while (!(await this.#boot(deadline)));
   }
 
@@ -111,7 +120,8 @@ export class DiskMachine {
     const { name, folder, firmware, menuPicture } = this.#options;
     // Remove the console output of the previous boot, because it also contains a boot menu.
     rmSync(this.#file('console'), { force: true });
-    this.#qemu = await Child.launch([...dieWithUs, ...this.#command(port)], { env: environment });
+    const argv = [...dieWithUs, ...withSlowClock(this.#slowdown), ...this.#command(port)];
+    this.#qemu = await Child.launch(argv, { env: environment });
     this.#shell = new Shell({ port, keyFile: `${folder}/key`, socket: this.#file('ssh') });
     if (menuPicture !== undefined) await this.#untilMenu(menuPicture, deadline);
     while (!(await this.#shell.open(deadline))) {
@@ -142,6 +152,7 @@ export class DiskMachine {
   async powerOff(): Promise<void> {
     this.#qemu?.kill('SIGKILL');
     await this.#qemu?.exited;
+    if (this.#qemu !== undefined) removeSlowClockFiles(this.#qemu.pid);
     await this.#shell?.close();
   }
 
@@ -168,13 +179,14 @@ export class DiskMachine {
   async shutDown(): Promise<void> {
     await this.run(['systemctl', 'poweroff', '--no-block']);
     const end = this.#qemu?.exited;
-    await Promise.race([end, sleep(powerOffTimeoutMs, undefined, { ref: false })]);
+    await Promise.race([end, sleep(powerOffTimeoutMs * this.#slowdown, undefined, { ref: false })]);
     await this.powerOff();
   }
 
   async run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     if (this.#shell === undefined) throw new Error(`${this.#options.name} is off`);
-    return await this.#shell.run(argv, options);
+    const timeoutMs = (options.timeoutMs ?? runTimeoutMs) * this.#slowdown;
+    return await this.#shell.run(argv, { ...options, timeoutMs });
   }
 
   /** Runs a shell command that must succeed. @returns its stdout */

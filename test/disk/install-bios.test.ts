@@ -19,8 +19,9 @@ import {
   targetMib,
   threeTimeoutMs,
 } from './limits.ts';
+import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 
-const missing = missingForDisk();
+const missing = missingForDisk() ?? missingForSlowClock();
 const test = testUnless(missing);
 const numbers = [1, 2, 3] as const;
 type Which = (typeof numbers)[number];
@@ -140,7 +141,7 @@ async function together(machines: readonly DiskMachine[]): Promise<void> {
       const { stdout } = await first.run(argv, { timeoutMs: jobTimeoutMs });
       return stdout.trim().split('\n').sort().join() === names.join();
     },
-    { what: `a job on all ${machines.length} machines`, timeoutMs: threeTimeoutMs },
+    { what: `a job on all ${machines.length} machines`, timeoutMs: threeTimeoutMs * clusterSlowdown },
   );
   identities.splice(0, identities.length, ...(await Promise.all(machines.map(identityOf))));
   for (const what of ['machineId', 'hostKey', 'id'] as const) {

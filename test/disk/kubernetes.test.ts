@@ -9,10 +9,11 @@ import { waitFor } from '../lab/wait-for.ts';
 import type { DiskMachine } from './disk-machine.ts';
 import { diskImage, makeImage, missingForDisk } from './image.ts';
 import { kubernetesDiskMib, kubernetesMemoryMib, kubernetesTimeoutMs } from './limits.ts';
+import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 import { wiredMachines, wiredName } from './wired-machines.ts';
 
 const names = [wiredName(1), wiredName(2)];
-const missing = missingForDisk() ?? missingForK3s();
+const missing = missingForDisk() ?? missingForSlowClock() ?? missingForK3s();
 let folder: WatchedFolder;
 let machines: readonly DiskMachine[] = [];
 /** The first machine, which creates the Kubernetes cluster. */
@@ -138,11 +139,11 @@ interface KubernetesPod {
 
 /**
  * Repeats `command` until it succeeds. The loop runs on the machine, because repeated SSH commands would keep an emulated machine too busy
- * to make progress. Even kubectl is expensive there: with a pause of 5 s, the loop used almost as much CPU time as k3s.
+ * to make progress. Even kubectl is expensive there, so the loop pauses for long.
  */
 async function until(machine: DiskMachine, what: string, command: string): Promise<void> {
   const seconds = kubernetesTimeoutMs / 1000;
-  const loop = `until ${command}; do sleep 30; done > /dev/null 2>&1`;
+  const loop = `until ${command}; do sleep 10; done > /dev/null 2>&1`;
   const { exitCode } = await machine.run(['timeout', String(seconds), 'sh', '-c', loop], {
     timeoutMs: kubernetesTimeoutMs + 60_000,
   });
@@ -251,7 +252,7 @@ step('nodes and pods recover after both machines lose power', async () => {
   // The pods have new addresses. Requests can fail until Kubernetes reports both of them.
   await waitFor(() => askOtherPod().then(() => true), {
     what: 'a pod to reach the other pod',
-    timeoutMs: kubernetesTimeoutMs,
+    timeoutMs: kubernetesTimeoutMs * clusterSlowdown,
   });
 });
 

@@ -20,14 +20,15 @@ export function missingForImage(): string | undefined {
   return process.arch === 'x64' ? missingFor(programs) : 'needs x86-64';
 }
 
-/**
- * Returns QEMU's processor options: KVM if it works, otherwise emulation. CLUSTEROS_TEST_ACCEL=kvm or =tcg overrides this choice. Checks
- * the CPU flags in addition to /dev/kvm, because on hosts without these flags KVM cannot boot an ordinary kernel.
- */
-export function acceleration(): readonly string[] {
+/** Machines use KVM if it works, and emulation otherwise. CLUSTEROS_TEST_ACCEL=kvm or =tcg overrides this choice. */
+export function isEmulated(): boolean {
   const wish = process.env.CLUSTEROS_TEST_ACCEL;
-  const isReal = wish === undefined ? hasRealKvm() : wish === 'kvm';
-  if (isReal) return ['-accel', 'kvm', '-cpu', 'host'];
+  return wish === undefined ? !hasRealKvm() : wish !== 'kvm';
+}
+
+/** Returns QEMU's processor options. */
+export function acceleration(): readonly string[] {
+  if (!isEmulated()) return ['-accel', 'kvm', '-cpu', 'host'];
   return [
     ['-accel', 'tcg,thread=multi'],
     // If an emulated machine gets no CPU time for a while, Linux stops trusting the TSC and switches to a much slower clock. To prevent
@@ -39,6 +40,7 @@ export function acceleration(): readonly string[] {
   ].flat();
 }
 
+/** Checks the CPU flags in addition to /dev/kvm, because on hosts without these flags KVM cannot boot an ordinary kernel. */
 function hasRealKvm(): boolean {
   try {
     accessSync('/dev/kvm', constants.R_OK | constants.W_OK);
