@@ -12,9 +12,10 @@ import { makeClusterOfOne } from './cluster-of-one.ts';
 import { arm64FirmwareFiles, type DiskMachine } from './disk-machine.ts';
 import { type FlashedMachine, flash } from './flashed-machine.ts';
 import { makeImage, missingForDisk } from './image.ts';
-import { installTimeoutMs } from './limits.ts';
+import { emulatedSlowdown, installTimeoutMs } from './limits.ts';
+import { missingForSlowClock } from './slow-clock.ts';
 
-const missing = missingForDisk() ?? missingForArm();
+const missing = missingForDisk() ?? missingForArm() ?? missingForSlowClock(emulatedSlowdown);
 const test = testUnless(missing);
 let folder: string;
 let flashed: FlashedMachine;

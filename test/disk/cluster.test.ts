@@ -13,7 +13,7 @@ import { clusterTimeoutMs, jobTimeoutMs, stickMib, threeTimeoutMs } from './limi
 import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 import { wiredMachines, wiredName } from './wired-machines.ts';
 
-const missing = missingForDisk() ?? missingForSlowClock();
+const missing = missingForDisk() ?? missingForSlowClock(clusterSlowdown);
 const test = testUnless(missing);
 const names = [1, 2, 3].map(wiredName);
 let folder: WatchedFolder;

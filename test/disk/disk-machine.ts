@@ -16,7 +16,7 @@ import { acceleration } from '../image/requirements.ts';
 import { Shell } from '../image/shell.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
-import { bootTimeoutMs, menuPollMs, powerOffTimeoutMs } from './limits.ts';
+import { bootTimeoutMs, emulatedSlowdown, menuPollMs, powerOffTimeoutMs } from './limits.ts';
 import { takePicture } from './screen.ts';
 import { clusterSlowdown, removeSlowClockFiles, withSlowClock } from './slow-clock.ts';
 
@@ -94,7 +94,7 @@ export class DiskMachine {
 
   constructor(options: DiskMachineOptions) {
     this.#options = options;
-    this.#slowdown = options.wire === undefined ? 1 : clusterSlowdown;
+    this.#slowdown = slowdownOf(options);
     const { firmware, variablesOf, folder } = options;
     if (firmware === 'bios') return;
     const from = variablesOf === undefined ? blankVariables[firmware] : `${folder}/${variablesOf}.variables`;
@@ -251,6 +251,12 @@ export class DiskMachine {
       ],
     ].flat();
   }
+}
+
+function slowdownOf({ firmware, wire }: DiskMachineOptions): number {
+  // An arm64 machine is emulated even if KVM works.
+  if (firmware === 'arm64') return emulatedSlowdown;
+  return wire === undefined ? 1 : clusterSlowdown;
 }
 
 function firmwareDrives(code: string, variables: string): readonly string[] {

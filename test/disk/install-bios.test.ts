@@ -21,7 +21,7 @@ import {
 } from './limits.ts';
 import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 
-const missing = missingForDisk() ?? missingForSlowClock();
+const missing = missingForDisk() ?? missingForSlowClock(clusterSlowdown);
 const test = testUnless(missing);
 const numbers = [1, 2, 3] as const;
 type Which = (typeof numbers)[number];

@@ -13,7 +13,7 @@ import { clusterSlowdown, missingForSlowClock } from './slow-clock.ts';
 import { wiredMachines, wiredName } from './wired-machines.ts';
 
 const names = [wiredName(1), wiredName(2)];
-const missing = missingForDisk() ?? missingForSlowClock() ?? missingForK3s();
+const missing = missingForDisk() ?? missingForSlowClock(clusterSlowdown) ?? missingForK3s();
 let folder: WatchedFolder;
 let machines: readonly DiskMachine[] = [];
 /** The first machine, which creates the Kubernetes cluster. */

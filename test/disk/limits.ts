@@ -1,6 +1,6 @@
 // Sizes and timeouts of the disk tests, each with its unit and reason. All times were measured on an emulated processor.
 
-/** Factor by which the clocks of emulated machines in a cluster run slower than real time (slow-clock.ts). */
+/** Factor by which the clocks of emulated machines run slower than real time (slow-clock.ts). */
 export const emulatedSlowdown = 4;
 /** Size of the stick in MiB: larger than the image, so that the root partition can grow. */
 export const stickMib = 4096;

@@ -1,8 +1,8 @@
-// Slows down the clocks of emulated machines that form a cluster, so that their processors seem that much faster to the software on them.
+// Slows down the clocks of emulated machines, so that their processors seem that much faster to the software on them.
 // The method is called time dilation (Gupta et al., "To Infinity and Beyond: Time-Warped Network Emulation", NSDI 2006).
 //
 // Emulation is ten to fifty times slower than a real processor. At normal clock speed, heartbeats and health checks alone can use all of
-// the CPU time, so leases expire and the cluster never settles.
+// the CPU time, so leases expire and a cluster never settles. An arm64 machine is even slower: systemd stops waiting for its disks.
 import { existsSync, rmSync } from 'node:fs';
 import { isEmulated } from '../image/requirements.ts';
 import { emulatedSlowdown } from './limits.ts';
@@ -13,9 +13,9 @@ const library = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1';
 /** Real seconds per second on the clock of a machine in a cluster. */
 export const clusterSlowdown = isEmulated() ? emulatedSlowdown : 1;
 
-/** Returns the reason to skip tests with a cluster of machines; undefined if this computer can run them. */
-export function missingForSlowClock(): string | undefined {
-  return !isEmulated() || existsSync(library) ? undefined : 'needs KVM or libfaketime (package libfaketime)';
+/** Returns the reason to skip tests whose clocks run `slowdown` times slower; undefined if this computer can run them. */
+export function missingForSlowClock(slowdown: number): string | undefined {
+  return slowdown === 1 || existsSync(library) ? undefined : 'needs libfaketime (package libfaketime)';
 }
 
 /**
