@@ -162,7 +162,7 @@ export class Agent {
 
   /** Returns why each node is or is not a voter, keyed by node id. */
   voterReasons(): ReadonlyMap<string, string> {
-    return this.#cores.election.voterReasons(this.#context.environment.nowMs());
+    return this.#cores.election.voterReasons(this.configuration, this.#context.environment.nowMs());
   }
 
   /** Uses this node's state to count the changes that the integrations need but the leader has not yet proposed. */

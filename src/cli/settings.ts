@@ -64,6 +64,7 @@ export async function changeSettings<Settings>(
       async () => (await client.showSettings({ service })).detail,
     );
     await printChanges(session, reply);
+    if (reply.followed) note(shell, 'The changes are in effect.');
     return reportUse(shell, service, reply);
   } catch (error) {
     const isLate = error instanceof AdminError && error.code === 'settings-changed-meanwhile';

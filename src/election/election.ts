@@ -12,7 +12,7 @@ import type { ElectionEffect, ElectionInput, ElectionMessage } from './messages.
 import { Notices } from './notices.ts';
 import { ObserverSync } from './observer-sync.ts';
 import { Outbox } from './outbox.ts';
-import { isMember } from './quorum.ts';
+import { type Configuration, isMember } from './quorum.ts';
 import { Raft } from './raft.ts';
 import { nothingSaved, type Saved } from './replica.ts';
 import { type Snapshot, type SnapshotContent, snapshotContent, snapshotText } from './snapshot.ts';
@@ -302,8 +302,8 @@ export class Election {
   }
 
   /** Explains why each admitted node is or is not a voter. The keys are node IDs. */
-  voterReasons(nowMs: number): ReadonlyMap<string, string> {
-    return this.#leaderTasks.reasons(this.raft, this.state, nowMs);
+  voterReasons(shown: Configuration, nowMs: number): ReadonlyMap<string, string> {
+    return this.#leaderTasks.reasons(this.raft, this.state, shown, nowMs);
   }
 
   /** Converts the outbox to effects, in this order: early messages, the `save`, the remaining messages, and the committed entries. */

@@ -11,6 +11,7 @@ import {
   provenAdmissionMs,
 } from './limits.ts';
 import type { Conflict, MemberAdvice } from './messages.ts';
+import type { Configuration } from './quorum.ts';
 import type { Raft } from './raft.ts';
 import { decideConfiguration, explainVoter, type VoterCandidate, type VoterChoice } from './voters.ts';
 
@@ -109,14 +110,15 @@ export class LeaderTasks {
     return now >= 1;
   }
 
-  reasons(raft: Raft, state: ClusterState, nowMs: number): ReadonlyMap<string, string> {
+  /** @param shown the configuration to explain; the caller may not have seen Raft's latest one yet */
+  reasons(raft: Raft, state: ClusterState, shown: Configuration, nowMs: number): ReadonlyMap<string, string> {
     const candidates = this.#candidates(raft, state, nowMs);
     const { wanted } = state.voting;
     const isLeader = raft.leading !== undefined;
     return new Map(
       candidates.map(({ id }) => [
         id,
-        explainVoter(id, raft.configuration, candidates, wanted, isLeader || id === this.#own),
+        explainVoter(id, shown, candidates, wanted, isLeader || id === this.#own),
       ]),
     );
   }

@@ -200,10 +200,10 @@ export function explainVoter(
     if (parts.length > 0) return parts.join('; ');
     return present.voters.length === 1 ? 'the only voter' : `one of the ${present.voters.length} voters`;
   }
-  if (present.outgoing.includes(id)) return 'being replaced';
+  if (present.outgoing.includes(id)) return 'about to stop voting';
   if (present.learners.includes(id)) {
-    if (!isLagKnown) parts.push('receives the log, so that it can replace a voter');
-    else parts.push(node.caughtUp ? 'up to date, can replace a voter' : 'catching up');
+    if (!isLagKnown) parts.push('spare: receives the log, so that it can replace a voter');
+    else parts.push(node.caughtUp ? 'spare: up to date, can replace a voter' : 'catching up');
     return parts.join('; ');
   }
   if (parts.length > 0) return parts.join('; ');

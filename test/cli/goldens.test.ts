@@ -222,6 +222,10 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     [`member list ${idOf('dione')} atlas -o name`, ailing()],
     ['members nobody borea -o name'],
     ['member promote ceres', { changeVoting: voting }],
+    [
+      'member demote ceres',
+      { changeVoting: { wanted: 3, nodes: [voting.nodes[0], { ...voting.nodes[1], override: 'never' }] } },
+    ],
     ['member demote ceres -o name', { changeVoting: voting }],
     ['member demote ceres --auto --no-headers', { changeVoting: voting }],
     ['member approve fresh', { approval: {} }],

@@ -46,6 +46,6 @@ test('a learner that does not lead knows that it is up to date itself', () => {
   tasks.advise([member('d', 'C')], 0);
   const configuration = { voters: ids, outgoing: [], learners: ['d'] };
   const nodes = { d: { id: 'd', name: 'node-d', admittedAt: 1 } };
-  const reasons = tasks.reasons({ ...raft, configuration } as unknown as Raft, { ...emptyState, nodes }, 0);
-  assert.match(reasons.get('d') ?? '', /^up to date/);
+  const reasons = tasks.reasons(raft as unknown as Raft, { ...emptyState, nodes }, configuration, 0);
+  assert.match(reasons.get('d') ?? '', /^spare: up to date/);
 });

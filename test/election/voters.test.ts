@@ -188,7 +188,7 @@ test('each choice is explained', () => {
   assert.equal(why('a'), 'one of the 3 voters');
   assert.match(why('b'), /^silent for 41 s; will be replaced/);
   assert.match(why('c'), /^an operator set this node to never vote; will be replaced/);
-  assert.equal(why('d'), 'up to date, can replace a voter');
+  assert.equal(why('d'), 'spare: up to date, can replace a voter');
   assert.equal(why('e'), 'an operator set this node to always vote; catching up');
   assert.equal(why('f'), 'the cluster has enough voters (3) and learners (2)');
   assert.match(why('g'), /^most messages are late or lost/);
@@ -198,5 +198,5 @@ test('each choice is explained', () => {
 test('only the leader says that a learner is catching up, because other nodes cannot know', () => {
   const nodes = [node('a'), node('b', { caughtUp: false })];
   assert.equal(explainVoter('b', voting('a', 'b'), nodes, 3, true), 'catching up');
-  assert.match(explainVoter('b', voting('a', 'b'), nodes, 3, false), /^receives the log/);
+  assert.match(explainVoter('b', voting('a', 'b'), nodes, 3, false), /^spare: receives the log/);
 });

@@ -147,7 +147,7 @@ function workOn({ id, services }: Member__Output, members: readonly Member__Outp
       const roles = workServices[service];
       if (!roles) return [];
       if (state === 'draining') return `${titleOf(service)} ${detail}`;
-      if (roles.workers.includes(role)) return `${titleOf(service)} is still accepting new work`;
+      if (roles.workers.includes(role)) return `${titleOf(service)} has not stopped accepting new work yet`;
       const canMove = available.some(
         each => each.service === service && [roles.successor, role].includes(each.role),
       );

@@ -2,7 +2,7 @@
 import type { VotingNode__Output } from '../../api/gen/clusteros/v1/VotingNode.ts';
 import type { VotingReply__Output } from '../../api/gen/clusteros/v1/VotingReply.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
-import { note } from '../shell.ts';
+import { hint, note } from '../shell.ts';
 import { type Session, type Verb, wordFrom } from '../verb.ts';
 
 const votingNoun: Noun<VotingNode__Output> = {
@@ -50,6 +50,12 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   const next = voting < wanted ? `add the remaining voters once ${when}` : 'demote the extra voters';
   if (voting !== wanted)
     note(session.shell, `Voters: ${voting} (target: ${wanted}). The leader will ${next}.`);
+  const demoted = nodes.find(({ override }) => override === 'never');
+  if (demoted && voting === nodes.length && voting <= wanted)
+    hint(
+      session.shell,
+      `${demoted.name} keeps voting, because no other member can replace it. Add a machine${voting > 1 ? ', or reduce the number of voters with "clusterctl voters --count"' : ''}`,
+    );
   if (wanted === 1 && nodes.length >= 3)
     note(session.shell, 'warning: with one voter, the cluster has no leader whenever that voter is down');
 }
