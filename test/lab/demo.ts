@@ -136,6 +136,7 @@ For another machine, change the number after --target: ${lab.hosts.map(host => `
   pkill -f 'main.ts start'                              stop the agent on this machine
   node-agent start --config ${first?.paths.config} &   start the agent again
 
+These machines do not run systemd, so journalctl does not work. The agent's log is ${first?.paths.log}.
 To remove the cluster, run "make demo-stop".`);
 }
 
