@@ -93,7 +93,8 @@ test('control groups limit jobs to the memory that they requested', async () => 
   // Remove the step and the task from the control group's path, to get the control group of the job.
   const script =
     'own=$(sed "s/^0:://; s,/step_.*,," /proc/self/cgroup); echo "$own $(cat /sys/fs/cgroup$own/memory.max)"';
-  const said = await first?.must(`srun -N3 --mem=50M sh -c '${script}'`, { timeoutMs: jobTimeoutMs });
+  const job = `srun -N3 --mem=50M sh -c '${script}' || { clusterctl events; exit 1; }`;
+  const said = await first?.must(job, { timeoutMs: jobTimeoutMs });
   const lines = (said ?? '').split('\n').sort();
   assert.deepEqual(
     lines.map(line => line.replace(/job_\d+/, 'job_N')),
