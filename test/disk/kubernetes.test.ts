@@ -139,7 +139,7 @@ interface KubernetesPod {
 
 /**
  * Repeats `command` until it succeeds. The loop runs on the machine, because repeated SSH commands would keep an emulated machine too busy
- * to make progress. Even kubectl is expensive there, so the loop pauses for long.
+ * to make progress. The pause is long, because even kubectl uses a lot of CPU time there.
  */
 async function until(machine: DiskMachine, what: string, command: string): Promise<void> {
   const seconds = kubernetesTimeoutMs / 1000;
