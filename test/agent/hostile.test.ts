@@ -22,6 +22,9 @@ async function flood(
 ): Promise<readonly Socket[]> {
   const target = { host: hostOf(address), port: portOf(address), localAddress: from };
   const sockets = Array.from({ length: count }, () => connect(target));
+  // If the agent closes a connection before it has read the data, the kernel resets the connection.
+  for (const socket of sockets)
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => assert.match(code ?? '', /^(ECONNRESET|EPIPE)$/));
   t.after(() => {
     for (const socket of sockets) socket.destroy();
   });
