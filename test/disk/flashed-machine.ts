@@ -1,6 +1,6 @@
 // A machine that boots the image from a USB stick. Like most real sticks, the stick is larger than the image. The console output and a
 // screenshot of the boot menu are saved next to the image.
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { watchedFolder } from '../image/janitor.ts';
 import { DiskMachine, type Firmware, type MachineDisk, makeDisk, makeKey } from './disk-machine.ts';
@@ -30,6 +30,8 @@ export function flash({ firmware, uuid, image = diskImage, second }: FlashOption
   const file = makeDisk(`${folder}/stick.qcow2`, stickMib, image);
   const stick: MachineDisk = { file, format: 'qcow2', bus: 'usb', serial: 'STICK' };
   const disks = [stick, ...(second === undefined ? [] : [second])];
+  // The folder does not exist yet if the test has built its own image.
+  mkdirSync(dirname(diskImage), { recursive: true });
   const kept = (what: string) => join(dirname(diskImage), `${firmware}-${uuid.slice(-4)}.${what}`);
   // The emulated arm64 machine has no screen.
   const picture = firmware === 'arm64' ? {} : { menuPicture: kept('menu.png') };
