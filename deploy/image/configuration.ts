@@ -6,6 +6,7 @@ import { type ArchitectureName, architectures } from '../package/architectures.t
 import type { Entry } from '../package/deb.ts';
 import { distributions, serversOf } from './distributions.ts';
 import { k3sEntries } from './k3s.ts';
+import { panicRebootS } from './limits.ts';
 import { sourcesOf } from './packages.ts';
 import type { ImageBuild } from './settings.ts';
 
@@ -109,7 +110,7 @@ function fstab({ numbers: { rootUuid, espId } }: ImageBuild): string {
  */
 function grubDefaults(file: string, architecture: ArchitectureName): string {
   const { serial, hasGrubSerial } = architectures[architecture];
-  const text = file.replace('@SERIAL@', serial);
+  const text = file.replace('@SERIAL@', serial).replace('@PANIC@', String(panicRebootS));
   return hasGrubSerial
     ? text
     : text
@@ -130,7 +131,7 @@ ${hasGrubSerial ? 'if serial --unit=0 --speed=115200; then terminal_input consol
 insmod ext2
 search --no-floppy --fs-uuid --set=root ${rootUuid}
 menuentry "ClusterOS" {
-  linux ${kernelFolder}/vmlinuz root=UUID=${rootUuid} ro console=${serial} console=tty0
+  linux ${kernelFolder}/vmlinuz root=UUID=${rootUuid} ro console=${serial} console=tty0 panic=${panicRebootS}
   initrd ${kernelFolder}/initrd.img
 }
 menuentry "ClusterOS (rescue mode)" {

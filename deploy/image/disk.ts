@@ -82,9 +82,13 @@ export function makeDisk(raw: string, tree: string, build: ImageBuild, core: Buf
   clampTimes(tree, epoch);
   const names = ['-U', numbers.rootUuid, '-L', 'clusteros'];
   const place = ['-E', `offset=${rootAt},hash_seed=${numbers.hashSeed}`, raw, `${rootMib}M`];
-  // mke2fs uses this value as the current time (e2fsprogs, lib/ext2fs).
+  // mke2fs and debugfs use this value as the current time (e2fsprogs, lib/ext2fs).
   const env = { E2FSPROGS_FAKE_TIME: String(epoch) };
   run('mke2fs', ['-q', '-F', '-t', 'ext4', '-m', '1', ...names, '-d', tree, ...place], { env });
+  // If udev does not settle within a minute, the initramfs does not move its /dev to the root file system. It then refuses to start
+  // systemd unless it finds this node there.
+  const input = 'cd /dev\nmknod console c 5 1\nset_inode_field console mode 020600\n';
+  run('debugfs', ['-w', '-f', '-', `${raw}?offset=${rootAt}`], { env, input });
   setInodeTimes(raw, rootAt, epoch, work);
   makeEsp(raw, tree, build);
   makeSettingsPartition(raw, root, numbers.settingsId, epoch);

@@ -19,6 +19,8 @@ export const rootFreeMib = 96;
 export const rawMibMax = 1536;
 /** Sector size in bytes, used for the partition table and all offsets. */
 export const sectorBytes = 512;
+/** Delay before a machine reboots after a kernel panic or an error in the initramfs, in seconds. Long enough to photograph the screen. */
+export const panicRebootS = 30;
 /** Maximum age of a cached base system, in days. A cached system may lack the latest Debian updates; set FRESH=1 to rebuild it. */
 export const baseDaysMax = 7;
 /** Timeout for a single build command, in milliseconds. On two busy cores, bootstrapping takes 3 minutes, and compiling tailscaled takes 9 minutes. */

@@ -10,7 +10,7 @@ import type { ImageBuild } from './settings.ts';
 /** @param tree a folder that does not exist yet */
 export function unpackBase(tree: string, { base }: ImageBuild): void {
   mkdirSync(tree);
-  // Exclude device nodes. Only the real root user can create them, and the kernel provides them on a running machine.
+  // Exclude device nodes. Only the real root user can create them here, so disk.ts writes /dev/console directly to the file system.
   run('tar', ['--xattrs', '--xattrs-include=*', '--exclude=./dev/*', '-xpf', base, '-C', tree]);
   mkdirSync(join(tree, 'dev'), { recursive: true });
 }

@@ -125,14 +125,14 @@ export class DiskMachine {
     this.#shell = new Shell({ port, keyFile: `${folder}/key`, socket: this.#file('ssh') });
     if (menuPicture !== undefined) await this.#untilMenu(menuPicture, deadline);
     while (!(await this.#shell.open(deadline))) {
-      const words = this.logTail();
-      const isPanic = words.includes('Kernel panic');
+      // The image reboots after an error in the initramfs. A successful second boot must not hide that error.
+      const [failure] = /Kernel panic.*|reboot: Restarting system/.exec(this.console()) ?? [];
       const isLate = performance.now() > deadline;
-      if (isPanic || isLate || !this.#qemu.isRunning) {
-        const said = this.#qemu.stderr.join('; ');
+      if (failure !== undefined || isLate || !this.#qemu.isRunning) {
+        const said = failure ?? this.#qemu.stderr.join('; ');
         await this.powerOff();
-        if (isPanic && words.includes("timer doesn't work") && !isLate) return false;
-        throw new Error(`${name} did not boot with ${firmware}: ${said}\n${words}`);
+        if (said.includes("timer doesn't work") && !isLate) return false;
+        throw new Error(`${name} did not boot with ${firmware}: ${said}\n${this.logTail()}`);
       }
       await sleep(connectPauseMs);
     }

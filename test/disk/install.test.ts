@@ -114,6 +114,12 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
       await machine.must('systemctl start boot-efi.mount && findmnt -no FSTYPE /boot/efi'),
       'vfat',
     );
+    // initramfs.test.ts shows why a machine needs these two.
+    assert.match(await machine.must('cat /proc/cmdline'), / panic=30\b/);
+    assert.equal(
+      await machine.must('mount --bind / /mnt && stat -c %F,%t:%T /mnt/dev/*'),
+      'character special file,5:1',
+    );
     const machineId = await machine.must(look.machineId);
     assert.match(machineId, /^[0-9a-f]{32}$/);
     assert.notEqual(machineId, ofStick.machineId);

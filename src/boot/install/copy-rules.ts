@@ -43,10 +43,10 @@ const others = [
   '/etc/rancher/k3s/config.yaml.d/10-clusteros.yaml',
   '/var/lib/kubelet/*',
   '/var/lib/cni/*',
-  // Temporary files, and files that are specific to the USB stick or its users.
+  // Temporary files, and files that are specific to the USB stick or its users. /dev is copied, because the initramfs may need the
+  // /dev/console of the root file system. The installer does not see the kernel's /dev, which is a separate mount.
   '/proc/*',
   '/sys/*',
-  '/dev/*',
   '/run/*',
   '/tmp/*',
   '/var/tmp/*',
