@@ -228,6 +228,7 @@ test('a check that only warns does not stop the later checks', async t => {
 
 const images = '/var/lib/rancher/k3s/agent/images';
 const archive = `${images}/k3s-airgap-images-amd64.tar.zst`;
+const template = '/var/lib/rancher/k3s/agent/etc/containerd/config.toml.tmpl';
 const noImages = (text: string) =>
   note(
     'k3s',
@@ -270,6 +271,16 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
     noRoute,
   ],
   ['no program "ip"', host => host.programs.delete('ip'), ready],
+  ['a containerd template that syncs images', host => host.put(template, '  sync_fs = true\n'), ready],
+  [
+    'a containerd template that does not sync images',
+    host => host.put(template, '# sync_fs = true\n'),
+    note(
+      'k3s',
+      'server ready; a power cut can damage new container images',
+      `set "sync_fs = true" under [plugins.'io.containerd.service.v1.diff-service'] in ${template}`,
+    ),
+  ],
 ];
 
 /** The Kubernetes finding on a machine with these reports. */

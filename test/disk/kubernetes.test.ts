@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
+import { folders } from '../../src/integrations/k3s/names.ts';
 import { type WatchedFolder, watchedFolder } from '../image/janitor.ts';
 import { buildRelease, missingForRelease, podImage, shellImage } from '../k3s/release.ts';
 import { waitFor } from '../lab/wait-for.ts';
@@ -248,6 +249,9 @@ step('nodes and pods recover after both machines lose power', async () => {
   await untilNodesReady([server]);
   await agent.powerOn();
   await untilNodesReady(machines);
+  // The second machine lost power right after it had unpacked its first image. Without sync_fs, the program in that image is now empty.
+  const programs = `${folders.agent}/containerd/*.overlayfs/snapshots/*/fs/pod`;
+  assert.equal(await agent.must(`find ${programs} -empty`), '');
   await untilPodsRun();
   // The pods have new addresses. Requests can fail until Kubernetes reports both of them.
   await waitFor(() => askOtherPod().then(() => true), {

@@ -3,6 +3,7 @@ import type { Definition, Warning } from '../definition.ts';
 import type { Host } from '../host.ts';
 import { versionQueryTimeoutMs } from '../limits.ts';
 import { folders, isImageArchive, service } from './names.ts';
+import { imageSyncWarnings } from './node/power-cut.ts';
 
 export const k3s: Definition = {
   name: service,
@@ -13,7 +14,10 @@ export const k3s: Definition = {
       const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
       return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
     },
-    warnings: airGapWarnings,
+    warnings: async (host, timeoutMs) => [
+      ...(await airGapWarnings(host, timeoutMs)),
+      ...(await imageSyncWarnings(host)),
+    ],
   },
   async create(context) {
     const { kubeClient } = await import('./api/kube-client.ts');

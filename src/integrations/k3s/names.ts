@@ -37,6 +37,8 @@ export const folders = {
   members: `${data}/server/db/etcd/member`,
   /** Kept outside the datastore folder so that snapshots stay in place when the datastore is moved aside. */
   snapshots: `${data}/server/snapshots`,
+  agent: `${data}/agent`,
+  containerdSettings: `${data}/agent/etc/containerd`,
   images: `${data}/agent/images`,
 } as const;
 
@@ -66,6 +68,9 @@ export const files = {
   localStorage: `${data}/server/manifests/local-storage.yaml`,
   /** This file exists once a server has accepted the node. */
   kubeletCertificate: `${data}/agent/client-kubelet.crt`,
+  /** k3s generates the containerd settings from the first of these two templates that exists (docs.k3s.io, advanced). */
+  containerdTemplate: `${folders.containerdSettings}/config-v3.toml.tmpl`,
+  olderContainerdTemplate: `${folders.containerdSettings}/config.toml.tmpl`,
   nodePassword: '/etc/rancher/node/password',
 } as const;
 

@@ -1,6 +1,7 @@
 // Tests that Kubernetes becomes ready again after crashes, power cuts, lost datastores and changed settings.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { textOf } from '../../../src/integrations/file-text.ts';
 import { files, folders } from '../../../src/integrations/k3s/names.ts';
 import { K3sBench, readyBench } from './bench.ts';
 
@@ -70,6 +71,23 @@ test('certificates and keys that a power cut has emptied are removed before k3s 
     [],
   );
   assert.ok(kept.every(path => machine.host.files.has(path)));
+});
+
+test("containerd syncs its images on every machine, but an operator's template is never replaced or hidden", async () => {
+  const bench = await readyBench(4);
+  const textOn = (name: string, path: string) => textOf(bench.node(name).machine.host, path);
+  for (const { machine } of bench.nodes)
+    assert.match((await textOf(machine.host, files.containerdTemplate)) ?? '', /^ {2}sync_fs = true$/m);
+  const templates = { borea: files.containerdTemplate, ceres: files.olderContainerdTemplate };
+  for (const [name, path] of Object.entries(templates)) {
+    const { machine } = bench.node(name);
+    machine.host.put(path, 'from the operator');
+    bench.k3s.kill(machine);
+    await bench.rounds(1);
+    await bench.settle();
+    assert.equal(await textOn(name, path), 'from the operator');
+  }
+  assert.equal(await textOn('ceres', files.containerdTemplate), undefined);
 });
 
 test('the certificate authority is recorded only after its files are synced to the disk', async () => {

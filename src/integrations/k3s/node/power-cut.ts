@@ -1,10 +1,12 @@
 // Protects k3s against power cuts. etcd is the only k3s component that syncs its files to disk. After a power cut, other files that were
 // written in the last 30 seconds may be empty. k3s mistakes an empty certificate for a valid one, and then fails on every start (k3s,
 // pkg/daemons/control/deps).
+import type { Warning } from '../../definition.ts';
+import { confMark, textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { oneLine } from '../../service-error.ts';
 import { copyTimeoutMs } from '../limits.ts';
-import { folders } from '../names.ts';
+import { files, folders } from '../names.ts';
 
 /** Files that k3s recreates or restores from the datastore when they are missing. */
 const recreated: readonly (readonly [folder: string, names: RegExp])[] = [
@@ -22,6 +24,56 @@ export async function removeEmptied(host: Host): Promise<void> {
       const path = `${folder}/${name}`;
       if (names.test(name) && (await host.readFile(path))?.length === 0) await host.removeFile(path);
     }
+}
+
+const diffService = "[plugins.'io.containerd.service.v1.diff-service']";
+/**
+ * By default, containerd records an image as unpacked before the files are on disk. If a power cut empties the pause image, the node is
+ * still ready, but can never start a pod again (containerd 2.1, plugins/services/diff).
+ */
+const containerdTemplate = `${confMark}
+{{ template "base" . }}
+
+${diffService}
+  sync_fs = true
+`;
+
+/** Returns the operator's template for the containerd settings; undefined if there is none. */
+async function operatorTemplate(
+  host: Host,
+): Promise<{ readonly path: string; readonly text: string } | undefined> {
+  for (const path of [files.containerdTemplate, files.olderContainerdTemplate]) {
+    const text = await textOf(host, path);
+    if (text !== undefined && !text.startsWith(confMark)) return { path, text };
+  }
+  return undefined;
+}
+
+/** Makes containerd sync the images that it unpacks, unless the operator has written a template. Must be called before k3s starts. */
+export async function enableImageSync(host: Host): Promise<void> {
+  const { path } = (await operatorTemplate(host)) ?? {};
+  if (path === undefined) {
+    // Use the same mode as k3s, which does not change the mode of an existing folder.
+    await host.ensureFolder(folders.agent, { mode: 0o700 });
+    await host.ensureFolder(folders.containerdSettings, { mode: 0o755 });
+    await host.writeFile(files.containerdTemplate, containerdTemplate, { mode: 0o644 });
+  } else if (path === files.olderContainerdTemplate) {
+    // k3s would prefer our template, because it has the newer format.
+    await host.removeFile(files.containerdTemplate);
+  }
+}
+
+/** Returns a warning if the operator's template does not make containerd sync its images. */
+export async function imageSyncWarnings(host: Host): Promise<readonly Warning[]> {
+  // Only root can read the templates.
+  const template = await operatorTemplate(host).catch(() => undefined);
+  if (template === undefined || /^\s*sync_fs\s*=\s*true/m.test(template.text)) return [];
+  return [
+    [
+      'a power cut can damage new container images',
+      `set "sync_fs = true" under ${diffService} in ${template.path}`,
+    ],
+  ];
 }
 
 /** Syncs the k3s files to disk. Resolves with an error message, or with an empty string on success. */

@@ -9,7 +9,7 @@ import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
-import { removeEmptied } from './power-cut.ts';
+import { enableImageSync, removeEmptied } from './power-cut.ts';
 
 export type Kind = 'server' | 'agent';
 
@@ -69,6 +69,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   const program = await host.which('k3s');
   if (program === undefined) throw missingK3s();
   await removeEmptied(host);
+  await enableImageSync(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
   if (await hasSystemd(host)) await startUnit(host, kind, program);
   else await startProcess(host, kind, program);
