@@ -4,7 +4,7 @@
 import type { Warning } from '../../definition.ts';
 import { confMark, textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { oneLine } from '../../service-error.ts';
+import { oneLine, ServiceError } from '../../service-error.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -24,6 +24,26 @@ export async function removeEmptied(host: Host): Promise<void> {
       const path = `${folder}/${name}`;
       if (names.test(name) && (await host.readFile(path))?.length === 0) await host.removeFile(path);
     }
+}
+
+/**
+ * Deletes the programs that k3s has unpacked from its binary if they are damaged, so that k3s unpacks them again. k3s itself checks them
+ * only while it unpacks them (k3s, cmd/k3s, extract). Takes a few seconds. Must be called before k3s starts.
+ * @param dataFolder the data folder of k3s
+ * @throws ServiceError if the programs cannot be deleted
+ */
+export async function removeDamagedPrograms(host: Host, dataFolder: string): Promise<void> {
+  const current = `${dataFolder}/data/current`;
+  if (!(await host.listFolder(`${current}/bin`)).includes('.sha256sums')) return;
+  const options = { timeoutMs: copyTimeoutMs };
+  const check = ['--chdir', `${current}/bin`, 'sha256sum', '--check', '--status', '.sha256sums'];
+  // Any other exit code means that the check could not run, which does not show that the programs are damaged.
+  if ((await host.run('env', check, options)).exitCode !== 1) return;
+  const folder = (await host.run('readlink', [current], options)).stdout.trim();
+  const isUnpacked = /\/data\/[0-9a-f]{64}$/.test(folder);
+  if (isUnpacked && (await host.run('rm', ['-rf', '--', folder], options)).exitCode === 0) return;
+  const detail = `the k3s programs are damaged: delete the folder that ${current} points to`;
+  throw new ServiceError('unexpected', false, detail, true);
 }
 
 const diffService = "[plugins.'io.containerd.service.v1.diff-service']";

@@ -9,7 +9,8 @@ import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
-import { enableImageSync, removeEmptied } from './power-cut.ts';
+import { folders } from '../names.ts';
+import { enableImageSync, removeDamagedPrograms, removeEmptied } from './power-cut.ts';
 
 export type Kind = 'server' | 'agent';
 
@@ -69,6 +70,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   const program = await host.which('k3s');
   if (program === undefined) throw missingK3s();
   await removeEmptied(host);
+  await removeDamagedPrograms(host, folders.data);
   await enableImageSync(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
   if (await hasSystemd(host)) await startUnit(host, kind, program);
@@ -78,8 +80,8 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
 /** Writes our drop-in, and the unit itself unless the operator has provided one. */
 async function startUnit(host: Host, kind: Kind, program: string): Promise<void> {
   const name = `${unitOf(kind)}.service`;
-  const folders = ['/etc/systemd/system', '/usr/local/lib/systemd/system', '/usr/lib/systemd/system'];
-  const units = await Promise.all(folders.map(folder => textOf(host, `${folder}/${name}`)));
+  const unitFolders = ['/etc/systemd/system', '/usr/local/lib/systemd/system', '/usr/lib/systemd/system'];
+  const units = await Promise.all(unitFolders.map(folder => textOf(host, `${folder}/${name}`)));
   const isOwn = units.every(text => text === undefined || text.startsWith(mark));
   if (isOwn) await host.writeFile(unitFile(kind), unitText(kind, program), { mode: 0o644 });
   await host.ensureFolder(`${unitFile(kind)}.d`, { mode: 0o755 });
