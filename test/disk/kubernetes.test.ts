@@ -249,7 +249,7 @@ step('nodes and pods recover after both machines lose power', async () => {
   await untilNodesReady([server]);
   await agent.powerOn();
   await untilNodesReady(machines);
-  // The second machine lost power right after it had unpacked its first image. Without sync_fs, the program in that image is now empty.
+  // The second machine lost power right after it had unpacked its first image. Without sync_fs, the program in that image may now be empty.
   const programs = `${folders.agent}/containerd/*.overlayfs/snapshots/*/fs/pod`;
   assert.equal(await agent.must(`find ${programs} -empty`), '');
   await untilPodsRun();
