@@ -114,7 +114,7 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
       await machine.must('systemctl start boot-efi.mount && findmnt -no FSTYPE /boot/efi'),
       'vfat',
     );
-    // initramfs.test.ts shows why a machine needs these two.
+    // Without the panic option and /dev/console, a machine can stop at the initramfs prompt (initramfs.test.ts).
     assert.match(await machine.must('cat /proc/cmdline'), / panic=30\b/);
     assert.equal(
       await machine.must('mount --bind / /mnt && stat -c %F,%t:%T /mnt/dev/*'),

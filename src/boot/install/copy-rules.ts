@@ -43,8 +43,8 @@ const others = [
   '/etc/rancher/k3s/config.yaml.d/10-clusteros.yaml',
   '/var/lib/kubelet/*',
   '/var/lib/cni/*',
-  // Temporary files, and files that are specific to the USB stick or its users. /dev is copied, because the initramfs may need the
-  // /dev/console of the root file system. The installer does not see the kernel's /dev, which is a separate mount.
+  // Temporary files, and files that are specific to the USB stick or its users. /dev is not listed, because the initramfs may need
+  // /dev/console on the root file system. The kernel's /dev is a separate mount, so it is never copied.
   '/proc/*',
   '/sys/*',
   '/run/*',

@@ -27,8 +27,8 @@ export async function removeEmptied(host: Host): Promise<void> {
 }
 
 /**
- * Deletes the programs that k3s has unpacked from its binary if they are damaged, so that k3s unpacks them again. k3s itself checks them
- * only while it unpacks them (k3s, cmd/k3s, extract). Takes a few seconds. Must be called before k3s starts.
+ * Deletes the unpacked k3s programs if they are damaged, so that k3s unpacks them again. k3s verifies their checksums only during
+ * unpacking (k3s, cmd/k3s, extract). Takes a few seconds. Must be called before k3s starts.
  * @param dataFolder the data folder of k3s
  * @throws ServiceError if the programs cannot be deleted
  */
