@@ -281,6 +281,14 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
       `set "sync_fs = true" under [plugins.'io.containerd.service.v1.diff-service'] in ${template}`,
     ),
   ],
+  [
+    'a containerd template that cannot be read',
+    host => {
+      const read = host.readFile.bind(host);
+      host.readFile = path => (path === template ? Promise.reject(new Error('EACCES')) : read(path));
+    },
+    note('k3s', 'server ready; cannot check the containerd template: EACCES', 'run this command as root'),
+  ],
 ];
 
 /** The Kubernetes finding on a machine with these reports. */

@@ -321,8 +321,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'k3s: the marker file is written after k3s has started',
       caughtBy: 'S60d',
-      from: "await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered }); restarts.started(life); await startK3s(host, 'server');",
-      to: "restarts.started(life); await startK3s(host, 'server'); await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered });",
+      from: "await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered }); await restarts.launch(life, () => startK3s(host, 'server'));",
+      to: "await restarts.launch(life, () => startK3s(host, 'server')); await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered });",
     },
   ],
   'src/integrations/k3s/datastore/release-role.ts': [

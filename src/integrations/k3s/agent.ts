@@ -74,8 +74,7 @@ export class K3sAgent {
       return restarts.start(life, 'start k3s as an agent', async () => {
         const { clusterId } = view;
         await writeMark(host, markFile, { clusterId, kind: 'agent', token: assignment.token, startedWith });
-        restarts.started(life);
-        await startK3s(host, 'agent');
+        await restarts.launch(life, () => startK3s(host, 'agent'));
       });
     if (status?.isThere === false && restarts.lacksNode(life))
       return action('ready', 'restart k3s: the node was deleted from Kubernetes', this.#stop);

@@ -73,6 +73,26 @@ test('certificates and keys that a power cut has emptied are removed before k3s 
   assert.ok(kept.every(path => machine.host.files.has(path)));
 });
 
+for (const name of ['borea', 'doris'])
+  test(`if k3s cannot be started, the node reports why during the whole backoff, and tries again (${name})`, async () => {
+    const bench = await readyBench(4);
+    const node = bench.node(name);
+    const { host } = node.machine;
+    host.put(`${folders.data}/data/current/bin/.sha256sums`, '');
+    host.programs.set('env', () => ({ exitCode: -1, stderr: 'env did not finish' }));
+    bench.k3s.kill(node.machine);
+    await bench.until(() => host.commands.some(line => line.includes('sha256sum')), 'the first check');
+    for (let round = 0; round < 30; round++) {
+      await bench.rounds(1);
+      const details = node.reports.map(({ detail }) => detail).join('\n');
+      assert.match(details, /cannot check the k3s programs: env did not finish/);
+    }
+    assert.equal(node.machine.life, undefined);
+    host.programs.set('env', () => ({}));
+    await bench.settle();
+    assert.ok(node.machine.life);
+  });
+
 test("containerd syncs its images on every machine, but an operator's template is never replaced or hidden", async () => {
   const bench = await readyBench(4);
   const textOn = (name: string, path: string) => textOf(bench.node(name).machine.host, path);

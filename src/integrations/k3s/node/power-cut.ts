@@ -4,7 +4,7 @@
 import type { Warning } from '../../definition.ts';
 import { confMark, textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { oneLine, ServiceError } from '../../service-error.ts';
+import { messageOf, oneLine, ServiceError } from '../../service-error.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -30,15 +30,20 @@ export async function removeEmptied(host: Host): Promise<void> {
  * Deletes the unpacked k3s programs if they are damaged, so that k3s unpacks them again. k3s verifies their checksums only during
  * unpacking (k3s, cmd/k3s, extract). Takes a few seconds. Must be called before k3s starts.
  * @param dataFolder the data folder of k3s
- * @throws ServiceError if the programs cannot be deleted
+ * @throws ServiceError if the programs cannot be checked or deleted
  */
 export async function removeDamagedPrograms(host: Host, dataFolder: string): Promise<void> {
   const current = `${dataFolder}/data/current`;
   if (!(await host.listFolder(`${current}/bin`)).includes('.sha256sums')) return;
   const options = { timeoutMs: copyTimeoutMs };
   const check = ['--chdir', `${current}/bin`, 'sha256sum', '--check', '--status', '.sha256sums'];
-  // Any other exit code means that the check could not run, which does not show that the programs are damaged.
-  if ((await host.run('env', check, options)).exitCode !== 1) return;
+  const { exitCode, stderr } = await host.run('env', check, options);
+  if (exitCode === 0) return;
+  // Only exit code 1 shows that the programs are damaged.
+  if (exitCode !== 1) {
+    const detail = `cannot check the k3s programs: ${oneLine(stderr)}. Run "sha256sum --check .sha256sums" in ${current}/bin`;
+    throw new ServiceError('unexpected', false, detail, true);
+  }
   const folder = (await host.run('readlink', [current], options)).stdout.trim();
   const isUnpacked = /\/data\/[0-9a-f]{64}$/.test(folder);
   if (isUnpacked && (await host.run('rm', ['-rf', '--', folder], options)).exitCode === 0) return;
@@ -85,8 +90,12 @@ export async function enableImageSync(host: Host): Promise<void> {
 
 /** Returns a warning if the operator's template does not make containerd sync its images. */
 export async function imageSyncWarnings(host: Host): Promise<readonly Warning[]> {
-  // Only root can read the templates.
-  const template = await operatorTemplate(host).catch(() => undefined);
+  let template: Awaited<ReturnType<typeof operatorTemplate>>;
+  try {
+    template = await operatorTemplate(host);
+  } catch (error) {
+    return [[`cannot check the containerd template: ${messageOf(error)}`, 'run this command as root']];
+  }
   if (template === undefined || /^\s*sync_fs\s*=\s*true/m.test(template.text)) return [];
   return [
     [

@@ -1,6 +1,7 @@
 // Decides when to restart k3s, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
 // Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted ClusterOS agent always makes one
 // attempt to start k3s.
+import { type ServiceError, serviceErrorFrom } from '../../service-error.ts';
 import { action, failure, type Step } from '../../step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
@@ -28,6 +29,8 @@ export class Restarts {
   #wasReady = false;
   /** The error from the last attempt to reset the datastore. */
   #failure: unknown;
+  /** Set if the last start failed before k3s ran. The log then belongs to an earlier run. */
+  #launchError: ServiceError | undefined;
   /** True if the next start should skip the backoff and ignore the old log. */
   #isFixed = true;
 
@@ -51,11 +54,13 @@ export class Restarts {
 
   /**
    * Returns the step that starts k3s. During the backoff or after a permanent failure, the step instead fails with the reason for the last
-   * exit.
+   * exit or failed start.
    */
   start(life: Life, summary: string, run: Step['run']): Step {
     const start = action('start', summary, run);
     if (life.key !== this.#key || this.#isFixed) return start;
+    if (this.#launchError)
+      return this.waitMs(life) > 0 ? failure('start', this.#launchError.message, this.#launchError) : start;
     const error = errorFrom('k3s has exited', life.output);
     const mustWait = isPermanent(error.reason) || this.waitMs(life) > 0;
     return mustWait ? failure('start', error.message, error) : start;
@@ -96,6 +101,18 @@ export class Restarts {
     this.#soundAtMs = nowMs;
     this.#wasReady = false;
     this.#isFixed = false;
+    this.#launchError = undefined;
+  }
+
+  /** Records a start and runs `start`. If that fails, its error is reported until the backoff ends. */
+  async launch(life: Life, start: () => Promise<void>): Promise<void> {
+    this.started(life);
+    try {
+      await start();
+    } catch (error) {
+      this.#launchError = serviceErrorFrom(error);
+      throw error;
+    }
   }
 
   /** Runs `reset`, using the same backoff as for starting k3s. After a failure, rethrows the error until the next attempt is due. */

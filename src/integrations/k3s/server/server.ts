@@ -162,8 +162,7 @@ export class K3sServer {
           startedWith,
           recovered: mark?.recovered,
         });
-        restarts.started(life);
-        await startK3s(host, 'server');
+        await restarts.launch(life, () => startK3s(host, 'server'));
       });
     }
     if (problem === '' && !node && !isLeaving && restarts.lacksNode(life))
