@@ -38,21 +38,20 @@ test-k3s: node_modules/.installed
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
 
-# Run all tests that need virtual machines, including test-disk. Takes hours without KVM. Needs root, QEMU and mmdebstrap.
+# Run all tests that need virtual machines, including test-disk. Takes hours without KVM. Needs root and Go.
 test-image: node_modules/.installed
 	@$(NODE) test/run.ts --tier image,disk
 
-# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root and mmdebstrap.
+# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root.
 test-package: node_modules/.installed
 	@$(NODE) test/run.ts --tier package
 
-# Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Takes hours without KVM. Needs the same as
-# test-image, plus Go, gdisk, mtools, dosfstools, ovmf and libfaketime.
+# Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Takes hours without KVM. Needs root and Go.
 test-disk: node_modules/.installed
 	@$(NODE) test/run.ts --tier disk
 
-# Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs the same
-# as test-disk, plus gcc, libsqlite3-dev and libseccomp-dev.
+# Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs root
+# and Go.
 test-pods: node_modules/.installed
 	@$(NODE) test/run.ts test/disk/kubernetes.test.ts
 

@@ -11,7 +11,8 @@ import { parseArgs } from 'node:util';
 import { diskImage, makeImage, missingForDisk } from './disk/image.ts';
 import { buildK3s, isBuilt, olderK3sVersion } from './k3s/build.ts';
 import { isReleaseBuilt } from './k3s/release.ts';
-import { clusterPackages, installPackages, isRoot } from './lab/requirements.ts';
+import { installPackages, isRoot } from './lab/requirements.ts';
+import { quickPackages, tierPackages } from './packages.ts';
 import { buildTools, missingForTailnet } from './tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -86,14 +87,10 @@ function command(name: string, program: string, args: readonly string[]): void {
   count(name, status === 0);
 }
 
-/**
- * Installs the packages that the quick tests need. Not cloud-init, because it would change the settings of this computer at the next boot.
- * If a package cannot be installed, its tests are skipped with the reason.
- */
-function installForQuickTests(): void {
-  const forInstaller = ['dosfstools', 'e2fsprogs', 'fdisk', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
-  const others = ['fish', 'netplan.io', 'wpasupplicant', 'zsh'];
-  installPackages('"make test"', [...clusterPackages, ...forInstaller, ...others]);
+/** Installs all missing packages of these tiers at once. Only root can install packages. */
+function installForTiers(names: readonly string[]): void {
+  const packages = new Set(names.flatMap(name => tierPackages[name] ?? []));
+  if (isRoot() && packages.size > 0) installPackages('these tests', [...packages]);
 }
 
 function staticChecks(): void {
@@ -247,7 +244,7 @@ function startTier(tier: string, pattern: string): () => Promise<void> {
 }
 
 async function runQuickTests(): Promise<void> {
-  if (isRoot()) installForQuickTests();
+  if (isRoot()) installPackages('"make test"', quickPackages);
   staticChecks();
   process.env.TEST_SEEDS ??= quickSeeds;
   // The simulator runs at the lowest priority, and uses the processors while the other tests are waiting.
@@ -258,6 +255,7 @@ async function runQuickTests(): Promise<void> {
 }
 
 async function runTiers(names: readonly string[]): Promise<void> {
+  installForTiers(names);
   if (names.includes('static')) staticChecks();
   for (const [tier, pattern] of Object.entries(tiers)) {
     if (!names.includes(tier)) continue;
@@ -272,6 +270,7 @@ async function runTiers(names: readonly string[]): Promise<void> {
 process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/compile');
 const startedAt = Date.now();
 killStuckFiles();
+if (positionals.includes(podTest)) installForTiers(['disk']);
 if (positionals.length > 0) await startFiles('files', positionals, Number(values.jobs ?? 1))();
 else await (asked === undefined ? runQuickTests() : runTiers(asked));
 
