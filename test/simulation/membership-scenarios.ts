@@ -5,6 +5,7 @@ import type { Accusation, CarriedRecord } from '../../src/membership/member.ts';
 import type { Rejection } from '../../src/membership/messages.ts';
 import {
   clusterIdOf,
+  followerOf,
   formed,
   inCluster,
   inWorld,
@@ -85,6 +86,17 @@ inCluster('S17b: a loss of 20 % of the packets has no effect', 5, 15, async (wor
   assertNoFailures(world, sinceMs);
   assert.equal(reportedEvents(world, 'member.degraded', sinceMs).length, 0);
   world.network.healAll();
+  await world.settleDown();
+});
+
+inCluster('S17c: a connection that is stuck in TCP retransmission is replaced', 5, 15, async world => {
+  await world.run(5000);
+  const sinceMs = world.timeline.nowMs;
+  const follower = followerOf(world);
+  world.network.stall(leaderOf(world).id, follower.id, 100_000);
+  await world.runUntil(() => !world.agreed(), 5000, 'the follower loses the leader');
+  await world.runUntil(() => world.agreed(), 20_000, 'the follower hears from the leader again');
+  assertNoFailures(world, sinceMs);
   await world.settleDown();
 });
 

@@ -293,6 +293,14 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'await this.#diskWatch.timed(environment.logStore.save(effect.save)).catch(() => {});',
     },
   ],
+  'src/membership/failure-detection.ts': [
+    {
+      name: 'a stuck stream is never replaced',
+      caughtBy: 'S17c',
+      from: 'stalls < stallsMax || !record',
+      to: 'stalls >= 0 || !record',
+    },
+  ],
   'src/membership/updates.ts': [
     {
       name: 'two processes with the same identity both continue',

@@ -59,6 +59,8 @@ export class VirtualNetwork {
   readonly #busyUntilMs = new Map<string, number>();
   /** Arrival time of the last message on each lossy or narrow link. Later messages must not arrive before it. */
   readonly #arrivals = new Map<string, number>();
+  /** Link → number of connections that have been opened on it. Identifies the current connection. */
+  readonly #connections = new Map<string, number>();
   /** IP addresses of machines without power. These machines neither answer nor reset connections. */
   readonly #off = new Set<string>();
 
@@ -81,6 +83,10 @@ export class VirtualNetwork {
   /** Delays a share of the messages from node `a` to node `b`, as if TCP had to retransmit them. */
   lossy(a: string, b: string, share: number): void {
     this.#losses.set(`${a} ${b}`, share);
+  }
+  /** Holds back all messages on the current connection from node `a` to node `b`, as TCP does after it has lost a segment many times. */
+  stall(a: string, b: string, durationMs: number): void {
+    this.#arrivals.set(`${a} ${b}`, this.#timeline.nowMs + durationMs);
   }
   /** Limits the bandwidth between two nodes in each direction. Messages wait in a queue. */
   narrow(a: string, b: string, bytesPerSecond: number): void {
@@ -215,10 +221,17 @@ export class VirtualNetwork {
         if (here) this.#drop(here, to);
         from.streams.set(to.id, to);
         to.streams.set(from.id, from);
+        for (const link of [`${from.id} ${to.id}`, `${to.id} ${from.id}`]) this.#renew(link);
       }
       from.onEvent({ kind: 'up', id: to.id, address, epoch: to.greeting.epoch });
       if (there !== to) to.onEvent({ kind: 'up', id: from.id, ...bootOf(from) });
     }
+  }
+
+  /** A new TCP connection neither waits for the messages that are stuck in the previous connection, nor delivers them. */
+  #renew(link: string): void {
+    this.#arrivals.delete(link);
+    this.#connections.set(link, (this.#connections.get(link) ?? 0) + 1);
   }
 
   #send(from: Endpoint, to: string, message: PeerMessage): void {
@@ -226,6 +239,7 @@ export class VirtualNetwork {
     if (!peer || !from.open) return;
     this.onSend(from.id, to, message);
     const key = `${from.id} ${to}`;
+    const connection = this.#connections.get(key);
     for (let copy = 0; copy < this.copies; copy++) {
       if (this.drops(from.id, to, message)) continue;
       const { nowMs } = this.#timeline;
@@ -236,6 +250,7 @@ export class VirtualNetwork {
       this.#timeline.after(atMs - nowMs + this.lateness(from.id, to, message), () => {
         if (this.#off.has(hostOf(peer.greeting.address))) return;
         if (!peer.open || this.#cuts.has(key) || peer.streams.get(from.id) !== from) return;
+        if (this.#connections.get(key) !== connection) return;
         this.onDeliver(from.id, to, message);
         peer.onEvent({ kind: 'message', from: from.id, message });
       });
