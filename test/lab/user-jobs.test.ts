@@ -79,6 +79,30 @@ test('a container can run on two members without root privileges', async () => {
   );
 });
 
+test('two members can create the missing mount points of a shared container at the same time', async () => {
+  const a = lab.host('node-a');
+  const config = JSON.parse(await asAda('cat bundle/config.json'));
+  for (let i = 0; i < 10; i++)
+    config.mounts.push({ destination: `/data/${i}/a/b`, source: '/opt', type: 'none', options: ['rbind'] });
+  a.writeFile('/opt/config.json', JSON.stringify(config), { mode: 0o644 });
+  await asAda('cp /opt/config.json bundle/config.json');
+  // On a busy machine, the two members collide in about one of six rounds.
+  const round = 'rm -rf bundle/rootfs/data && srun --mem=10 -N2 -n2 --container ~/bundle cat /etc/where';
+  for (let i = 0; i < 10; i++) assert.equal(await asAda(round), 'inside\ninside\n');
+});
+
+test('a container is only started again if a mount point could not be created, at most three times', async () => {
+  const failing = await asAda("srun --mem=10 --container ~/bundle sh -c 'echo ran; exit 3'; echo $?");
+  assert.equal(failing, 'ran\n3\n');
+  // This bundle belongs to root, so the user cannot create mount points in it.
+  const a = lab.host('node-a');
+  await asAda('cp -a bundle /var/tmp/bundle && rm -r /var/tmp/bundle/rootfs/data');
+  await done(a, ['chown', '-R', 'root', '/var/tmp/bundle']);
+  const output = await asAda('srun --mem=10 -w node-a --container /var/tmp/bundle cat 2>&1; echo $?');
+  assert.equal(output.match(/trying again/g)?.length, 3, output);
+  assert.match(output, /Permission denied\n.*\n1\n$/);
+});
+
 test('clusterctl top lists the jobs, even if a name contains line breaks and separators', async () => {
   const a = lab.host('node-a');
   const name = 'a\\n99\\x1froot\\x1fRUNNING';

@@ -76,8 +76,18 @@ folder=$2 id=$3
 run_crun() { crun --rootless=true --root="$folder" "$@"; }
 case $1 in
   run)
-    run_crun run --bundle "$4" "$id"
-    code=$?
+    mkdir -p "$folder"
+    log=$folder/log
+    # crun creates missing mount points in the bundle before it starts the job. On a shared file system, this can fail while another
+    # machine creates the same mount point, so try again after a delay that differs between tasks.
+    for delay in 0.$(($$ % 10)) 1.$(($$ % 7)) 2 never; do
+      : > "$log"
+      run_crun --log="$log" run --bundle "$4" "$id"
+      code=$?
+      [ "$code" != 0 ] && [ "$delay" != never ] && grep -Eq '(creating|mkdir|open) \`/' "$log" || break
+      echo "could not create a mount point in the container; trying again" >&2
+      sleep "$delay"
+    done
     rm -rf "$folder"
     exit "$code"
     ;;
