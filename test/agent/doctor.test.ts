@@ -289,6 +289,20 @@ const hostChanges: readonly [string, (host: MemoryHost) => unknown, Finding][] =
     },
     note('k3s', 'server ready; cannot check the containerd template: EACCES', 'run this command as root'),
   ],
+  [
+    'k3s folders that only root can read',
+    host => {
+      const [read, list] = [host.readFile.bind(host), host.listFolder.bind(host)];
+      const denied = () => Promise.reject(new Error('EACCES'));
+      host.readFile = path => (path === template ? denied() : read(path));
+      host.listFolder = path => (path === images ? denied() : list(path));
+    },
+    note(
+      'k3s',
+      'server ready; cannot check the container images: EACCES; cannot check the containerd template: EACCES',
+      'run this command as root',
+    ),
+  ],
 ];
 
 /** The Kubernetes finding on a machine with these reports. */

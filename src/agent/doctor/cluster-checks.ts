@@ -110,7 +110,7 @@ export async function* serviceFindings(
   const warnings = (isRunning && (await software.warnings?.(host, doctorTimeoutMs))) || [];
   const text = [finding.text, ...warnings.map(([each]) => each)].join('; ');
   const fixes = [finding.fix, ...warnings.map(([, fix]) => fix)].filter(each => each !== '');
-  yield warnings.length === 0 ? finding : note(name, text, fixes.join('; '));
+  yield warnings.length === 0 ? finding : note(name, text, [...new Set(fixes)].join('; '));
 }
 
 /** Checks one stage (a prerequisite or the service itself), using this node's status reports for the steps in that stage. */

@@ -1,7 +1,9 @@
 // Declares the Kubernetes integration to the agent.
+
 import type { Definition, Warning } from '../definition.ts';
 import type { Host } from '../host.ts';
 import { versionQueryTimeoutMs } from '../limits.ts';
+import { messageOf } from '../service-error.ts';
 import { folders, isImageArchive, service } from './names.ts';
 import { imageSyncWarnings } from './node/power-cut.ts';
 
@@ -15,8 +17,9 @@ export const k3s: Definition = {
       return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;
     },
     warnings: async (host, timeoutMs) => [
-      ...(await airGapWarnings(host, timeoutMs)),
-      ...(await imageSyncWarnings(host)),
+      ...(await routeWarnings(host, timeoutMs)),
+      ...(await imageWarnings(host).catch(cannotCheck('the container images'))),
+      ...(await imageSyncWarnings(host).catch(cannotCheck('the containerd template'))),
     ],
   },
   async create(context) {
@@ -25,26 +28,32 @@ export const k3s: Definition = {
   },
 };
 
-/**
- * Checks the requirements for air-gapped operation. Without this check, missing images or a missing default route would go unnoticed until
- * a pod needs them.
- */
-async function airGapWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
-  const warnings: Warning[] = [];
+/** Only root can read the k3s folders. */
+function cannotCheck(what: string): (error: unknown) => readonly Warning[] {
+  return error => [[`cannot check ${what}: ${messageOf(error)}`, 'run this command as root']];
+}
+
+/** Without this check, a missing default route would go unnoticed until a pod needs a service address. */
+async function routeWarnings(host: Host, timeoutMs: number): Promise<readonly Warning[]> {
   const { exitCode, stdout } = await host.run('ip', ['route', 'show', 'default'], { timeoutMs });
   // Lines that do not begin with "default", such as "unreachable default", are routes that reject packets.
-  if (exitCode === 0 && !/^default/m.test(stdout))
-    warnings.push([
+  if (exitCode !== 0 || /^default/m.test(stdout)) return [];
+  return [
+    [
       'no default route, so service addresses may be unreachable',
       'add a default route, through a dummy interface if necessary (docs.k3s.io, airgap)',
-    ]);
-  const images = await host.listFolder(folders.images).catch(() => []);
-  // Without internet access, k3s can get images from local archives or from a private registry that is listed in registries.yaml.
-  const registries = await host.readFile(`${folders.etc}/registries.yaml`).catch(() => undefined);
-  if (!images.some(isImageArchive) && registries === undefined)
-    warnings.push([
+    ],
+  ];
+}
+
+/** Without internet access, k3s needs local image archives, or a private registry that is listed in registries.yaml. */
+async function imageWarnings(host: Host): Promise<readonly Warning[]> {
+  if ((await host.listFolder(folders.images)).some(isImageArchive)) return [];
+  if ((await host.readFile(`${folders.etc}/registries.yaml`)) !== undefined) return [];
+  return [
+    [
       `no container images in ${folders.images}, so k3s will download them`,
       `without internet access, copy k3s-airgap-images-*.tar.zst from the same k3s release to ${folders.images}`,
-    ]);
-  return warnings;
+    ],
+  ];
 }

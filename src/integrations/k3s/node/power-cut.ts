@@ -4,7 +4,7 @@
 import type { Warning } from '../../definition.ts';
 import { confMark, textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { messageOf, oneLine, ServiceError } from '../../service-error.ts';
+import { oneLine, ServiceError } from '../../service-error.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 
@@ -90,12 +90,7 @@ export async function enableImageSync(host: Host): Promise<void> {
 
 /** Returns a warning if the operator's template does not make containerd sync its images. */
 export async function imageSyncWarnings(host: Host): Promise<readonly Warning[]> {
-  let template: Awaited<ReturnType<typeof operatorTemplate>>;
-  try {
-    template = await operatorTemplate(host);
-  } catch (error) {
-    return [[`cannot check the containerd template: ${messageOf(error)}`, 'run this command as root']];
-  }
+  const template = await operatorTemplate(host);
   if (template === undefined || /^\s*sync_fs\s*=\s*true/m.test(template.text)) return [];
   return [
     [
