@@ -56,7 +56,14 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
       `cannot transfer leadership: ${agent.nameOf(leader)} is still the leader (${refused}). Try again`,
     );
   await agent.until(() => !['', leader].includes(agent.leadership.leader), handOverSeenMs);
-  return showLeader(admin, {});
+  const next = await showLeader(admin, {});
+  // If the target's election takes too long, for example because of slow disks, another voter can win.
+  if (target !== '' && next.id !== target)
+    throw unavailable(
+      'not-transferred',
+      `cannot transfer leadership: ${next.name} is the leader instead of ${member}. Try again`,
+    );
+  return next;
 };
 
 /** Returns this agent's view of each node's voting role and the reason for that role. */
