@@ -28,6 +28,11 @@ async function asAda(script: string): Promise<string> {
   return stdout;
 }
 
+async function saveBundleConfig(config: object): Promise<void> {
+  lab.host('node-a').writeFile('/opt/config.json', JSON.stringify(config), { mode: 0o644 });
+  await asAda('cp /opt/config.json bundle/config.json');
+}
+
 const fixture = (name: string) => readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
 
 /** Adds a network interface that has the same address on every machine, like Docker's bridge. MPI must not use it. */
@@ -68,8 +73,7 @@ test('a container can run on two members without root privileges', async () => {
   config.mounts.push({ destination: '/home', source: '/home', type: 'none', options: ['rbind'] });
   const isolated = config.linux.namespaces as readonly { readonly type: string }[];
   config.linux.namespaces = isolated.filter(({ type }) => type !== 'network');
-  a.writeFile('/opt/config.json', JSON.stringify(config), { mode: 0o644 });
-  await asAda('cp /opt/config.json bundle/config.json');
+  await saveBundleConfig(config);
   await asAda("srun --mem=10 --container ~/bundle sh -c 'echo inside > /home/ada/written'");
   assert.equal(await asAda('cat written; stat -c %U written'), 'inside\nada\n');
   await asAda('printf "#!/bin/sh\\ncat /etc/where\\n" > job.sh');
@@ -80,18 +84,16 @@ test('a container can run on two members without root privileges', async () => {
 });
 
 test('two members can create the missing mount points of a shared container at the same time', async () => {
-  const a = lab.host('node-a');
   const config = JSON.parse(await asAda('cat bundle/config.json'));
   for (let i = 0; i < 10; i++)
     config.mounts.push({ destination: `/data/${i}/a/b`, source: '/opt', type: 'none', options: ['rbind'] });
-  a.writeFile('/opt/config.json', JSON.stringify(config), { mode: 0o644 });
-  await asAda('cp /opt/config.json bundle/config.json');
-  // On a busy machine, the two members collide in about one of six rounds.
+  await saveBundleConfig(config);
+  // The members collide only occasionally, and mostly on a busy computer, so run several rounds.
   const round = 'rm -rf bundle/rootfs/data && srun --mem=10 -N2 -n2 --container ~/bundle cat /etc/where';
   for (let i = 0; i < 10; i++) assert.equal(await asAda(round), 'inside\ninside\n');
 });
 
-test('a container is only started again if a mount point could not be created, at most three times', async () => {
+test('a mount point error is retried three times, but a failed job is not retried', async () => {
   const failing = await asAda("srun --mem=10 --container ~/bundle sh -c 'echo ran; exit 3'; echo $?");
   assert.equal(failing, 'ran\n3\n');
   // This bundle belongs to root, so the user cannot create mount points in it.
