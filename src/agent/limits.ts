@@ -200,5 +200,11 @@ export const httpAnswerTimeoutMs = 15_000;
 export const accessChangeMs = 1000;
 /** Maximum number of connections from one user's computer. A browser opens up to six connections per page. */
 export const userSocketsMax = 16;
-/** Maximum size of a request from an unauthorised caller. The agent reads such a request only so that it can explain why access was denied. */
-export const refusedMessageBytesMax = 1024;
+/** Maximum number of connections from all users' computers together. */
+export const usersSocketsMax = 256;
+/** Maximum size of a message from a peer or an administrator. This is the default of gRPC. */
+export const messageBytesMax = 4 * 1024 * 1024;
+/** Maximum size of a request from a user who is not an administrator. The longest such request changes the tags of a member. */
+export const userMessageBytesMax = 16 * 1024;
+/** Time limit for receiving a gRPC request. The agent then discards the part that has arrived. */
+export const requestArrivalMs = 20_000;

@@ -1,7 +1,19 @@
 // The replicated cluster state: the result of all commands in the Raft log. It is immutable, so `applyCommand` returns a new state.
+import { z } from 'zod';
 import type { OperationKind, OperationOutcome, OperationStep, ServiceRecord } from './command.ts';
 import { votersWanted } from './limits.ts';
 import type { Sessions } from './sessions.ts';
+import {
+  count,
+  outcome,
+  recordedEvent,
+  serviceRecord,
+  settings,
+  step,
+  table,
+  text,
+  texts,
+} from './shapes.ts';
 import type { VoterOverride } from './voters.ts';
 
 export interface AdmittedNode {
@@ -184,12 +196,55 @@ export const emptyState: ClusterState = {
   history: [],
 };
 
-/** Checks that a state from a snapshot has all required fields, with the right types. The snapshot's checksum detects other damage. */
+const assignment = z.object({
+  service: text,
+  role: text,
+  node: text,
+  token: count,
+  exclusive: z.literal(true).exactOptional(),
+  former: z.object({ node: text, token: count }).exactOptional(),
+});
+const operation = z.object({
+  id: count,
+  kind: z.enum(['join', 'leave', 'recover']),
+  service: text,
+  role: text,
+  node: text,
+  token: count,
+  argument: text.exactOptional(),
+  steps: z.array(step),
+  outcome,
+  reason: text,
+  openedAtMs: count,
+  closedAtMs: count,
+});
+
+/** Must accept every state that valid commands can produce. Otherwise, a node could not load its own snapshot. */
+const stateShape = z.object({
+  clusterVersion: count,
+  clusterId: text,
+  clusterName: text,
+  founder: text,
+  nodes: table(z.object({ id: text, name: text, admittedAt: count })),
+  removed: table(count),
+  recoveries: z.array(z.object({ formerId: text, node: text, index: count, atMs: count })),
+  sessions: z.array(z.object({ client: text, seq: count, index: count, refused: text })),
+  voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),
+  assignments: z.array(assignment),
+  vacant: z.array(assignment),
+  drains: table(z.object({ reason: text, requeueAtMs: count })),
+  settings: table(z.object({ version: count, settings })),
+  forgotten: table(count),
+  secrets: table(text),
+  clusterKey: z.object({ id: text, former: text }).exactOptional(),
+  tickets: table(z.object({ sealed: text, untilMs: count, node: text.exactOptional() })),
+  approval: z.object({ required: z.boolean(), nodes: texts }),
+  operations: z.array(operation),
+  serviceRecords: z.array(serviceRecord.extend({ service: text, atMs: count })),
+  history: z.array(recordedEvent.extend({ by: text })),
+}) satisfies z.ZodType<ClusterState>;
+
+/** Checks every field of a state from a snapshot or a backup. */
 export function isClusterState(value: unknown): value is ClusterState {
-  if (typeof value !== 'object' || value === null) return false;
-  const state = value as Record<string, unknown>;
-  return Object.entries(emptyState).every(([name, empty]) => {
-    const field = state[name];
-    return field !== null && typeof field === typeof empty && Array.isArray(field) === Array.isArray(empty);
-  });
+  return stateShape.safeParse(value).success;
 }

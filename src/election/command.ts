@@ -3,33 +3,22 @@ import { z } from 'zod';
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';
 import type { Session } from './sessions.ts';
+import {
+  count,
+  isTooDeep,
+  outcome,
+  recordedEvent,
+  serviceRecord,
+  settings,
+  step,
+  table,
+  text,
+  texts,
+} from './shapes.ts';
 
-const text = z.string();
-const count = z.int().min(0);
-const texts = z.array(text).readonly();
 const voterCount = count.refine(value => [1, 3, 5].includes(value));
 /** A single line that is safe to pass as a command-line argument. */
 const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
-const settings = z.record(text, z.unknown());
-const outcome = z.enum(['running', 'done', 'failed']);
-const step = z.object({ name: text, state: z.enum(['pending', 'running', 'done', 'failed']), detail: text });
-/** A record that a service shares with all members. Only the service interprets the fields. */
-const serviceRecord = z.object({
-  /** A later record with the same key replaces this one. */
-  key: text,
-  /** Name and message of the event that each member reports when the record is added. */
-  event: text,
-  message: text,
-  fields: z.record(text, z.union([text, count])),
-});
-/** An event for the cluster history (history.ts). */
-const recordedEvent = z.object({
-  atMs: count,
-  event: text,
-  level: z.enum(['info', 'warn', 'error']),
-  member: text,
-  message: text,
-});
 
 export type OperationOutcome = z.infer<typeof outcome>;
 export type OperationStep = z.infer<typeof step>;
@@ -62,9 +51,9 @@ const commands = {
    */
   restore: z.object({
     wanted: voterCount,
-    overrides: z.record(text, z.enum(['always', 'never'])),
-    secrets: z.record(text, text),
-    settings: z.record(text, settings),
+    overrides: table(z.enum(['always', 'never'])),
+    secrets: table(text),
+    settings: table(settings),
   }),
   /** Raises the cluster version. The leader proposes this command once every node supports the new version. */
   'raise-version': z.object({ clusterVersion: count }),
@@ -94,7 +83,7 @@ const commands = {
     id: text,
     from: text,
     former: text,
-    secrets: z.record(text, text),
+    secrets: table(text),
     having: texts,
   }),
   /** An operator creates a ticket; `ticket` is the ID of the ticket's secret. */
@@ -205,6 +194,7 @@ export function configurationFrom(value: unknown): Configuration | undefined {
 
 /** Parses the payload of a log entry, or returns the reason this agent cannot read it. */
 export function payloadFrom(value: unknown): Payload | { readonly refused: string } {
+  if (isTooDeep(value)) return { refused: 'the entry is nested too deeply' };
   const { kind, configuration, command, session } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'noop') return { kind };
   if (kind === 'configuration') {

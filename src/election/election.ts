@@ -177,13 +177,14 @@ export class Election {
       this.#notices.conflict('foreign-cluster', message.clusterId, text);
       return;
     }
-    const rejection = rejectionReason(from, message, raft, state, this.#discovery.leaderlessForMs(nowMs));
+    const leaderlessForMs = this.#discovery.leaderlessForMs(nowMs);
+    const rejection = rejectionReason(from, message, raft, state, leaderlessForMs, nowMs);
     if (rejection === '') {
       this.#accept(from, message, nowMs);
       return;
     }
     // The log entry that admitted the sender may not have reached this node yet, so ask known members for newer entries.
-    if ('commitIndex' in message) this.#observers.catchUp(raft, state);
+    if ('commitIndex' in message || message.kind === 'snapshot-offer') this.#observers.catchUp(raft, state);
     // A malicious member may have inflated some voters' terms. Voters whose terms are too far apart reject each other's messages, so raise
     // this node's term in steps until it catches up.
     if (isTermTooFarAhead(message, raft) && isKnown(from, raft, state)) raft.approachTerm(nowMs);

@@ -112,3 +112,5 @@ export const ticketLifeMaxMs = 7 * 24 * 3600_000;
 export const historyMax = 1000;
 /** Maximum number of events in one `record-events` command. The leader proposes one such command per second, and drops the oldest events if there are too many. */
 export const recordedEventsMax = 200;
+/** Maximum depth of the JSON in a log entry. The deepest service settings need seven levels. */
+export const nestingMax = 32;

@@ -56,6 +56,8 @@ export class Replica {
   snapshot: Snapshot | undefined;
   /** Index of the first entry that this node acknowledged and then lost; undefined if it has lost none. */
   lostFrom: number | undefined;
+  /** True once this process has acknowledged an entry, or has been the leader. Unlike the other fields, this one starts as false after every restart. */
+  hasMatchedLeader = false;
   #votedFor: string;
   /** The cluster ID, term and vote as last saved to disk. */
   #savedVote: string;
@@ -113,8 +115,13 @@ export class Replica {
     return this.#votedFor === candidate;
   }
 
+  hasVotedFor(candidate: string, term: number): boolean {
+    return this.term === term && this.#votedFor === candidate;
+  }
+
   /** Appends an entry in the current term and returns its index. */
   append(payload: Payload): number {
+    this.hasMatchedLeader = true;
     const index = this.log.lastIndex() + 1;
     this.log.append({ index, term: this.term, payload });
     return index;
@@ -152,7 +159,9 @@ export class Replica {
 
   /** Records that this node acknowledges the entries up to `index`. */
   acknowledge(index: number): void {
-    if (index === 0 || this.#hasAcknowledged) return;
+    if (index === 0) return;
+    this.hasMatchedLeader = true;
+    if (this.#hasAcknowledged) return;
     this.#detectLostLog();
     this.#hasAcknowledged = true;
   }

@@ -2,7 +2,9 @@
 // produce the same snapshot on every node.
 import { type ClusterState, emptyState, isClusterState } from './cluster-state.ts';
 import { configurationFrom } from './command.ts';
+import { nestingMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';
+import { isTooDeep } from './shapes.ts';
 
 export interface Snapshot {
   readonly index: number;
@@ -44,6 +46,7 @@ export function snapshotContent(text: string): SnapshotContent {
   const known = configurationFrom(configuration);
   if (!known) throw new Error('the snapshot does not contain a valid Raft configuration');
   const completed = version < snapshotVersion ? { ...emptyState, ...state } : state;
-  if (!isClusterState(completed)) throw new Error('the snapshot does not contain a valid cluster state');
+  if (isTooDeep(completed, 2 * nestingMax) || !isClusterState(completed))
+    throw new Error('the snapshot does not contain a valid cluster state');
   return { configuration: known, state: completed };
 }

@@ -1,4 +1,5 @@
 // Encodes claims (members' signed descriptions of themselves), and validates claims received from peers or read from disk.
+import { z } from 'zod';
 import {
   absurdCount,
   capabilitiesMax,
@@ -11,7 +12,7 @@ import {
   tagBytesMax,
   textLengthMax,
 } from './limits.ts';
-import type { Claim, ServiceReport } from './member.ts';
+import type { Claim } from './member.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this pattern finds control characters
 const controlCharacters = /[\u0000-\u001f\u007f-\u009f]/;
@@ -30,66 +31,62 @@ export function tagProblem(tags: Readonly<Record<string, string>>): string | und
     : undefined;
 }
 
-/** True for text that is safe to show in a terminal or a log. */
-const isText = (value: unknown): boolean =>
-  typeof value === 'string' && value.length <= textLengthMax && !controlCharacters.test(value);
-const isId = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value);
-/** True for HOST:PORT, with IPv6 addresses in brackets. Ports above 65535 are rejected, because they would make Node.js throw an error. */
-export function isAddress(value: unknown): boolean {
-  const port = isText(value) && /^(?:\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):(\d{1,5})$/.exec(String(value))?.[1];
-  return typeof port === 'string' && Number(port) <= 65_535;
-}
-/** True for a plausible counter value. */
-const isCount = (value: unknown): boolean =>
-  Number.isSafeInteger(value) && Number(value) >= 0 && Number(value) <= absurdCount;
-const isListOf = (lengthMax: number, isOne: (one: unknown) => boolean) => (value: unknown) =>
-  Array.isArray(value) && value.length <= lengthMax && value.every(isOne);
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Text that is safe to show in a terminal or a log. */
+const text = z
+  .string()
+  .max(textLengthMax)
+  .refine(value => !controlCharacters.test(value));
+const id = z.string().regex(/^[0-9a-f]{32}$/);
+/** HOST:PORT, with IPv6 addresses in brackets. Ports above 65535 are rejected, because they would make Node.js throw an error. */
+const address = text.refine(
+  value => Number(/^(?:\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):(\d{1,5})$/.exec(value)?.[1]) <= 65_535,
+);
+/** A plausible counter value. */
+const count = z.int().min(0).max(absurdCount);
 
-function isReport(value: unknown): boolean {
-  if (!isObject(value)) return false;
-  const { service, role, token, state, step, reason, detail, keyId = '' } = value as Partial<ServiceReport>;
-  const { settingsVersion = 0, evidence = [] } = value as Partial<ServiceReport>;
-  return (
-    [service, role, step, reason, detail, keyId].every(isText) &&
-    isCount(token) &&
-    isCount(settingsVersion) &&
-    isListOf(evidenceMax, isText)(evidence) &&
-    ['starting', 'ready', 'draining', 'drained', 'failing', 'released', 'absent'].includes(String(state))
-  );
-}
+export const isAddress = (value: unknown): boolean => address.safeParse(value).success;
 
-/** A validator for each claim field. The order here determines the order of the fields in the signed text. */
-const checks: { readonly [Field in keyof Claim]: (value: unknown) => boolean } = {
-  id: isId,
-  epoch: isCount,
-  boot: isText,
-  incarnation: isCount,
-  state: value => value === 'alive' || value === 'left',
-  name: isText,
-  address: isAddress,
-  version: isText,
-  clusterId: value => value === '' || isId(value),
-  clusterSize: isCount,
-  capabilities: isListOf(capabilitiesMax, isText),
-  tags: value => isObject(value) && Object.values(value).every(each => typeof each === 'string'),
-  services: isListOf(servicesMax, isReport),
-  lossy: isListOf(lossyMax, isId),
-  clusterVersion: isCount,
-  problems: isListOf(problemsMax, isText),
-  formerClusters: isListOf(formerClustersMax, isId),
-};
-const fields = Object.keys(checks) as (keyof Claim)[];
+const report = z.object({
+  service: text,
+  role: text,
+  token: count,
+  state: z.enum(['starting', 'ready', 'draining', 'drained', 'failing', 'released', 'absent']),
+  step: text,
+  reason: text,
+  detail: text,
+  keyId: text.exactOptional(),
+  settingsVersion: count.exactOptional(),
+  evidence: z.array(text).max(evidenceMax).exactOptional(),
+});
 
-/** Defaults for claims from older agents, which do not send these fields and support only cluster version 1. */
-const defaults: Partial<Claim> = { clusterVersion: 1, problems: [], formerClusters: [] };
+/** The order here determines the order of the fields in the signed text. Older agents do not send the fields that have defaults. */
+const claimShape = z.object({
+  id,
+  epoch: count,
+  boot: text,
+  incarnation: count,
+  state: z.enum(['alive', 'left']),
+  name: text,
+  address,
+  version: text,
+  clusterId: id.or(z.literal('')),
+  clusterSize: count,
+  capabilities: z.array(text).max(capabilitiesMax),
+  tags: z.record(z.string(), z.string()),
+  services: z.array(report).max(servicesMax),
+  lossy: z.array(id).max(lossyMax),
+  clusterVersion: count.default(1),
+  problems: z.array(text).max(problemsMax).default([]),
+  formerClusters: z.array(id).max(formerClustersMax).default([]),
+}) satisfies z.ZodType<Claim>;
+const fields = claimShape.keyof().options;
+const counters: readonly unknown[] = ['epoch', 'incarnation', 'clusterSize', 'clusterVersion'];
 
 export function claimText(claim: Claim): string {
   return JSON.stringify(Object.fromEntries(fields.map(field => [field, claim[field]])));
 }
 
-/** Parses and validates `body`. Returns the claim without unknown fields, or the reason it was rejected. */
+/** Parses and validates `body`. Returns the claim without unknown fields, or the reason it was rejected. Never throws. */
 export function claimFrom(body: string): Claim | 'oversized' | 'malformed' | 'absurd' {
   if (body.length > claimBytesMax) return 'oversized';
   let value: unknown;
@@ -98,10 +95,7 @@ export function claimFrom(body: string): Claim | 'oversized' | 'malformed' | 'ab
   } catch {
     return 'malformed';
   }
-  if (!isObject(value)) return 'malformed';
-  const given = { ...defaults, ...value } as Claim;
-  const wrong = fields.filter(field => !checks[field](given[field]));
-  if (wrong.length > 0) return wrong.every(field => checks[field] === isCount) ? 'absurd' : 'malformed';
-  if (tagProblem(given.tags) !== undefined) return 'oversized';
-  return Object.fromEntries(fields.map(field => [field, given[field]])) as unknown as Claim;
+  const { data, error } = claimShape.safeParse(value);
+  if (!data) return error.issues.every(({ path }) => counters.includes(path[0])) ? 'absurd' : 'malformed';
+  return tagProblem(data.tags) === undefined ? data : 'oversized';
 }

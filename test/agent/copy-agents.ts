@@ -38,7 +38,7 @@ export async function startPeer<Served extends Pick<StateCopies, 'partsFor' | 'c
   } as unknown as PeerHandlers);
   const { transport, id, address } = await loopbackTransport(identity, { members, handlers, ...options });
   const copies = await open(transport);
-  transport.serve(stateHandlers(copies, members));
+  transport.serve(stateHandlers(copies));
   await transport.open({ epoch: 1, boot: `${number}`, name: `side-${number}`, address }, () => {});
   undoAfter(t, () => transport.close());
   return { id, address, transport, copies };

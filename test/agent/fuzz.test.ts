@@ -1,5 +1,5 @@
-// Feeds arbitrary data to the decoders for data from other machines. They must decode the data or reject it. FUZZ_RUNS sets the number of
-// attempts for each decoder.
+// Feeds the decoders for data from other machines with every variant of valid data (variants.ts), and with random data. They must decode
+// the data or reject it. FUZZ_RUNS sets the number of random attempts for each decoder.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -10,9 +10,15 @@ import { applyCommand } from '../../src/election/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../src/election/cluster-state.ts';
 import { type Command, operatorCommandFrom, payloadFrom } from '../../src/election/command.ts';
 import { snapshotContent, snapshotText } from '../../src/election/snapshot.ts';
+import type { Context } from '../../src/integrations/definition.ts';
 import { admissionFrom } from '../../src/integrations/k3s/api/member-requests.ts';
+import { definitions } from '../../src/integrations/registry.ts';
+import { workloadFrom } from '../../src/integrations/workload.ts';
 import { claimFrom } from '../../src/membership/claim-codec.ts';
+import { MemoryHost } from '../integrations/memory-host.ts';
+import { clusterView, viewNode } from '../integrations/views.ts';
 import { claimOf } from '../membership/records.ts';
+import { oddValues, variantsOf } from '../variants.ts';
 
 const numRuns = Number(process.env.FUZZ_RUNS ?? 2000);
 const id = 'a'.repeat(32);
@@ -63,7 +69,18 @@ const commands: readonly Command[] = [
     steps: ['a'],
     atMs: 1,
   },
-  { kind: 'advance-operation', id: 4, steps: [], outcome: 'done', reason: '', atMs: 1 },
+  {
+    kind: 'advance-operation',
+    id: 4,
+    steps: [{ name: 'a', state: 'done', detail: '' }],
+    outcome: 'done',
+    reason: '',
+    atMs: 1,
+  },
+  {
+    kind: 'record-events',
+    events: [{ atMs: 1, event: 'member.failed', level: 'warn', member: 'a', message: 'x' }],
+  },
 ];
 
 const state: ClusterState = {
@@ -88,48 +105,27 @@ function changed(target: unknown, path: readonly number[], value: unknown): unkn
   return Array.isArray(target) ? [inner] : { ...target, [key]: inner };
 }
 
-/** Values that often reveal bugs. */
-const odd: readonly unknown[] = [
-  null,
-  '',
-  '__proto__',
-  'constructor',
-  id,
-  -1,
-  1.5,
-  2 ** 53,
-  [],
-  {},
-  { toString: 1 },
-  ['a', ['b']],
-  'x'.repeat(5000),
-];
-
 const near = (samples: readonly unknown[]) =>
   fc
     .tuple(
       fc.constantFrom(...samples),
       fc.array(fc.nat(12), { maxLength: 4 }),
-      fc.oneof(fc.constantFrom(...odd), fc.jsonValue()),
+      fc.oneof(fc.constantFrom(...oddValues), fc.jsonValue()),
     )
     .map(([sample, path, value]) => changed(sample, path, value));
 
 test('every decoded command can be applied and results in a valid state', () => {
   const kinds = new Set<string>();
-  const payload = fc
-    .oneof(near(commands), fc.constantFrom(...commands))
-    .map(command => ({ kind: 'command', command }));
-  fc.assert(
-    fc.property(payload, fc.integer({ min: 1, max: 100 }), (content, index) => {
-      const decoded = payloadFrom(JSON.parse(JSON.stringify(content)));
-      if ('refused' in decoded || decoded.kind !== 'command') return;
-      kinds.add(decoded.command.kind);
-      const { state: after } = applyCommand(state, decoded.command, index);
-      assert.ok(isClusterState(after));
-      assert.equal(Object.getPrototypeOf(after.secrets), Object.prototype);
-    }),
-    { numRuns: numRuns * 3 },
-  );
+  const apply = (command: unknown) => {
+    const decoded = payloadFrom(JSON.parse(JSON.stringify({ kind: 'command', command })));
+    if ('refused' in decoded || decoded.kind !== 'command') return;
+    kinds.add(decoded.command.kind);
+    const { state: after } = applyCommand(state, decoded.command, 7, { client: 'c', seq: 1, by: 'ada' });
+    assert.ok(isClusterState(JSON.parse(JSON.stringify(after))), JSON.stringify(command));
+    assert.equal(Object.getPrototypeOf(after.secrets), Object.prototype);
+  };
+  for (const command of commands) for (const each of [command, ...variantsOf(command)]) apply(each);
+  fc.assert(fc.property(near(commands), apply), { numRuns });
   assert.equal(kinds.size, commands.length, 'each kind was tried');
 });
 
@@ -152,16 +148,64 @@ function decodeLogEntry(text: string): unknown {
   );
 }
 
+const report = {
+  service: 'slurm',
+  role: 'worker',
+  token: 3,
+  state: 'ready',
+  step: '',
+  reason: '',
+  detail: '',
+} as const;
+/** Every list has an item, and every optional field is set, so that the fuzzer reaches all fields. */
+const claim = claimOf(id, {
+  clusterId: id,
+  capabilities: ['cores=8'],
+  tags: { site: 'north' },
+  services: [{ ...report, keyId: 'k', settingsVersion: 1, evidence: ['copy'] }],
+  lossy: [other],
+  problems: ['disk-full'],
+  formerClusters: [other],
+});
+
+/** A state in which every list and every table has an entry. */
+const fullState = commands.reduce<ClusterState>(
+  (before, command, at) =>
+    ['remove', 'resume', 'admit', 'forget-service'].includes(command.kind)
+      ? before
+      : applyCommand(before, command, 10 + at, { client: 'c', seq: at + 1, by: 'ada', atMs: 1 }).state,
+  {
+    ...state,
+    removed: { [other]: 1 },
+    forgotten: { k3s: 1 },
+    vacant: state.assignments,
+    recoveries: [{ formerId: 'b', node: id, index: 1, atMs: 1 }],
+  },
+);
+
 const decoders: readonly (readonly [string, readonly unknown[], (text: string) => unknown])[] = [
-  ['a member record', [claimOf(id, { tags: { site: 'north' } })], claimFrom],
+  ['a member record', [claim], claimFrom],
   ['a log entry', payloads, decodeLogEntry],
   ['an operator command', commands, text => operatorCommandFrom(Buffer.from(text))],
   [
     'a snapshot',
-    [JSON.parse(snapshotText({ configuration: { voters: [id], outgoing: [], learners: [] }, state }))],
-    snapshotContent,
+    [
+      JSON.parse(
+        snapshotText({ configuration: { voters: [id], outgoing: [], learners: [] }, state: fullState }),
+      ),
+    ],
+    // A state that passes the check must be usable.
+    text => {
+      const { state: read } = snapshotContent(text);
+      for (const command of commands) applyCommand(read, command, 99, { client: 'd', seq: 1, by: 'ada' });
+    },
   ],
   ['a backup', [JSON.parse(backupText({ atMs: 1, index: 2, state }))], backupFrom],
+  [
+    'a workload',
+    [{ jobs: [{ id: '1' }], jobCounts: [{ partition: 'main', state: 'PENDING', count: 1 }], problem: '' }],
+    workloadFrom,
+  ],
   [
     'an admission to Kubernetes',
     [
@@ -174,20 +218,93 @@ const decoders: readonly (readonly [string, readonly unknown[], (text: string) =
 
 for (const [what, samples, decode] of decoders)
   test(`${what} with arbitrary values is decoded or rejected`, () => {
-    const text = fc.oneof(
-      fc.oneof(near(samples), fc.constantFrom(...samples)).map(value => JSON.stringify(value) ?? ''),
-      fc.string(),
-    );
-    fc.assert(
-      fc.property(text, given => {
-        try {
-          decode(given);
-        } catch (error) {
-          // These errors show a bug in the decoder instead of a problem with the data.
-          assert.ok(error instanceof Error);
-          assert.ok(!(error instanceof TypeError || error instanceof RangeError), String(error.stack));
-        }
-      }),
-      { numRuns },
-    );
+    const attempt = (given: string) => {
+      try {
+        decode(given);
+      } catch (error) {
+        // These errors show a bug in the decoder instead of a problem with the data.
+        assert.ok(error instanceof Error);
+        const isBug = error instanceof TypeError || error instanceof RangeError;
+        assert.ok(!isBug, `${error.stack}\nfor ${given.slice(0, 2000)}`);
+      }
+    };
+    const textOf = (value: unknown) => JSON.stringify(value) ?? '';
+    for (const sample of samples) for (const each of [sample, ...variantsOf(sample)]) attempt(textOf(each));
+    fc.assert(fc.property(fc.oneof(near(samples).map(textOf), fc.string()), attempt), { numRuns });
+  });
+
+/** Settings that use every field. */
+const settings: Readonly<Record<string, object>> = {
+  slurm: {
+    partitions: [
+      { name: 'main', default: true, tags: { a: 'b' }, maxTime: '60', options: { PriorityTier: 1 } },
+    ],
+    memoryPerCpuMib: 1,
+    extra: ['KillWait=1'],
+    accounting: { enabled: true, keepMonths: 1 },
+  },
+  k3s: {
+    servers: 3,
+    roles: { atlas: 'server' },
+    minimumVersion: 'v1.34.9',
+    serviceCidr: '10.96.0.0/16',
+    tlsSans: ['kube.example.org'],
+    taints: [{ tags: { rack: '2' }, key: 'a', value: 'b', effect: 'NoSchedule' }],
+    snapshots: { schedule: '0 */12 * * *', keep: 5 },
+  },
+  users: {
+    users: [
+      {
+        name: 'ada',
+        uid: 2000,
+        home: '/home/ada',
+        shell: '/bin/sh',
+        groups: ['lab'],
+        sshKeys: ['ssh-ed25519 AAAA'],
+      },
+    ],
+    groups: [{ name: 'lab', gid: 2001 }],
+    lastId: 2001,
+  },
+  home: { storage: 'replicated' },
+  firewall: { trustedNetworks: ['10.0.0.0/8'] },
+  access: { entries: [{ who: 'ada@example.com', role: 'viewer', account: 'ada' }] },
+};
+
+// A member can commit settings without any check, and every agent then reads them.
+for (const { name, create } of definitions)
+  test(`${name} can read any settings and any member record`, async () => {
+    const integration = await create({ flag: () => false } as unknown as Context);
+    const capabilities = [
+      'slurm-controller',
+      'slurm-worker',
+      'slurm=24.11.5',
+      'k3s-server',
+      'k3s=v1.35.1+k3s1',
+      'home-storage',
+      'memory-mib=900',
+      'cores=2',
+    ];
+    const viewWith = (
+      given: unknown,
+      { tags, services, capabilities: can } = { ...claim, capabilities } as typeof claim,
+    ) =>
+      clusterView({
+        self: { id, name: 'atlas', ip: '100.64.0.1' },
+        nodes: [viewNode({ id, name: 'atlas', capabilities: can, tags, reports: services })],
+        assignments: state.assignments,
+        settings: { [name]: { version: 1, settings: given } },
+      });
+    assert.ok(integration.settings.inForce({ settings: settings[name] }), 'the sample settings are invalid');
+    const host = new MemoryHost();
+    host.programs.set('getent', () => ({ exitCode: 2 }));
+    for (const each of variantsOf(settings[name])) {
+      integration.settings.inForce({ settings: each });
+      integration.decide(viewWith(each));
+      await integration.settings.judge(host, viewWith(settings[name]), each);
+    }
+    for (const each of variantsOf({ ...claim, capabilities })) {
+      const read = claimFrom(JSON.stringify(each) ?? '');
+      if (typeof read !== 'string') integration.decide(viewWith(settings[name], read));
+    }
   });

@@ -5,10 +5,12 @@ import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { hostOf, portOf } from '../../src/agent/address.ts';
+import { recordSignerOf } from '../../src/agent/identity/identity.ts';
 import { strangerSocketsMax } from '../../src/agent/limits.ts';
 import { waitFor } from '../lab/wait-for.ts';
+import { claimOf } from '../membership/records.ts';
 import { nextPublished } from '../next-published.ts';
-import { openLoopback } from './loopback.ts';
+import { identityOf, openLoopback } from './loopback.ts';
 
 /** The first bytes of a TLS handshake record that announces 512 bytes (RFC 8446, section 5.1). */
 const beginning = Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]);
@@ -93,3 +95,41 @@ test('a malformed message ends only the stream of its sender', async t => {
   const downs = agent.events.flatMap(event => (event.kind === 'down' ? [event.id] : []));
   assert.deepEqual(downs, [hostile.id]);
 });
+
+for (const [who, reason] of [
+  ['a node with the cluster key', undefined],
+  ['a removed node', 'removed'],
+] as const)
+  test(`a Hello with a malformed record from ${who} does not stop the agent`, async t => {
+    const identity = identityOf('c');
+    const services = [
+      {
+        service: 's',
+        role: 'r',
+        token: 1,
+        step: '',
+        reason: '',
+        detail: '',
+        state: { toString: 1, valueOf: 1 },
+      },
+    ];
+    const body = JSON.stringify({ ...claimOf(identity.id), services });
+    const signed = { body, publicKey: recordSignerOf(identity).publicKey, signature: '' };
+    let checks = 0;
+    const gate = {
+      device: '',
+      refusalOf: async () => '',
+      mismatchOf: () => {
+        checks += 1;
+        return '';
+      },
+    };
+    const agent = await openLoopback(t, 'a', { gate, directory: { isRemoved: () => reason === 'removed' } });
+    const hostile = await openLoopback(t, 'c', {
+      directory: { record: id => (id === identity.id ? ({ signed, capabilities: [] } as never) : undefined) },
+    });
+    hostile.transport.dial(agent.address);
+    if (reason === undefined) await agent.until('up');
+    else assert.equal((await hostile.until('unreachable')).reason, reason);
+    assert.equal(checks, reason === undefined ? 1 : 0, 'the Hello of a removed node must not be read');
+  });

@@ -11,7 +11,8 @@ const entries: AccessEntry[] = [
   { who: 'ada@example.com', role: 'administrator', account: 'ada' },
   { who: 'tag:monitoring', role: 'viewer' },
 ];
-const roleOf = (login: string, ...tags: readonly string[]) => grantFor({ entries }, { login, tags });
+const roleOf = (login: string, ...tags: readonly string[]) =>
+  grantFor({ entries }, { login, tags, isShared: false });
 
 test('the highest matching role applies', () => {
   assert.deepEqual(roleOf('Ada@example.com'), { role: 'administrator', account: 'ada' });
@@ -24,6 +25,29 @@ test('other people, domains and devices have no role', () => {
     assert.equal(roleOf(login), undefined, login);
   // A device with tags has no owner, whatever tailscaled reports.
   assert.equal(roleOf('ada@example.com', 'tag:cluster'), undefined);
+});
+
+test('a login that only looks like another one does not get its role', () => {
+  const granted = {
+    entries: [
+      { who: 'kim@kth.se', role: 'administrator' },
+      { who: '*@kit.edu', role: 'viewer' },
+    ],
+  } as const;
+  const grantOf = (login: string) =>
+    grantFor({ entries: [...granted.entries] }, { login, tags: [], isShared: false });
+  assert.equal(grantOf('Kim@KTH.se')?.role, 'administrator');
+  for (const login of ['\u212Aim@kth.se', 'eve@\u212Ait.edu']) assert.equal(grantOf(login), undefined, login);
+  const read = settingsFrom({ entries: [{ who: '\u212Aim@kth.se', role: 'viewer' }] });
+  assert.deepEqual(read, { entries: [{ who: '\u212Aim@kth.se', role: 'viewer' }] });
+});
+
+test('a device from another tailnet gets a role only by its full login', () => {
+  const sharedRole = (login: string, ...tags: readonly string[]) =>
+    grantFor({ entries }, { login, tags, isShared: true })?.role;
+  assert.equal(sharedRole('bob@example.com'), undefined);
+  assert.equal(sharedRole('', 'tag:monitoring'), undefined);
+  assert.equal(sharedRole('ada@example.com'), 'administrator');
 });
 
 test('invalid settings are refused with the reason', () => {

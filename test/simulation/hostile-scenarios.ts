@@ -1,11 +1,16 @@
 // Scenarios about hostile nodes that have the cluster key, and about nodes that return to a changed cluster.
 import assert from 'node:assert/strict';
-import type { TransportEvent } from '../../src/agent/runtime/environment.ts';
+import { decodeFrame, encodeMessage, FrameError } from '../../src/agent/peers/codec.ts';
+import type { PeerMessage, TransportEvent } from '../../src/agent/runtime/environment.ts';
+import { v1 } from '../../src/api/proto.ts';
 import { admissionBurst } from '../../src/election/limits.ts';
+import type { ElectionMessage, MessageOf } from '../../src/election/messages.ts';
 import { carried, claimOf } from '../membership/records.ts';
+import { variantsOf } from '../variants.ts';
 import { decideThrough, haveVoters, inCluster } from './acts.ts';
 import { hostileMessage } from './hostile-messages.ts';
 import type { Machine } from './machine.ts';
+import { sealOf } from './seal.ts';
 import type { World } from './world.ts';
 
 const attackerId = 'ba'.repeat(16);
@@ -148,6 +153,159 @@ inCluster('S73: a hostile node cannot fill the cluster with invented members', 4
   assert.equal(world.leader(), former);
   await attacker.close();
 });
+
+/** Stops the agent of `machine`, and connects to all other machines with its identity. */
+async function takeOver(world: World, machine: Machine) {
+  machine.crash();
+  world.hostile.add(machine.id);
+  const transport = world.network.transport(machine.id, machine.key);
+  await transport.open({ epoch: 99, boot: 'ba', name: machine.name, address: machine.address }, () => {});
+  for (const { address } of world.others(machine)) transport.dial(address);
+  await world.run(100);
+  return transport;
+}
+
+/** The messages with which a node claims to be the leader of the next term, and then reports that `victim` has lost its log. */
+function falseLeadership(
+  { agent }: Machine,
+  entries: MessageOf<'append-request'>['entries'] = [],
+): PeerMessage[] {
+  assert.ok(agent);
+  const envelope = { clusterId: agent.state.clusterId, term: agent.leadership.term + 1 };
+  const { last } = agent.consensus.logIndexes;
+  const position = {
+    prevLogIndex: last,
+    prevLogTerm: agent.leadership.term,
+    commitIndex: last + entries.length,
+  };
+  const messages: ElectionMessage[] = [
+    {
+      kind: 'vote-request',
+      ...envelope,
+      preVote: false,
+      transfer: true,
+      lastLogIndex: 1e6,
+      lastLogTerm: envelope.term,
+    },
+    { kind: 'append-request', ...envelope, ...position, entries, round: 1, echo: 0, confirmed: 0 },
+    { kind: 'log-lost', ...envelope, matchIndex: 1e6 },
+  ];
+  return messages.map(message => ({ layer: 'election', message }));
+}
+
+function assertRunning(machines: readonly Machine[]): void {
+  for (const { name, agent, fatal } of machines) assert.ok(agent, `${name} has stopped: ${fatal}`);
+}
+
+inCluster('S70b: a member that is not a voter cannot act as the leader', 4, 3, async world => {
+  await world.run(5000);
+  const leader = world.leader();
+  const hostile = world.machines.find(({ id }) => !leader?.voters.includes(id));
+  assert.ok(leader?.agent && hostile);
+  const { term } = leader.agent.leadership;
+  const transport = await takeOver(world, hostile);
+  // An agent that applied this entry would stop for good.
+  const command = { kind: 'raise-version', clusterVersion: 1000 } as const;
+  for (const victim of world.others(hostile)) {
+    const index = (victim.agent?.consensus.logIndexes.last ?? 0) + 1;
+    const entries = [{ index, term: term + 1, payload: { kind: 'command', command } } as const];
+    for (const message of falseLeadership(victim, entries)) {
+      transport.send(victim.id, message);
+      await world.run(20);
+    }
+  }
+  await world.run(3000);
+  await transport.close();
+  assertRunning(world.others(hostile));
+  assert.equal(world.leader()?.term, term);
+});
+
+inCluster(
+  'S70c: a voter does not stop because another voter claims that its log is lost',
+  3,
+  3,
+  async world => {
+    await world.run(5000);
+    const [hostile, victim] = world.machines.filter(({ leads }) => !leads);
+    assert.ok(hostile && victim);
+    const transport = await takeOver(world, hostile);
+    for (const message of falseLeadership(victim).slice(1)) {
+      transport.send(victim.id, message);
+      await world.run(20);
+    }
+    await world.run(3000);
+    await transport.close();
+    assertRunning(world.others(hostile));
+  },
+);
+
+const { requestSerialize, requestDeserialize } = v1.PeerService.service.Exchange;
+
+/** Returns every variant of `message` that survives the encoder and the decoder. */
+function decodableVariants(message: PeerMessage): PeerMessage[] {
+  return [...variantsOf(encodeMessage(message))].flatMap(frame => {
+    let bytes: Buffer;
+    try {
+      bytes = requestSerialize(frame as never);
+    } catch {
+      // Protocol Buffers cannot carry this value.
+      return [];
+    }
+    try {
+      return [decodeFrame(requestDeserialize(bytes))];
+    } catch (error) {
+      assert.ok(error instanceof FrameError, String(error));
+      return [];
+    }
+  });
+}
+
+inCluster('S70d: no variant of any message from a member stops an agent', 4, 1, async world => {
+  await world.run(5000);
+  const leader = world.leader();
+  const hostile = world.machines.find(({ id }) => !leader?.voters.includes(id));
+  assert.ok(leader?.agent && hostile);
+  const { clusterId, nodes } = leader.agent.state;
+  const target = {
+    self: hostile.id,
+    leader: leader.id,
+    term: leader.agent.leadership.term,
+    clusterId,
+    nodes: Object.keys(nodes),
+    last: leader.agent.consensus.logIndexes.last,
+  };
+  const samples = Array.from({ length: 1000 }, () => hostileMessage(world.random, target));
+  // Prefer the longest message of each kind, because it has the most fields.
+  const longestLast = samples.toSorted((a, b) => JSON.stringify(a).length - JSON.stringify(b).length);
+  const byKind = new Map(longestLast.map(each => [each.message.kind, each]));
+  assert.equal(byKind.size, 19, 'a kind of message is missing');
+  const transport = await takeOver(world, hostile);
+  const claims = [...variantsOf(claimOf(hostile.id, { epoch: 99, services: [report], tags: { site: 'a' } }))];
+  const withRecords = claims.map((claim): PeerMessage => {
+    const body = JSON.stringify(claim) ?? '';
+    const signed = { body, publicKey: hostile.id, signature: sealOf(hostile.id).sign(body) };
+    return {
+      layer: 'membership',
+      message: { kind: 'records', records: [{ signed, accusations: [] }], buckets: [] },
+    };
+  });
+  for (const message of [...withRecords, ...[...byKind.values()].flatMap(decodableVariants)]) {
+    for (const { id } of world.others(hostile)) transport.send(id, message);
+    await world.run(5);
+  }
+  await transport.close();
+  assertRunning(world.others(hostile));
+});
+
+const report = {
+  service: 'slurm',
+  role: 'worker',
+  token: 3,
+  state: 'ready',
+  step: '',
+  reason: '',
+  detail: '',
+} as const;
 
 function inventedRecord(n: number) {
   const id = `${n.toString(16).padStart(4, '0')}${'ee'.repeat(14)}`;

@@ -36,6 +36,8 @@ export class World {
   readonly network: VirtualNetwork;
   readonly #machines: Machine[];
   readonly events: (ClusterEvent & { readonly on: string; readonly nowMs: number })[] = [];
+  /** IDs with which a scenario sends forged messages. The checkers ignore these messages. */
+  readonly hostile = new Set<string>();
   readonly #options: WorldOptions;
   readonly #checkers = new Checkers();
   readonly #trace: Hash = createHash('sha256');
@@ -52,7 +54,8 @@ export class World {
     this.network.onSend = (from, to, message) => {
       const machine = this.#byId.get(from);
       // If two machines have this ID, the sender is ambiguous.
-      if (machine && !this.#cloned.has(from)) this.#guard(() => this.#checkers.sent(machine, to, message));
+      if (machine && !this.#cloned.has(from) && !this.hostile.has(from))
+        this.#guard(() => this.#checkers.sent(machine, to, message));
     };
     this.network.onDeliver = (from, to, message) => this.#note('deliver', from, to, message);
     this.#machines = Array.from({ length: options.nodes }, (_, i) => this.#machine(i));

@@ -156,7 +156,7 @@ async function startAgent(
     nowMs,
     wallMs,
   });
-  transport.serve(stateHandlers(copies, members));
+  transport.serve(stateHandlers(copies));
   const agent = await Agent.start({ ...options, sealer: keys }, { ...machine, transport }, cores);
   const peers = new PeerCalls(transport);
   const admin = {

@@ -5,22 +5,24 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, type Socket } from 'node:net';
-import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { remotePort } from '../../api/limits.ts';
 import { v1 } from '../../api/proto.ts';
 import { accessRoles, grantFor, service, settingsOf } from '../../integrations/access/settings.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { hostOf } from '../address.ts';
-import { anonymousUserOn, type Caller } from '../admin/caller.ts';
-import type { AdminContext } from '../admin/handler.ts';
+import { anonymousUserOn, authorise, type Caller } from '../admin/caller.ts';
+import type { AdminContext, AdminMethod } from '../admin/handler.ts';
 import { denied } from '../admin/refusal.ts';
-import { adminHandlers } from '../admin/requests.ts';
+import { adminHandlers, requests } from '../admin/requests.ts';
+import { type Guard, guardedServer } from '../guarded-server.ts';
 import {
   accessChangeMs,
   accessRetryMs,
   httpRequestTimeoutMs,
-  refusedMessageBytesMax,
+  messageBytesMax,
+  userMessageBytesMax,
   userSocketsMax,
+  usersSocketsMax,
 } from '../limits.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { httpServer, type Routes } from './listener.ts';
@@ -119,16 +121,13 @@ export class RemoteAccess {
       );
     const http = httpServer(this.#options.routes(({ socket }) => callerOf(socket.remoteAddress)));
     const handlers = adminHandlers(this.#options.admin, call => callerOf(hostOf(call.getPeer())));
-    const allowed = new Server();
-    // gRPC buffers a request before the agent checks the caller, so limit the request size for callers without access.
-    const refused = new Server({
-      'grpc.max_receive_message_length': refusedMessageBytesMax,
-      'grpc.max_concurrent_streams': 1,
-    });
-    const [intoAllowed, intoRefused] = [allowed, refused].map(server => {
-      server.addService(v1.AdminService.service, handlers);
-      return server.createConnectionInjector(ServerCredentials.createInsecure());
-    });
+    const check: Guard['check'] = async (call, method) =>
+      authorise(await callerOf(hostOf(call.getPeer())), requests[method as AdminMethod][0]);
+    // Only administrators send large requests, such as settings and backups.
+    const forAdministrators = guardedServer({ messageBytesMax, check });
+    const forOthers = guardedServer({ messageBytesMax: userMessageBytesMax, check });
+    const servers = [forAdministrators.server, forOthers.server];
+    for (const server of servers) server.addService(v1.AdminService.service, handlers);
     const sockets = new Map<Socket, number>();
     const accept = async (socket: Socket) => {
       const remote = socket.remoteAddress;
@@ -149,19 +148,19 @@ export class RemoteAccess {
         return;
       }
       socket.setTimeout(0);
-      (rank >= 0 ? intoAllowed : intoRefused)?.injectConnection(socket);
+      (accessRoles[rank] === 'administrator' ? forAdministrators : forOthers).injectConnection(socket);
     };
     const tcp = createServer(socket => {
       accept(socket).catch(() => socket.destroy());
     });
+    tcp.maxConnections = usersSocketsMax;
     tcp.listen({ host: ip, port: remotePort });
     await once(tcp, 'listening');
     return {
       close() {
         tcp.close();
         for (const socket of sockets.keys()) socket.destroy();
-        allowed.forceShutdown();
-        refused.forceShutdown();
+        for (const server of servers) server.forceShutdown();
       },
       async recheck() {
         for (const [socket, rank] of sockets)

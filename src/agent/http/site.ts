@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
+import { z } from 'zod';
 import type { Caller } from '../admin/caller.ts';
 import type { AdminContext, AdminMethod } from '../admin/handler.ts';
 import { invalid, Refusal } from '../admin/refusal.ts';
@@ -106,11 +107,15 @@ function isOwnName(host: string): boolean {
   return isIP(name) !== 0 || /^[\w-]+$/.test(name) || /\.ts\.net$/.test(name);
 }
 
+const field = z.string().default('');
+const fieldsShape = z.object({ member: field, reason: field, id: field });
+
 /** Reads the fields of a JSON request. Missing fields are empty. @throws Refusal if the request is invalid */
 async function fieldsOf(request: IncomingMessage): Promise<Record<'member' | 'reason' | 'id', string>> {
   const { 'content-type': type, 'content-length': length } = request.headers;
   if (type !== 'application/json') throw invalid('bad-request', 'the content type must be application/json');
   if (!(Number(length) <= httpBodyBytesMax)) throw invalid('bad-request', 'the request body is too large');
-  const { member = '', reason = '', id = '' } = Object(await json(request).catch(() => undefined));
-  return { member: String(member), reason: String(reason), id: String(id) };
+  const { data } = fieldsShape.safeParse(await json(request).catch(() => ({})));
+  if (!data) throw invalid('bad-request', 'member, reason and id must be strings');
+  return data;
 }

@@ -67,8 +67,8 @@ export function openKeyExchange(
       );
     },
   };
-  // One call at a time is enough, because the connection is used only to fetch the key.
-  const server = new Server({ 'grpc.max_concurrent_streams': 1 });
+  // One call at a time is enough, because the connection is used only to fetch the key. The request is empty.
+  const server = new Server({ 'grpc.max_concurrent_streams': 1, 'grpc.max_receive_message_length': 0 });
   server.addService(v1.KeyService.service, handlers);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return {

@@ -2,6 +2,7 @@
 // because any node with the cluster key can complete it. Each member publishes its device id as a capability in its signed record. For the
 // checks on votes and log entries, see src/election/message-checks.ts.
 import { isIP } from 'node:net';
+import { status } from '@grpc/grpc-js';
 import { claimFrom } from '../../membership/claim-codec.ts';
 import { type Claim, compareClaims, type MemberRecord, type SignedClaim } from '../../membership/member.ts';
 import type { Seal } from '../../membership/seal.ts';
@@ -119,10 +120,16 @@ export class KnownMembers {
     return refusal || this.mismatchOf(call.getPeer(), callerOf(call));
   }
 
-  /** Like `refusalOfCaller`, but for all other requests. The caller must also be a member. */
-  async refusalOfRequest(call: Caller): Promise<string> {
-    if (!this.isAdmitted(callerOf(call))) return 'only members of the cluster may send requests';
-    return this.refusalOfCaller(call);
+  /**
+   * Checks a call to PeerService. Any node may open a stream, because new nodes join that way. For all other methods, the caller must be a
+   * member and pass `refusalOfCaller`. Rejects with a gRPC status.
+   */
+  async checkCall(call: Caller, method: string): Promise<void> {
+    if (method === 'Exchange') return;
+    const details = this.isAdmitted(callerOf(call))
+      ? await this.refusalOfCaller(call)
+      : 'only members of the cluster may send requests';
+    if (details !== '') throw { code: status.PERMISSION_DENIED, details };
   }
 
   /**

@@ -1,23 +1,21 @@
 // Opens and accepts the streams between this node and its peers (gRPC over mTLS), at most one for each peer. A peer's id is derived from
 // the key in its certificate, never from its messages.
-import {
-  type MethodDefinition,
-  Server,
-  ServerCredentials,
-  type ServerDuplexStream,
-  type ServerUnaryCall,
-  type sendUnaryData,
-  status,
-  type UntypedServiceImplementation,
+import type {
+  MethodDefinition,
+  ServerDuplexStream,
+  ServerUnaryCall,
+  sendUnaryData,
+  UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Frame, Frame__Output } from '../../api/gen/clusteros/v1/Frame.ts';
 import { protocolVersion, v1 } from '../../api/proto.ts';
 import type { TcpProbeOutcome } from '../../membership/prober.ts';
 import { hostOf } from '../address.ts';
 import type { Agent } from '../agent.ts';
+import { guardedServer } from '../guarded-server.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';
 import type { Identity } from '../identity/identity.ts';
-import { callsPerConnectionMax, handshakeBusyTimeoutMs, handshakeTimeoutMs } from '../limits.ts';
+import { handshakeBusyTimeoutMs, handshakeTimeoutMs, messageBytesMax } from '../limits.ts';
 import type {
   Greeting,
   PeerMessage,
@@ -58,8 +56,10 @@ export class GrpcPeerTransport implements PeerTransport {
   readonly #unsent = { bytes: 0 };
   readonly #credentials: NodeCredentials;
   readonly keyExchange: KeyExchange;
-  readonly #server = new Server({ 'grpc.max_concurrent_streams': callsPerConnectionMax });
-  readonly #injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
+  readonly #grpc = guardedServer({
+    messageBytesMax,
+    check: (call, method) => this.#options.members.checkCall(call, method),
+  });
   readonly #accepted = new AcceptedSockets();
   readonly #handlers: UntypedServiceImplementation = {};
   #greeting: Greeting = { epoch: 0, boot: '', name: '', address: '' };
@@ -109,9 +109,9 @@ export class GrpcPeerTransport implements PeerTransport {
     };
     for (const kind of requestKinds)
       handlers[kind] = (call: ServerUnaryCall<unknown, unknown>, answer: sendUnaryData<unknown>) => {
-        this.#answer(kind, call).then(reply => answer(null, reply), answer);
+        this.#answerTo(callerOf(call), kind, call.request).then(reply => answer(null, reply), answer);
       };
-    this.#server.addService(v1.PeerService.service, handlers);
+    this.#grpc.server.addService(v1.PeerService.service, handlers);
     this.#listener = await this.#listen(greeting.address);
   }
 
@@ -124,17 +124,11 @@ export class GrpcPeerTransport implements PeerTransport {
       refusalOf: ip => members.gate.refusalOf(ip),
       onConnection: (socket, limitedTo) => {
         if (!this.#accepted.add(socket)) return;
-        if (limitedTo === '') this.#injector.injectConnection(socket);
+        if (limitedTo === '') this.#grpc.injectConnection(socket);
         else this.keyExchange.accept(socket, limitedTo);
       },
       onTurnedAway: (remote, reason, detail) => this.#turnedAway(remote, reason, detail),
     });
-  }
-
-  async #answer(kind: keyof PeerHandlers, call: ServerUnaryCall<unknown, unknown>): Promise<unknown> {
-    const refusal = await this.#options.members.refusalOfRequest(call);
-    if (refusal !== '') throw { code: status.PERMISSION_DENIED, details: refusal };
-    return this.#answerTo(callerOf(call), kind, call.request);
   }
 
   async #answerTo(asker: string, kind: keyof PeerHandlers, request: unknown): Promise<unknown> {
@@ -225,7 +219,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#listener?.close();
     for (const cancel of this.#dialling) cancel();
     for (const stream of this.#streams.values()) this.#end(stream);
-    this.#server.forceShutdown();
+    this.#grpc.server.forceShutdown();
     this.keyExchange.close();
   }
 
@@ -319,19 +313,25 @@ export class GrpcPeerTransport implements PeerTransport {
         if (reason !== 'duplicate' && reason !== 'superseded') this.#turnedAway(address, reason, detail, id);
       }
     };
+    // Check the identity first, so that nothing from a removed node is parsed.
+    if (id !== identity.id && members.isRemoved(id)) {
+      fail(dialledByUs ? 'protocol' : 'removed', 'an operator has removed this node from the cluster');
+      return;
+    }
     let greeting: Greeting;
+    let mismatch: string;
     try {
       greeting = greetingFrom(frame);
+      mismatch = members.mismatchOf(call.getPeer(), id, greeting);
     } catch (error) {
       fail('protocol', (error as Error).message);
       return;
     }
-    const { epoch, boot, address: listens } = greeting;
-    const mismatch = members.mismatchOf(call.getPeer(), id, greeting);
     if (mismatch !== '') {
       fail('other-device', mismatch);
       return;
     }
+    const { epoch, boot, address: listens } = greeting;
     if (id === identity.id) {
       // The peer is either this process itself, or another process with a copy of this node's key.
       const own = boot === this.#greeting.boot;
@@ -340,10 +340,6 @@ export class GrpcPeerTransport implements PeerTransport {
       else fail('duplicate', own ? 'this node connected to itself' : 'both nodes have the same identity');
       if (own && dialledByUs) this.#onEvent({ kind: 'own-address', address });
       if (!own) this.#onEvent({ kind: 'duplicate-identity', address: listens, epoch });
-      return;
-    }
-    if (members.isRemoved(id)) {
-      fail(dialledByUs ? 'protocol' : 'removed', 'an operator has removed this node from the cluster');
       return;
     }
     const stream = new PeerStream(side, epoch, this.#unsent);

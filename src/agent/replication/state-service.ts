@@ -1,29 +1,19 @@
-// Serves a copy of a service's state to peers over gRPC. As with all other requests, the caller must be an admitted member and must connect
-// from its own tailnet device.
-import { type ServerWritableStream, status } from '@grpc/grpc-js';
+// Serves a copy of a service's state to peers over gRPC. As with all other requests, the transport has already checked the caller
+// (`KnownMembers.checkCall`).
+import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { ContentPiece } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { FetchContentsRequest__Output } from '../../api/gen/clusteros/v1/FetchContentsRequest.ts';
 import type { FetchManifestRequest__Output } from '../../api/gen/clusteros/v1/FetchManifestRequest.ts';
 import { contentPieceBytes } from '../limits.ts';
 import { callerOf } from '../peers/caller.ts';
-import type { KnownMembers } from '../peers/known-members.ts';
 import { sendAll } from '../send-all.ts';
 import type { StateCopies } from './state-copies.ts';
 
-export function stateHandlers(
-  copies: Pick<StateCopies, 'partsFor' | 'content'>,
-  members: Pick<KnownMembers, 'refusalOfRequest'>,
-) {
+export function stateHandlers(copies: Pick<StateCopies, 'partsFor' | 'content'>) {
   const answer =
     <Request, Reply>(reply: (request: Request, caller: string) => AsyncIterable<Reply>) =>
-    (call: ServerWritableStream<Request, Reply>): void => {
-      async function* checkedReply(): AsyncGenerator<Reply> {
-        const refusal = await members.refusalOfRequest(call);
-        if (refusal !== '') throw { code: status.PERMISSION_DENIED, details: refusal };
-        yield* reply(call.request, callerOf(call));
-      }
-      sendAll(call, checkedReply());
-    };
+    (call: ServerWritableStream<Request, Reply>): void =>
+      sendAll(call, reply(call.request, callerOf(call)));
   return {
     FetchManifest: answer((held: FetchManifestRequest__Output, caller) => copies.partsFor(caller, held)),
     FetchContents: answer(({ sha256 }: FetchContentsRequest__Output) => piecesOf(copies, sha256)),

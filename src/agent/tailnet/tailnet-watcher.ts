@@ -105,6 +105,7 @@ export class TailnetWatcher implements PeerGate {
     }
     if (!found) return `${ip} is not a device in this tailnet`;
     const { tag, requireTag } = this.#options;
+    if (requireTag && found.isShared) return `the device ${found.name} at ${ip} belongs to another tailnet`;
     return requireTag && !found.tags.includes(tag)
       ? `the device ${found.name} at ${ip} is not tagged ${tag}`
       : '';

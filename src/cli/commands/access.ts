@@ -31,7 +31,9 @@ const entryNoun: Noun<Entry> = {
 };
 
 /** Login names are not case-sensitive. */
-const isSame = (a: string, b: string) => a.toLowerCase() === b.toLowerCase();
+/** Like the agent, ignores the case of A to Z only. */
+const lowerCase = (who: string) => who.replace(/[A-Z]/g, letter => letter.toLowerCase());
+const isSame = (a: string, b: string) => lowerCase(a) === lowerCase(b);
 
 export function addAccess(program: Verb): void {
   const access = program

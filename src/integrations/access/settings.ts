@@ -9,6 +9,9 @@ export const service = 'access';
 export const accessRoles = ['viewer', 'operator', 'administrator'] as const;
 export type AccessRole = (typeof accessRoles)[number];
 
+/** Changes only A to Z. `toLowerCase` would also turn the Kelvin sign (U+212A) into k, and so give one login the role of another. */
+const lowerCase = (login: string) => login.replace(/[A-Z]/g, letter => letter.toLowerCase());
+
 const entry = z.strictObject({
   who: z
     .string()
@@ -18,7 +21,7 @@ const entry = z.strictObject({
       'must be a Tailscale login such as ada@example.com, *@example.com for a whole domain, or a tag such as tag:monitoring',
     )
     // Login names are not case-sensitive, but tags are.
-    .transform(value => (value.startsWith('tag:') ? value : value.toLowerCase()))
+    .transform(value => (value.startsWith('tag:') ? value : lowerCase(value)))
     .describe('A Tailscale login name, `*@DOMAIN` for all users in a domain, or a device tag.'),
   role: z.enum(accessRoles).describe('What the user or device may do.'),
   account: z
@@ -63,6 +66,8 @@ export interface TailnetIdentity {
   /** Empty for a tagged device, which has no owner. */
   readonly login: string;
   readonly tags: readonly string[];
+  /** True if the device belongs to another tailnet, and is visible only because a device was shared. */
+  readonly isShared: boolean;
 }
 
 export interface Grant {
@@ -79,9 +84,10 @@ export function grantFor({ entries }: AccessSettings, identity: TailnetIdentity)
   return best && { role: best.role, account: own.find(({ account }) => account !== undefined)?.account };
 }
 
-function isMatch(who: string, { login, tags }: TailnetIdentity): boolean {
-  if (who.startsWith('tag:')) return tags.includes(who);
+/** A device from another tailnet matches only by its owner's full login, because that tailnet chooses its own tags and users. */
+function isMatch(who: string, { login, tags, isShared }: TailnetIdentity): boolean {
+  if (who.startsWith('tag:')) return !isShared && tags.includes(who);
   if (login === '' || tags.length > 0) return false;
-  const lower = login.toLowerCase();
-  return who.startsWith('*@') ? lower.endsWith(who.slice(1)) : lower === who;
+  const lower = lowerCase(login);
+  return who.startsWith('*@') ? !isShared && lower.endsWith(who.slice(1)) : lower === who;
 }

@@ -33,6 +33,8 @@ export interface WhoIs {
   readonly tags: readonly string[];
   /** Login name of the user who owns the device; empty for tagged devices. */
   readonly login: string;
+  /** True if the device belongs to another tailnet, and is visible only because a device was shared. */
+  readonly isShared: boolean;
 }
 
 /** If a method fails, it rejects with a {@link LocalApiError}. */
@@ -56,7 +58,14 @@ export function tailscaleLocalApi(socket: string = defaultSocket): LocalApi {
         const { Node, UserProfile } = await get(socket, path, whoIsShape);
         // tailscaled reports the user "tagged-devices" for all tagged devices.
         const login = Node.Tags.length > 0 ? '' : UserProfile.LoginName;
-        return { stableId: Node.StableID, name: Node.Name.replace(/\.$/, ''), tags: Node.Tags, login };
+        const isShared = Boolean(Node.Sharer) || Node.Hostinfo?.ShareeNode === true;
+        return {
+          stableId: Node.StableID,
+          name: Node.Name.replace(/\.$/, ''),
+          tags: Node.Tags,
+          login,
+          isShared,
+        };
       } catch (error) {
         if (error instanceof LocalApiError && error.status === 404) return undefined;
         throw error;

@@ -86,7 +86,15 @@ export function nameOf({ DNSName, HostName, ID }: Device): string {
 }
 
 export const whoIsShape = z.object({
-  Node: z.object({ StableID: z.string(), Name: text, Tags: list }),
+  Node: z.object({
+    StableID: z.string(),
+    Name: text,
+    Tags: list,
+    /** ID of the user who shared this device with our tailnet; absent for our own devices. */
+    Sharer: z.number().nullish(),
+    /** `ShareeNode`: the device belongs to a user in another tailnet, with whom this machine is shared. */
+    Hostinfo: z.object({ ShareeNode: flag }).nullish(),
+  }),
   UserProfile: z
     .object({ LoginName: text })
     .nullish()
