@@ -15,9 +15,9 @@ export const quickPackages = [...clusterPackages, ...diskTools, 'fish', 'netplan
 /** Packages for each tier that needs any. */
 export const tierPackages: Readonly<Record<string, readonly string[]>> = {
   unit: quickPackages,
-  k3s: [...clusterPackages, ...k3sCompiler, 'curl', 'iptables'],
+  k3s: [...clusterPackages, ...k3sCompiler, 'curl', 'iptables', 'python3'],
   package: [...clusterPackages, ...debianBuilder, ...diskTools],
-  lab: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl', 'nftables'],
+  lab: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl'],
   tailnet: clusterPackages,
   image: virtualMachines,
   disk: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

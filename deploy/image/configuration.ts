@@ -28,6 +28,11 @@ export function configuration(build: ImageBuild): readonly Entry[] {
     // The file must be empty, not missing, so that systemd generates an ID on first boot without prompting.
     { path: '/etc/machine-id', text: '' },
     { path: '/etc/resolv.conf', link: '../run/systemd/resolve/stub-resolv.conf' },
+    // Do not answer name queries from the LAN.
+    {
+      path: '/etc/systemd/resolved.conf.d/50-clusteros.conf',
+      text: '[Resolve]\nLLMNR=no\nMulticastDNS=no\n',
+    },
     { path: '/etc/default/grub', text: grubDefaults(text('default-grub'), architecture) },
     { path: '/boot/grub/grub.cfg', text: grubMenu(build) },
     { path: '/etc/repart.d/50-root.conf', text: text('50-root.repart.conf') },
@@ -51,13 +56,15 @@ export function configuration(build: ImageBuild): readonly Entry[] {
   ];
 }
 
-/** The agent starts SLURM's daemons. systemd-firstboot would prompt on the console, so first-boot replaces it. */
+/** The agent starts SLURM's daemons. NFS 4 does not need rpcbind. systemd-firstboot would prompt on the console, so first-boot replaces it. */
 export const maskedUnits = [
   'slurmctld.service',
   'slurmd.service',
   'munge.service',
   'slurmdbd.service',
   'mariadb.service',
+  'rpcbind.service',
+  'rpcbind.socket',
   'systemd-firstboot.service',
 ];
 export const enabledUnits = ['tailscaled.service', 'chrony.service'];

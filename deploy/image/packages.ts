@@ -43,6 +43,7 @@ export function imagePackages({
     'iproute2',
     'iputils-ping',
     'iptables',
+    'nftables',
     'cloud-init',
     'cloud-guest-utils',
     // The cluster.

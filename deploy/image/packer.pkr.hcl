@@ -96,7 +96,7 @@ build {
       "apt-get install --yes munge slurm-wlm",
       "apt-get install --yes ./clusteros_*_amd64.deb ./clusteros-machine_*_all.deb $(ls ./tailscale_*_amd64.deb 2> /dev/null || true)",
       # The agent starts SLURM's daemons. first-boot replaces systemd-firstboot, which would ask questions.
-      "systemctl mask slurmctld.service slurmd.service munge.service slurmdbd.service mariadb.service systemd-firstboot.service",
+      "systemctl mask slurmctld.service slurmd.service munge.service slurmdbd.service mariadb.service rpcbind.service rpcbind.socket systemd-firstboot.service",
       # Stop cloud-init from managing the host name, the network and the host keys, and remove the network configuration that it wrote for
       # this build.
       "install -m 0644 90-clusteros.cfg /etc/cloud/cloud.cfg.d/90-clusteros.cfg",

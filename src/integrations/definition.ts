@@ -46,6 +46,8 @@ export interface Context {
   readonly dataDir: string;
   /** The folder that contains the cluster key. */
   readonly configDir: string;
+  /** The agent's ports for people: the local web page, unless it is disabled, and the page and admin API on the tailnet. */
+  readonly ports: { readonly httpPort: number | undefined; readonly remotePort: number };
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
   readonly wallMs: () => number;

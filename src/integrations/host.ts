@@ -5,9 +5,10 @@ import { constants } from 'node:fs';
 import { access, chmod, chown, mkdir, open, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { outputBytesMax, outputDrainMs } from './limits.ts';
+import { firstUserId, outputBytesMax, outputDrainMs } from './limits.ts';
+import { inFolder, openFile, trustedFolders } from './safe-paths.ts';
 
 export interface Outcome {
   /** 127 if the program does not exist, or -1 if it was killed or timed out. */
@@ -23,13 +24,17 @@ export interface Ownership {
   readonly owner?: string;
 }
 
+export interface RunOptions {
+  readonly timeoutMs: number;
+  readonly input?: string;
+  /** Additional environment variables. Unlike arguments, these are not visible to other users. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** The file operations reject if a path leads through a symbolic link that another account can change (safe-paths.ts). */
 export interface Host {
   /** Runs a program, and kills it after `timeoutMs`. Resolves even if the program is missing or fails. */
-  run(
-    program: string,
-    args: readonly string[],
-    options: { readonly timeoutMs: number; readonly input?: string },
-  ): Promise<Outcome>;
+  run(program: string, args: readonly string[], options: RunOptions): Promise<Outcome>;
   /** Path of a program; undefined if it is not installed. */
   which(program: string): Promise<string | undefined>;
   /** Content of a file; undefined if it does not exist. */
@@ -60,10 +65,12 @@ export interface Host {
   isRunning(pid: number, program: string): Promise<boolean>;
   /** Network interface with the address `ip`; undefined if there is none. */
   interfaceWith(ip: string): string | undefined;
+  /** The IPv4 addresses of this machine, except for loopback addresses. */
+  addresses(): readonly string[];
   /** Whether a TCP connection to this address succeeds within `timeoutMs`. */
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
   /** Sends a signal. Resolves with false if the process no longer exists. */
-  signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGCONT'): Promise<boolean>;
+  signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGCONT' | 'SIGUSR2'): Promise<boolean>;
   pause(durationMs: number): Promise<void>;
 }
 
@@ -73,43 +80,37 @@ export async function syncFolder(path: string): Promise<void> {
   await folder.sync();
 }
 
-const searchPath = (process.env.PATH ?? '').split(':').filter(folder => folder.startsWith('/'));
+const searchPath = trustedFolders(process.env.PATH ?? '');
+
+/** Calls `use` with a path that refers to the entry `path`, even if a folder on the way is replaced meanwhile. */
+const atEntry = <T>(path: string, use: (entry: string) => Promise<T>) =>
+  inFolder(dirname(path), at => use(`${at}/${basename(path)}`));
 
 export function realHost(): Host {
   return {
     run,
     which,
     readFile: async path => {
-      const content = await ifExists(readFile(path));
-      return content && new Uint8Array(content);
+      await using file = await ifExists(openFile(path));
+      return file && new Uint8Array(await file.readFile());
     },
-    listFolder: async path => ((await ifExists(readdir(path))) ?? []).sort(),
-    async writeFile(path, content, { mode, owner }) {
-      const temporary = `${path}.clusteros-new`;
-      await rm(temporary, { force: true });
-      await using file = await open(temporary, 'wx', 0o600);
-      await file.writeFile(content);
-      if (owner !== undefined) {
-        const { uid, gid } = await idsOf(owner);
-        await file.chown(uid, gid);
-      }
-      await file.chmod(mode);
-      await file.sync();
-      await rename(temporary, path);
-      await syncFolder(dirname(path));
-    },
-    rename: (from, to) => ifExists(rename(from, to)),
+    listFolder: async path => ((await ifExists(inFolder(path, at => readdir(at)))) ?? []).sort(),
+    writeFile: (path, content, ownership) => atEntry(path, entry => replaceFile(entry, content, ownership)),
+    rename: (from, to) => ifExists(atEntry(from, source => atEntry(to, target => rename(source, target)))),
     async removeFile(path) {
-      // Both `rm` and `ifExists` can resolve with undefined. Return true after a deletion, to distinguish it from a missing file.
-      if (await ifExists(rm(path).then(() => true))) await syncFolder(dirname(path));
+      const remove = async (entry: string) => {
+        await rm(entry);
+        await syncFolder(dirname(entry));
+      };
+      await ifExists(atEntry(path, remove));
     },
     async ensureFolder(path, { mode, owner }) {
-      await mkdir(path, { recursive: true });
-      if (owner !== undefined) {
-        const { uid, gid } = await idsOf(owner);
-        await chown(path, uid, gid);
-      }
-      await chmod(path, mode);
+      await makeFolders(path, mode);
+      const ids = owner === undefined ? undefined : await idsOf(owner);
+      await inFolder(path, async at => {
+        if (ids) await chown(at, ids.uid, ids.gid);
+        await chmod(at, mode);
+      });
     },
     async roomIn(folder) {
       const size = await statfs(folder).catch(() => undefined);
@@ -117,14 +118,14 @@ export function realHost(): Host {
       // Some file systems always report 0 free and 0 total inodes, even when they are not full.
       return size.ffree === 0 && size.files > 0 ? 0 : size.bavail * size.bsize;
     },
-    async runningPid(pidFile, program) {
-      const text = await readFile(pidFile, 'utf8').catch(() => '');
-      const pid = Number.parseInt(text, 10);
-      if (!Number.isSafeInteger(pid) || pid < 1) return undefined;
-      return (await isRunning(pid, program)) ? pid : undefined;
-    },
+    runningPid,
     isRunning,
     interfaceWith,
+    addresses: () =>
+      Object.values(networkInterfaces())
+        .flatMap(each => each ?? [])
+        .filter(({ family, internal }) => family === 'IPv4' && !internal)
+        .map(({ address }) => address),
     accepts,
     async signal(pid, name) {
       try {
@@ -137,6 +138,45 @@ export function realHost(): Host {
     },
     pause: durationMs => sleep(durationMs),
   };
+}
+
+async function replaceFile(
+  path: string,
+  content: string | Uint8Array,
+  { mode, owner }: Ownership,
+): Promise<void> {
+  const temporary = `${path}.clusteros-new`;
+  await rm(temporary, { force: true });
+  await using file = await open(temporary, 'wx', 0o600);
+  await file.writeFile(content);
+  if (owner !== undefined) {
+    const { uid, gid } = await idsOf(owner);
+    await file.chown(uid, gid);
+  }
+  await file.chmod(mode);
+  await file.sync();
+  await rename(temporary, path);
+  await syncFolder(dirname(path));
+}
+
+/** Creates a folder and its parents, unless they exist. */
+async function makeFolders(path: string, mode: number): Promise<void> {
+  if (await ifExists(inFolder(path, async () => true))) return;
+  await makeFolders(dirname(path), 0o755);
+  await atEntry(path, entry => mkdir(entry, mode)).catch(error => {
+    if (codeOf(error) !== 'EEXIST') throw error;
+  });
+}
+
+async function runningPid(pidFile: string, program: string): Promise<number | undefined> {
+  await using file = await openFile(pidFile).catch(() => undefined);
+  if (!file) return undefined;
+  const pid = Number.parseInt(await file.readFile('utf8'), 10);
+  if (!Number.isSafeInteger(pid) || pid < 1 || !(await isRunning(pid, program))) return undefined;
+  // Any user can name a process after a daemon, and start such processes until one gets the PID of a daemon that has died.
+  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
+  const uid = Number(/^Uid:\s+(\d+)/m.exec(status)?.[1]);
+  return uid < firstUserId || uid === (await file.stat()).uid ? pid : undefined;
 }
 
 async function isRunning(pid: number, program: string): Promise<boolean> {
@@ -177,17 +217,15 @@ async function ifExists<T>(result: Promise<T>): Promise<T | undefined> {
   }
 }
 
-async function run(
-  program: string,
-  args: readonly string[],
-  { timeoutMs, input = '' }: { readonly timeoutMs: number; readonly input?: string },
-): Promise<Outcome> {
+async function run(program: string, args: readonly string[], options: RunOptions): Promise<Outcome> {
+  const { timeoutMs, input = '' } = options;
   // Search PATH here, because spawn reports a missing program as a permission error if a PATH folder is inaccessible.
   const path = program.startsWith('/') ? program : await which(program);
   if (path === undefined)
     return { exitCode: 127, stdout: '', stderr: `${program} was not found in ${searchPath.join(':')}` };
   return new Promise(resolve => {
-    const child = spawn(path, args, { stdio: ['pipe', 'pipe', 'pipe'] });
+    const env = { ...process.env, ...options.env, PATH: searchPath.join(':') };
+    const child = spawn(path, args, { env, stdio: ['pipe', 'pipe', 'pipe'] });
     const output = { stdout: '', stderr: '' };
     let done = false;
     const end = (exitCode: number, note = '') => {

@@ -78,3 +78,13 @@ export const formerFoldersKept = 2;
 export const clockEarliestMs = 1_767_225_600_000;
 /** Maximum number of users, domains and tags that can be granted access. */
 export const accessEntriesMax = 500;
+/** Lowest UID and GID of an ordinary user. Lower IDs belong to the system (Debian policy, 9.2.2). */
+export const firstUserId = 1000;
+/** Maximum number of symbolic links to follow in one path, as in Linux. */
+export const linksMax = 40;
+/** If a user takes a port of the cluster again within this time, a program of that user is competing with the daemon for the port. */
+export const portRetakenMs = 60_000;
+/** How long to wait for a killed process to close its sockets. A process with many gigabytes of memory needs seconds to exit. */
+export const portReleaseMs = 5000;
+/** Polling interval while waiting for a killed process to close its sockets. */
+export const portReleasePollMs = 20;

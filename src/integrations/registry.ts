@@ -7,6 +7,18 @@ export const definitions: readonly Definition[] = [
   slurm,
   k3s,
   { name: 'users', create: async context => (await import('./users/users.ts')).usersIntegration(context) },
-  { name: 'home', create: async context => (await import('./home/home.ts')).homeIntegration(context) },
+  {
+    name: 'home',
+    create: async context =>
+      (await import('./home/home.ts')).homeIntegration(
+        context,
+        (await import('./wanted-homes.ts')).wantedHomes,
+      ),
+  },
+  // After the services, so that a removed member closes their ports before it deletes its firewall.
+  {
+    name: 'firewall',
+    create: async context => (await import('./firewall/firewall.ts')).firewallIntegration(context),
+  },
   { name: 'access', create: async () => (await import('./access/access.ts')).accessIntegration },
 ];

@@ -1,7 +1,25 @@
-// Detects this machine's init system.
+// Detects systemd, and runs systemctl.
 import { textOf } from './file-text.ts';
 import type { Host } from './host.ts';
+import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
+import { ServiceError } from './service-error.ts';
 
 export async function hasSystemd(host: Host): Promise<boolean> {
   return (await textOf(host, '/proc/1/comm'))?.trim() === 'systemd';
+}
+
+export async function isActive(host: Host, unit: string): Promise<boolean> {
+  const { exitCode } = await host.run('systemctl', ['is-active', '--quiet', unit], {
+    timeoutMs: commandTimeoutMs,
+  });
+  return exitCode === 0;
+}
+
+/** Resolves with the output. @throws ServiceError `unit-failed` */
+export async function systemctl(host: Host, ...args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await host.run('systemctl', args, {
+    timeoutMs: systemdReloadTimeoutMs,
+  });
+  if (exitCode === 0) return stdout;
+  throw new ServiceError('unit-failed', false, `"systemctl ${args.join(' ')}" failed: ${stderr}`, true);
 }

@@ -2,14 +2,17 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { realHost } from '../../src/integrations/host.ts';
+import { trustedFolders } from '../../src/integrations/safe-paths.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
+import { isRoot } from '../lab/requirements.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { testUnless } from '../test-unless.ts';
 import { hostSuite } from './host.suite.ts';
 
 hostSuite('this machine', async () => {
@@ -75,4 +78,58 @@ test('a command that hangs is killed, and a daemon that keeps the pipes open doe
 test('a command receives its input', async () => {
   const { stdout } = await realHost().run('cat', [], { timeoutMs: 2000, input: 'hello' });
   assert.equal(stdout, 'hello');
+});
+
+const asRoot = testUnless(isRoot() ? undefined : 'needs root to create files of another account');
+const otherId = 12_345;
+
+asRoot('root follows its own links, but not those that another account can change', async t => {
+  const [host, folder] = [realHost(), await temporaryFolder(t)];
+  const [target, theirs] = [join(folder, 'target'), join(folder, 'theirs')];
+  for (const each of [target, theirs]) await mkdir(each, 0o700);
+  await writeFile(join(target, 'secret'), 'x');
+  await chown(theirs, otherId, otherId);
+  await symlink('target', join(folder, 'ours'));
+  await symlink(target, join(theirs, 'folder'));
+  await symlink(join(target, 'secret'), join(theirs, 'file'));
+  assert.deepEqual(await host.listFolder(join(folder, 'ours')), ['secret']);
+  const planted = join(theirs, 'folder');
+  for (const attempt of [
+    () => host.readFile(join(theirs, 'file')),
+    () => host.readFile(join(planted, 'secret')),
+    () => host.listFolder(planted),
+    () => host.writeFile(join(planted, 'secret'), 'y', { mode: 0o666 }),
+    () => host.ensureFolder(planted, { mode: 0o777 }),
+    () => host.ensureFolder(join(planted, 'a/b'), { mode: 0o777 }),
+    () => host.rename(join(planted, 'secret'), join(theirs, 'stolen')),
+    () => host.removeFile(join(planted, 'secret')),
+  ])
+    await assert.rejects(attempt, /is a symbolic link that another account can change/, String(attempt));
+  assert.deepEqual([await readdir(target), (await stat(target)).mode & 0o777], [['secret'], 0o700]);
+  await host.run('mkfifo', [join(theirs, 'pipe')], { timeoutMs: 2000 });
+  await assert.rejects(host.readFile(join(theirs, 'pipe')), /not a regular file/);
+});
+
+asRoot("a user's process is not taken for a daemon, even with its name and PID", async t => {
+  const pidFile = join(await temporaryFolder(t), 'pid');
+  const child = spawn('sleep', ['60'], { uid: otherId });
+  t.after(() => child.kill('SIGKILL'));
+  await writeFile(pidFile, `${child.pid}\n`);
+  assert.equal(await realHost().runningPid(pidFile, 'sleep'), undefined);
+  await chown(pidFile, otherId, otherId);
+  assert.equal(await realHost().runningPid(pidFile, 'sleep'), child.pid);
+});
+
+asRoot('folders in PATH are ignored if a user can install a program there', async t => {
+  const folder = await temporaryFolder(t);
+  const [ours, open, theirs] = ['ours', 'open', 'theirs'].map(name => join(folder, name)) as [
+    string,
+    string,
+    string,
+  ];
+  for (const each of [ours, open, `${theirs}/bin`]) await mkdir(each, { recursive: true });
+  await chmod(open, 0o1777);
+  await chown(theirs, otherId, otherId);
+  const path = [ours, open, `${open}/missing`, `${theirs}/bin`, '.', '', '/usr/bin'].join(':');
+  assert.deepEqual(trustedFolders(path), [ours, '/usr/bin']);
 });

@@ -52,7 +52,14 @@ const slurmMachine: RootRecipe = {
   name: 'root',
   release: 'bookworm',
   // linux-image-cloud-amd64 supports the same control groups as linux-image-amd64, but is only a quarter of the size.
-  packages: [...commonPackages, 'linux-image-cloud-amd64', 'slurm-wlm', 'munge', 'nfs-kernel-server'],
+  packages: [
+    ...commonPackages,
+    'linux-image-cloud-amd64',
+    'slurm-wlm',
+    'munge',
+    'nftables',
+    'nfs-kernel-server',
+  ],
   customizations: [
     ...commonCustomizations,
     'chroot "$1" systemctl --quiet enable systemd-networkd.service systemd-network-generator.service',

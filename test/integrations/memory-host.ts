@@ -1,6 +1,6 @@
 // A fake of Host, which keeps files in memory and runs functions instead of programs. Also contains a small model of munge and SLURM. Uses
 // no timers, random numbers or real processes.
-import type { Host, Outcome, Ownership } from '../../src/integrations/host.ts';
+import type { Host, Outcome, Ownership, RunOptions } from '../../src/integrations/host.ts';
 
 export interface MemoryFile {
   readonly content: Uint8Array;
@@ -8,7 +8,12 @@ export interface MemoryFile {
   readonly owner: string;
 }
 
-export type Program = (args: readonly string[], host: MemoryHost, input: string) => Partial<Outcome>;
+export type Program = (
+  args: readonly string[],
+  host: MemoryHost,
+  input: string,
+  env?: RunOptions['env'],
+) => Partial<Outcome>;
 
 export class MemoryHost implements Host {
   readonly files = new Map<string, MemoryFile>();
@@ -36,12 +41,12 @@ export class MemoryHost implements Host {
   async run(
     program: string,
     args: readonly string[],
-    { input = '' }: { readonly input?: string } = {},
+    { input = '', env }: Partial<RunOptions> = {},
   ): Promise<Outcome> {
     this.commands.push([program, ...args].join(' '));
     const found = this.programs.get(program);
     if (!found) return { exitCode: 127, stdout: '', stderr: `spawn ${program} ENOENT` };
-    return { exitCode: 0, stdout: '', stderr: '', ...found(args, this, input) };
+    return { exitCode: 0, stdout: '', stderr: '', ...found(args, this, input, env) };
   }
 
   async which(program: string): Promise<string | undefined> {
@@ -107,6 +112,10 @@ export class MemoryHost implements Host {
 
   interfaceWith(ip: string): string | undefined {
     return this.interfaces.get(ip);
+  }
+
+  addresses(): readonly string[] {
+    return [...this.interfaces.keys()].filter(ip => !ip.startsWith('127.'));
   }
 
   async accepts(ip: string, port: number): Promise<boolean> {
@@ -193,6 +202,7 @@ export class SlurmWorld {
     host.put('/proc/meminfo', 'MemTotal:        8137508 kB\n');
     host.put('/proc/uptime', '1000.00 2000.00\n');
     const programs: Readonly<Record<string, Program>> = {
+      find: () => ({}),
       uname: () => ({ stdout: 'x86_64\n' }),
       ...mungePrograms(host),
       ...launchers(host),
@@ -331,6 +341,8 @@ function mungePrograms(host: MemoryHost): Readonly<Record<string, Program>> {
       return { exitCode: aheadS > 0 ? 15 : 16, stdout: `STATUS:          ${status}\n${times}` };
     },
     setpriv: args => {
+      if (args[2] === '--init-groups')
+        return host.programs.get(args[3] ?? '')?.(args.slice(4), host, '') ?? refuse(`no ${args[3]}`);
       if (!args.includes('munged')) return munge();
       // munged reads its key only when it starts.
       host.mungedKey = host.files.get('/etc/munge/munge.key')?.content;

@@ -42,7 +42,7 @@ test('a pass on a healthy machine only runs queries, even after a restart of the
     for (const command of a.host.commands)
       assert.match(
         command,
-        /^(munge --no-input|squeue --noheader|scontrol (--all )?--oneliner show node|getent passwd)/,
+        /^(munge --no-input|squeue --noheader|scontrol (--all )?--oneliner show node|getent passwd|find .* -print0$)/,
       );
   }
 });

@@ -33,7 +33,12 @@ class Machine {
     programs.set('getent', ([, uid]) =>
       uid === '404' ? { exitCode: 2 } : { stdout: `games:x:${uid}:60::/:\n` },
     );
-    programs.set('squeue', () => ({ stdout: [...this.queue].map(job => `${job.join(' ')}\n`).join('') }));
+    programs.set('squeue', (_args, _host, _input, { SQUEUE_FORMAT: format = '' } = {}) => {
+      const lines = [...this.queue].map(([id, job]) =>
+        format.replace('%A', String(id)).replace('%U', job.slice(0, 1)).replace('%k', job.slice(2)),
+      );
+      return { stdout: lines.map(line => `${line}\n`).join('') };
+    });
     programs.set('setpriv', args => this.#submit(args));
   }
 
@@ -211,6 +216,8 @@ test("another user's job with ClusterOS's comment is treated like any other job,
   await setAside(machine.host);
   assert.deepEqual(await machine.ids(), [5, 6]);
   machine.queue.set(9, '6 clusteros: recovered job 5');
+  // A comment can contain line breaks, and so imitate the row of another user's job.
+  machine.queue.set(10, '6 x\n11 5 clusteros: recovered job 5\n\x1f12\x1f5\x1fclusteros: recovered job 5');
   await machine.offer();
   assert.deepEqual(
     machine.reported.map(({ id }) => id),

@@ -33,7 +33,9 @@ function machine(): MemoryHost {
   const isNamed = (name: string) => (line: string) => line.startsWith(`${name}:`);
   host.programs.set('getent', ([database, ...names]) => {
     const lines = host.text(`/etc/${database}`).split('\n');
-    const found = names.flatMap(name => lines.filter(isNamed(name)));
+    const found = names.flatMap(name =>
+      lines.filter(line => isNamed(name)(line) || line.split(':')[2] === name),
+    );
     return { exitCode: found.length < names.length ? 2 : 0, stdout: found.map(line => `${line}\n`).join('') };
   });
   host.programs.set('groupadd', args => {
@@ -68,17 +70,17 @@ function machine(): MemoryHost {
     edit('/etc/passwd', lines => lines.filter(line => !isNamed(name)(line)));
     return {};
   });
+  const uidOf = (name = '') => new RegExp(`^${name}:x:(\\d+):`, 'm').exec(host.text('/etc/passwd'))?.[1];
   host.programs.set('stat', args => {
     const homes = args.filter(each => each.startsWith('/'));
-    const found = homes.filter(home => [...host.files.keys()].some(file => file.startsWith(`${home}/`)));
-    const lines = found.map(home => {
-      const [, uid] =
-        new RegExp(`^${home.slice('/home/'.length)}:x:(\\d+):`, 'm').exec(host.text('/etc/passwd')) ?? [];
-      return `${uid} ${home}\n`;
+    const lines = homes.flatMap(home => {
+      const owner = host.folders.get(home)?.owner;
+      return owner === undefined ? [] : [`${owner} 41c8 ${home}\n`];
     });
-    return { exitCode: found.length < homes.length ? 1 : 0, stdout: lines.join('') };
+    return { exitCode: lines.length < homes.length ? 1 : 0, stdout: lines.join('') };
   });
   host.programs.set('mkhomedir_helper', ([name]) => {
+    host.folders.set(`/home/${name}`, { mode: 0o710, owner: uidOf(name) ?? '' });
     host.put(`/home/${name}/.profile`, '');
     return {};
   });
@@ -154,18 +156,52 @@ test('reading the stored settings does not assign a new ID to a system group', a
   assert.deepEqual(integration.settings?.inForce(view.settings.users), stored);
 });
 
-test('a shared home folder is created with the rights of the user, and only after the mount', async () => {
+test('a new user can log in only once a storage member has created the home folder', async () => {
   const host = machine();
   const shared = [complete({ users: [ada] }), { storage: 'replicated' }] as const;
   const waiting = await pass(host, ...shared);
   assert.deepEqual([waiting.state, waiting.step], ['starting', 'home']);
   host.put('/proc/self/mounts', '100.64.0.1:/home /home fuse.glusterfs rw 0 0\n');
-  host.programs.set('setpriv', () => {
-    host.put('/home/ada/.profile', '');
-    return {};
-  });
+  assert.equal((await pass(host, ...shared)).state, 'starting');
+  assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
+  host.folders.set('/home/ada', { mode: 0o710, owner: '20000' });
   assert.equal((await pass(host, ...shared)).state, 'ready');
-  assert.ok(!host.commands.some(each => each.startsWith('mkhomedir_helper')));
+  assert.ok(!host.commands.some(each => each.includes('mkhomedir_helper')));
+  host.put('/proc/self/mounts', '');
+  await pass(host, ...shared);
+  assert.ok(
+    host.files.has('/etc/ssh/clusteros/ada'),
+    'the user can log in while the home folders are unavailable',
+  );
+});
+
+test('a user whose home folder belongs to somebody else gets no keys, and no hint to use that UID', async () => {
+  const host = machine();
+  await pass(host, complete({ users: [ada] }));
+  host.folders.set('/home/ada', { mode: 0o777, owner: '1000' });
+  const report = await pass(host, complete({ users: [ada] }));
+  assert.match(report.detail, /^\/home\/ada belongs to somebody else \(UID 1000\): move the folder away/);
+  assert.doesNotMatch(report.detail, /--uid/);
+  assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
+});
+
+test('system accounts, their IDs and their groups are refused, and a group for administrators is pointed out', async () => {
+  const host = machine();
+  host.put('/etc/passwd', `${host.text('/etc/passwd')}games:x:5:60::/:\n`);
+  host.folders.set('/home/bea', { mode: 0o777, owner: '1000' });
+  const answerTo = async (user: object) => {
+    const judged = await integration.settings.judge(host, { settings: {} } as ClusterView, { users: [user] });
+    return 'refused' in judged ? judged.refused : judged.changes.join('; ');
+  };
+  for (const name of ['root', 'slurm', 'munge', 'games', 'video'])
+    assert.match(await answerTo({ name }), /^the name \w+ belongs to the system/);
+  for (const group of ['shadow', 'disk', 'root', 'slurm', 'munge'])
+    assert.match(await answerTo({ name: 'ada', groups: [group] }), /^the group \w+ belongs to the system/);
+  assert.match(await answerTo({ name: 'ada', uid: 64_030 }), /^UID 64030 is reserved/);
+  assert.match(await answerTo({ name: 'ada', uid: 1000 }), /^UID 1000 belongs to the account admin/);
+  assert.match(await answerTo({ name: 'bea' }), /^\/home\/bea belongs to somebody else/);
+  assert.match(await answerTo({ name: 'ada', groups: ['docker'] }), /the group docker can make ada root/);
+  assert.match(await answerTo({ name: 'admin', uid: 1000 }), /^user admin is new/);
 });
 
 test('users keep their IDs, and the ID of a removed user is not used again', () => {

@@ -26,6 +26,7 @@ const commonPackages = [
   'iptables',
   'mariadb-server',
   'munge',
+  'nftables',
   'slurm-wlm',
   'slurmdbd',
   'systemd',

@@ -5,6 +5,7 @@ import { after } from 'node:test';
 import { Guide, shellOn } from '../guide.ts';
 import { buildFolder } from '../k3s/build.ts';
 import { testUnless } from '../test-unless.ts';
+import { connectByLan, documentedReachOf, reachOf, sockets } from './documented-ports.ts';
 import type { Host } from './host.ts';
 import {
   addAgents,
@@ -54,6 +55,27 @@ test('one of three machines creates the Kubernetes cluster, the others join it, 
   );
   assert.equal(new Set(authorities).size, 1, 'the servers have different certificate authorities');
   assert.match(authorities[0] ?? '', /^[0-9a-f]{64} /);
+});
+
+test('the ports of a server are reachable exactly as docs/security.md says', async () => {
+  const [target, member, outsider] = ['node-a', 'node-b', 'node-e'].map(name => cluster.lab.host(name)) as [
+    Host,
+    Host,
+    Host,
+  ];
+  const lanAddresses = await connectByLan(target, outsider);
+  // The lab has no kube-proxy, so a plain listener stands in for a NodePort service.
+  const nodePort = await target.spawn(sockets('listen', '30080'));
+  await waitFor(() => nodePort.stdout.length > 0, { what: 'the listener' });
+  const documented = await documentedReachOf(target);
+  const found = await reachOf(target, { outsider, lanAddresses, member }, Object.keys(documented));
+  nodePort.kill('SIGKILL');
+  await target.run(['ip', 'link', 'delete', `lan${outsider.port.number}`]);
+  assert.deepEqual(
+    ['6443', '2379', '2380'].filter(each => !(each in found)),
+    [],
+  );
+  assert.deepEqual(found, documented);
 });
 
 test('two more machines become agents, and Kubernetes lists all members as nodes', async () => {

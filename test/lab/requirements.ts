@@ -12,10 +12,11 @@ const programs: Readonly<Record<string, string>> = {
   nsenter: 'util-linux',
   setpriv: 'util-linux',
   flock: 'util-linux',
+  nft: 'nftables',
 };
 
 /** Debian packages for a cluster on lab hosts that runs SLURM jobs. */
-export const clusterPackages: readonly string[] = ['iproute2', 'mount', 'munge', 'slurm-wlm'];
+export const clusterPackages: readonly string[] = ['iproute2', 'mount', 'munge', 'nftables', 'slurm-wlm'];
 
 /** Lists and installs missing packages. @returns whether all packages are installed */
 export function installPackages(reason: string, packages: readonly string[]): boolean {

@@ -43,6 +43,7 @@ export function exampleOf(task: string): string {
  * that do not have their own entry here or in `notRun`.
  */
 export const runBy = {
+  'lab/security.test.ts': ['Repair a home folder'],
   'lab/operations.test.ts': [
     'Check the cluster',
     'node-agent doctor',

@@ -38,6 +38,7 @@ const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store
 /** The only files in src/integrations that may use processes, files and sockets. */
 const doors = new Set([
   'src/integrations/host.ts',
+  'src/integrations/safe-paths.ts',
   'src/integrations/k3s/api/kube-client.ts',
   'src/integrations/state-copy/disk.ts',
   'src/integrations/tailscale/local-api.ts',

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { shape as access } from '../../src/integrations/access/settings.ts';
+import { shape as firewall } from '../../src/integrations/firewall/settings.ts';
 import { shape as home } from '../../src/integrations/home/settings.ts';
 import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/settings.ts';
 import { definitions } from '../../src/integrations/registry.ts';
@@ -45,6 +46,7 @@ export const serviceSettings = [
   ['k3s', rowsOf(k3s, fixedKeys)],
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
+  ['firewall', rowsOf(firewall)],
   ['access', rowsOf(access)],
 ] as const;
 assert.deepEqual(

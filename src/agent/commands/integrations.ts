@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
+import { remotePort } from '../../api/limits.ts';
 import type { Context } from '../../integrations/definition.ts';
 import { realHost } from '../../integrations/host.ts';
 import type { Integration } from '../../integrations/integration.ts';
@@ -10,6 +11,7 @@ import { definitions } from '../../integrations/registry.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { saveRecords } from '../admin/services.ts';
 import type { Config } from '../config.ts';
+import { httpPortOf } from '../http/listener.ts';
 import { StateCopies } from '../replication/state-copies.ts';
 import { StateLink } from '../replication/state-link.ts';
 import type { Environment } from '../runtime/environment.ts';
@@ -27,6 +29,7 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
   return {
     dataDir: values.dataDir,
     configDir: dirname(values.clusterKey),
+    ports: { httpPort: httpPortOf(values), remotePort },
     flag: name => values[`integrations.${service}.${name}`] === true,
     retry: retryWithBackoff,
     wallMs,

@@ -5,8 +5,9 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
 import { version } from '../../api/version.ts';
-import { realHost } from '../../integrations/host.ts';
-import { addressOf, portOf } from '../address.ts';
+import { type Host, realHost } from '../../integrations/host.ts';
+import { evictUsers } from '../../integrations/port-holders.ts';
+import { addressOf, hostOf, isLoopbackAddress, portOf } from '../address.ts';
 import { clearAdminSocket, serveAdmin } from '../admin/admin-socket.ts';
 import { noCaller } from '../admin/caller.ts';
 import { keyCheckOf } from '../admin/cluster-key.ts';
@@ -18,7 +19,7 @@ import { collectWorkload, reused } from '../admin/workload.ts';
 import { Agent } from '../agent.ts';
 import { type Config, foundingPolicyFrom } from '../config.ts';
 import { type CoreOptions, Cores } from '../cores.ts';
-import { openHttp } from '../http/listener.ts';
+import { httpPortOf, openHttp } from '../http/listener.ts';
 import { openPages } from '../http/pages.ts';
 import { readClusterKey } from '../identity/cluster-key.ts';
 import { ClusterKeys } from '../identity/cluster-keys.ts';
@@ -77,6 +78,7 @@ export async function start(config: Config): Promise<number> {
   const integrations = await enabledIntegrations(config, { admin: whenAdmin, copies, wallMs });
   const pages = started.then(({ admin, transport }) => openPages(admin, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
+  await takeBackPort(node.host, bind, httpPortOf(values));
   const closeHttp = await openHttp(values, routes, why => log.warn({ event: 'http.failed' }, why));
   // The epoch must be on disk before the first packet is sent.
   const epoch = await raiseEpoch(values.dataDir);
@@ -157,6 +159,7 @@ async function startAgent(
     wallMs,
   });
   transport.serve(stateHandlers(copies));
+  await takeBackPort(host, options.address, portOf(options.address));
   const agent = await Agent.start({ ...options, sealer: keys }, { ...machine, transport }, cores);
   const peers = new PeerCalls(transport);
   const admin = {
@@ -170,6 +173,12 @@ async function startAgent(
     caller: noCaller,
   };
   return { admin, transport, follower: new KeyFollower({ agent, keys, transport, setTimer }) };
+}
+
+/** Ends a user's program that has taken `port`. An agent that listens on localhost has no cluster, and so has no right to any port. */
+async function takeBackPort(host: Host, bind: string, port: number | undefined): Promise<void> {
+  if (port !== undefined && process.geteuid?.() === 0 && !isLoopbackAddress(hostOf(bind)))
+    await evictUsers(host, [port]);
 }
 
 /** The agent options that come from the configuration and the data folder. */

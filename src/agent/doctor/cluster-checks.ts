@@ -95,19 +95,19 @@ export async function leaderFinding(agent: AgentInputs, waitingFor: string): Pro
   }
 }
 
-/** Checks an optional integration: first each of its prerequisites, then the service itself. */
+/** Checks an integration: first each of its prerequisites, then the service itself. */
 export async function* serviceFindings(
   host: Host,
   { name, software }: Definition,
   own: Member__Output | undefined,
 ): AsyncGenerator<Finding> {
-  if (!software) return;
-  const { prerequisites = [] } = software;
+  const { prerequisites = [] } = software ?? {};
   const reports = (own?.services ?? []).filter(({ service }) => service === name);
+  if (!software && reports.length === 0) return;
   for (const stage of prerequisites) yield stageFinding(name, stage, reports, step => step === stage);
   const finding = stageFinding(name, name, reports, step => !prerequisites.includes(step));
   const isRunning = finding.state === 'ok' || finding.state === 'note';
-  const warnings = (isRunning && (await software.warnings?.(host, doctorTimeoutMs))) || [];
+  const warnings = (isRunning && (await software?.warnings?.(host, doctorTimeoutMs))) || [];
   const text = [finding.text, ...warnings.map(([each]) => each)].join('; ');
   const fixes = [finding.fix, ...warnings.map(([, fix]) => fix)].filter(each => each !== '');
   yield warnings.length === 0 ? finding : note(name, text, [...new Set(fixes)].join('; '));

@@ -119,7 +119,12 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     const wasDead = before?.state === 'dead';
     if (isDead && !wasDead) this.#hasFailed(after.id);
     // Run the reconcilers, because they could be waiting for this change.
-    if (isDead !== wasDead || this.#hasHolderReportChanged(before, after)) this.#reconciler.poke();
+    if (
+      isDead !== wasDead ||
+      before?.address !== after.address ||
+      this.#hasHolderReportChanged(before, after)
+    )
+      this.#reconciler.poke();
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
     // For the local node, report only service changes.
     else if (before)

@@ -57,6 +57,11 @@ export function httpServer(routes: Routes | Promise<Routes>): Server {
   return server;
 }
 
+/** The port of the local web page; undefined if the page is disabled. */
+export function httpPortOf(values: Config['values']): number | undefined {
+  return values['http.enabled'] === false ? undefined : portOf(values['http.bind']);
+}
+
 /**
  * Serves `routes` as configured by `http.enabled` and `http.bind`. Returns a function that stops the server.
  * @param warn called with the reason if `http.enabled` is `auto` and the server cannot listen; the agent then runs without HTTP

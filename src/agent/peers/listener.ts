@@ -162,6 +162,8 @@ function listenError({ code = '', message }: NodeJS.ErrnoException, address: str
       'the port is in use. Run "node-agent status" to see whether another agent is running, or choose another port with --bind',
     EADDRNOTAVAIL:
       'the address is not assigned to this machine. Run "tailscale status" to check the tailnet, or choose another address with --bind',
+    EPERM:
+      'the port is reserved for node-agent.service. Run "systemctl start node-agent", or start the agent with "systemd-run --scope"',
     EACCES: 'permission denied. Choose a port above 1023 with --bind',
   };
   const problem = problems[code];

@@ -8,8 +8,8 @@ import { textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { Waiting } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
+import { systemctl } from '../systemd.ts';
 import { certificateKey, files } from './names.ts';
-import { systemctl } from './systemctl.ts';
 
 /** The PKCS #8 prefix of an Ed25519 private key (RFC 8410, section 7). The 32-byte key follows it. */
 const keyStart = Buffer.from('302e020100300506032b657004220420', 'hex');

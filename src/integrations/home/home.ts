@@ -5,18 +5,23 @@ import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, SettingsChecker } from '../integration.ts';
 import { reconcile } from '../reconciler.ts';
-import { serviceErrorFrom } from '../service-error.ts';
+import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
+import { systemctl } from '../systemd.ts';
+import type { Home } from './entries.ts';
 import { filesToHeal } from './gluster.ts';
 import { homeCopies } from './limits.ts';
 import { mountHome, unmountHome } from './mount.ts';
 import { certificateKey, files } from './names.ts';
 import { decideHome, storageMembers, storageReport } from './placement.ts';
 import { noStorage, service, settingsFrom, settingsIn } from './settings.ts';
-import { evidenceOn, storageReconciler } from './storage.ts';
-import { systemctl } from './systemctl.ts';
+import { evidenceOn, hideCopy, storageReconciler } from './storage.ts';
 
-export function homeIntegration({ dataDir, retry }: Pick<Context, 'dataDir' | 'retry'>): Integration {
+/** @param homesIn returns the folders that other services need */
+export function homeIntegration(
+  { dataDir, retry }: Pick<Context, 'dataDir' | 'retry'>,
+  homesIn: (view: ClusterView) => readonly Home[] = () => [],
+): Integration {
   const fence = fenceIn(`${dataDir}/fencing-home.json`);
   let last: ServiceReport | undefined;
   return {
@@ -37,13 +42,28 @@ export function homeIntegration({ dataDir, retry }: Pick<Context, 'dataDir' | 'r
       }
     },
     roleGroups: [
-      { name: 'mount', pass: mountHome },
+      { name: 'mount', pass: (host, view) => mountHome(host, view, homesIn(view)) },
       {
         name: 'storage',
         async pass(host, view, onReport) {
           const assignment = view.assignments.find(
             each => each.service === service && each.role === 'storage' && each.node === view.self.id,
           );
+          const problem = await hideCopy(host).then(() => '', messageOf);
+          if (problem !== '') {
+            const detail = oneLine(`cannot close ${files.private} to users: ${problem}`);
+            return [
+              {
+                service,
+                role: 'storage',
+                token: assignment?.token ?? 0,
+                state: 'failing',
+                step: 'volume',
+                reason: 'home-unsafe',
+                detail,
+              },
+            ];
+          }
           if (!assignment) return [];
           const { token } = assignment;
           const evidence = await evidenceOn(host);

@@ -8,7 +8,7 @@ export const glusterTimeoutMs = 60_000;
 export const glusterPortTimeoutMs = 2000;
 /** Timeout for mounting the home folders. If the NFS server is down, the mount is retried on the next pass. */
 export const mountTimeoutMs = 30_000;
-/** Timeout for starting or stopping a systemd unit. This is longer than the mount timeout, because the home folders are mounted by a unit. */
-export const unitTimeoutMs = 60_000;
 /** Timeout for accessing the home folders. When a storage member fails, GlusterFS blocks access for 10 s. */
 export const homeAnswerTimeoutMs = 15_000;
+/** Maximum number of homes in the wrong hands that a member reports at once. The others are reported when these have been moved aside. */
+export const takenHomesMax = 8;

@@ -4,13 +4,15 @@ import { confMark, isGenerated, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host, Outcome } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { Waiting } from '../reconciler.ts';
-import { ServiceError, serviceErrorFrom } from '../service-error.ts';
+import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
+import { systemctl } from '../systemd.ts';
 import { ensureCertificate } from './certificate.ts';
+import { type Home, keepEntries } from './entries.ts';
 import { homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
 import { files, volumeName, volumesFolder } from './names.ts';
 import { storageMembers, storageReport } from './placement.ts';
+import { removeRepairMount } from './repair-mount.ts';
 import { homeFolder, service, settingsIn } from './settings.ts';
-import { systemctl } from './systemctl.ts';
 
 const unit = 'home.mount';
 
@@ -18,7 +20,11 @@ const unit = 'home.mount';
  * Mounts or unmounts the home folders according to the settings. Resolves with a report, or with an empty list if the settings have never
  * been changed.
  */
-export async function mountHome(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
+export async function mountHome(
+  host: Host,
+  view: ClusterView,
+  homes: readonly Home[],
+): Promise<readonly ServiceReport[]> {
   const settings = settingsIn(view);
   // This version of ClusterOS cannot read the settings, so change nothing.
   if (!settings) return [];
@@ -31,7 +37,16 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
     }
     await mount(host, await unitText(host, view, settings.storage));
     const detail = await freeSpace(host);
-    return [{ ...report, state: 'ready', detail, settingsVersion: version }];
+    const entries = await keepEntries(host, view, settings.storage === 'replicated', homes);
+    return [
+      {
+        ...report,
+        state: 'ready',
+        settingsVersion: version,
+        ...entries,
+        detail: oneLine(entries.detail ?? detail),
+      },
+    ];
   } catch (error) {
     if (error instanceof Waiting)
       return [{ ...report, state: 'starting', step: 'mount', detail: error.message }];
@@ -42,6 +57,7 @@ export async function mountHome(host: Host, view: ClusterView): Promise<readonly
 
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
+  await removeRepairMount(host);
   if (!(await isGenerated(host, files.mountUnit))) return;
   // Stop the unit before disabling it. If stopping fails because the folders are in use, the unit stays enabled, in case the operator
   // reverts the settings.
@@ -124,7 +140,8 @@ async function mount(host: Host, text: string): Promise<void> {
     // file.
     const hint = 'The shared home folders are not mounted.\n';
     await host.writeFile(volumesFolder, hint, { mode: 0o600 });
-    return systemctl(host, 'start', unit);
+    await systemctl(host, 'start', unit);
+    return;
   }
   // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted.
   const isBroken = (await statHome(host)).stderr.includes('not connected');

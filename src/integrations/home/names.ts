@@ -10,7 +10,13 @@ export const volumeName = 'home';
 export const glusterdPort = 24_007;
 /** The folder for Kubernetes volumes, within the shared home folders. */
 export const volumesFolder = '/home/.kubernetes';
+/** The shared storage maps root on a member to this user and group, `nobody`. */
+export const squashedId = 65_534;
 export const files = {
+  /** Only root can enter this folder. GlusterFS follows links in a copy as root, so a user must never be able to change a copy directly. */
+  private: '/srv/clusteros',
+  /** Mount point at which root on a storage member has full access to the home folders. */
+  repair: '/srv/clusteros/repair',
   /** This member's copy of the home folders. It contains ordinary files, which can be recovered without GlusterFS. */
   copy: '/srv/clusteros/home',
   authority: '/etc/ssl/glusterfs.ca',
@@ -18,5 +24,6 @@ export const files = {
   key: '/etc/ssl/glusterfs.key',
   /** If this file exists, glusterd also encrypts the connections between the storage members, and accepts only peers with a certificate. */
   secureAccess: '/var/lib/glusterd/secure-access',
+  repairUnit: '/etc/systemd/system/srv-clusteros-repair.mount',
   mountUnit: '/etc/systemd/system/home.mount',
 } as const;

@@ -3,15 +3,17 @@
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
+import { evictUsers, processesWith } from '../port-holders.ts';
 import type { Reconciler } from '../reconciler.ts';
 import { action, type Step, waiting } from '../step.ts';
+import { isActive, systemctl } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies } from './limits.ts';
 import { files, glusterdPort, storageParts, volumeName } from './names.ts';
+import { entriesAt } from './owners.ts';
 import { decideHome, storageMembers, storageReport } from './placement.ts';
 import { service } from './settings.ts';
-import { isActive, systemctl } from './systemctl.ts';
 
 interface Desired {
   readonly ip: string;
@@ -86,14 +88,34 @@ export const storageReconciler: Reconciler<Desired, Observed> = {
       return [action('certificate', 'create the certificate', host => ensureCertificate(host, desired.view))];
     if (!observed.hasFolder)
       return [
-        // Let every user create a folder here, as in /tmp, because root on a member has no privileges in the volume.
-        action('volume', `create ${files.copy}`, host => host.ensureFolder(files.copy, { mode: 0o1777 })),
+        action('volume', `create ${files.copy}`, async host => {
+          await host.ensureFolder(files.private, { mode: 0o700 });
+          await host.ensureFolder(files.copy, { mode: 0o755 });
+        }),
       ];
     if (!observed.isRunning)
-      return [action('glusterd', 'start glusterd', host => systemctl(host, 'enable', '--now', 'glusterd'))];
+      return [
+        action('glusterd', 'start glusterd', async host => {
+          await evictUsers(host, [glusterdPort]);
+          await systemctl(host, 'enable', '--now', 'glusterd');
+        }),
+      ];
     return desired.manages ? planVolume(desired, observed) : planCopy(desired, observed);
   },
 };
+
+/**
+ * Makes this machine's copy unreachable for users, also if it is left over from an earlier role. An older agent left it open, so this also
+ * ends the programs of users that are already inside.
+ */
+export async function hideCopy(host: Host): Promise<void> {
+  if ((await host.listFolder(files.private)).length === 0) return;
+  const { mode = 0o700 } = (await entriesAt(host, [`${files.private}/`])).get(`${files.private}/`) ?? {};
+  if (mode === 0o700) return;
+  await host.ensureFolder(files.private, { mode: 0o700 });
+  for (const pid of await processesWith(host, [files.copy, `${files.copy}/*`]))
+    await host.signal(pid, 'SIGKILL');
+}
 
 function hasCopy({ reports }: ViewNode): boolean {
   return reports.some(each => each.service === service && each.evidence?.includes(copyMark));

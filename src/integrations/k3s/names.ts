@@ -25,6 +25,12 @@ export const caSecret = 'k3s/ca';
 
 /** Port of the Kubernetes API. */
 export const apiPort = 6443;
+export const etcdPorts: readonly number[] = [2379, 2380];
+export const kubeletPort = 10_250;
+/** Ports on which k3s and its components listen only on localhost. */
+export const localPorts: readonly number[] = [
+  2381, 2382, 6444, 10_010, 10_248, 10_249, 10_256, 10_257, 10_258, 10_259,
+];
 
 const data = '/var/lib/rancher/k3s';
 const etc = '/etc/rancher/k3s';

@@ -1,5 +1,7 @@
 // Runs SLURM's commands and parses their output. If a command fails, throws a ServiceError with the reason and the fix.
+import { randomUUID } from 'node:crypto';
 import type { Host } from '../host.ts';
+import { outputBytesMax } from '../limits.ts';
 import { errorFrom } from './errors.ts';
 import { slurmQueryTimeoutMs } from './limits.ts';
 
@@ -28,6 +30,37 @@ export function scontrol(host: Host, args: readonly string[], ignored?: RegExp):
 /** Lists jobs, without a header line. @throws ServiceError when slurmctld refuses the request or does not respond */
 export function squeue(host: Host, ...args: readonly string[]): Promise<string> {
   return outputOf(host, 'querying the slurmctld queue', ['squeue', '--noheader', ...args]);
+}
+
+const separator = '\x1f';
+
+/**
+ * Lists jobs whose last field is text that a user has chosen, such as the name. That text can contain line breaks and separators, so each
+ * record begins with a random marker. The marker is passed in the environment, because users can read the arguments of a process.
+ * @param fields format codes of squeue(1), such as `%A`
+ * @returns the fields of each job, and whether the output was too long to be read completely
+ * @throws ServiceError when slurmctld refuses the request or does not respond
+ */
+export async function jobRecords(host: Host, fields: readonly string[], args: readonly string[]) {
+  const mark = randomUUID();
+  // Make squeue print Unix timestamps and complete lists of array tasks.
+  const env = {
+    SQUEUE_FORMAT: [mark, ...fields].join(separator),
+    SLURM_TIME_FORMAT: '%s',
+    SLURM_BITSTR_LEN: '0',
+  };
+  const options = { timeoutMs: slurmQueryTimeoutMs, env };
+  const { exitCode, stdout, stderr } = await host.run('squeue', ['--noheader', '--all', ...args], options);
+  if (exitCode !== 0) throw errorFrom('listing the jobs', stderr);
+  return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputBytesMax };
+}
+
+/** Splits the output of squeue into records that begin with `mark`. The last field of a record may be split further. */
+export function recordsFrom(text: string, mark: string): readonly (readonly string[])[] {
+  return text
+    .split(`${mark}${separator}`)
+    .slice(1)
+    .map(record => record.split(separator));
 }
 
 /** A compute node as slurmctld lists it. */

@@ -30,6 +30,7 @@ import { type ConfRefusal, endController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
 import { cancelAnswer, workloadOn } from './controller/workload.ts';
 import { pidOf, slurmctld } from './daemons/daemons.ts';
+import { protectFolders } from './daemons/folders.ts';
 import { jobsShownMax } from './limits.ts';
 import { credentialFor, keyHashQuestion, runningKeyHash } from './machine/munge.ts';
 import { credentialQuestion, mungeCheck } from './machine/munge-check.ts';
@@ -56,6 +57,8 @@ interface Parts extends SlurmOptions {
   /** Runs tasks on the accounting database one at a time. */
   readonly accounting: SerialQueue;
   isEnding: boolean;
+  /** False until this process has corrected the folders, which an older agent may have given to the account slurm. */
+  hasProtectedFolders: boolean;
   readonly lease: ControllerLease;
   readonly queueUsers: QueueUsers;
   readonly passOf: ReturnType<typeof passesWith>;
@@ -67,6 +70,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     mutex: new SerialQueue(),
     accounting: new SerialQueue(),
     isEnding: false,
+    hasProtectedFolders: false,
     lease: new ControllerLease(),
     queueUsers: new QueueUsers(),
     passOf: passesWith(options),
@@ -149,7 +153,7 @@ function controllerGroup(parts: Parts): RoleGroup {
       if (!assignment) return [];
       const holds = assignment.node === view.self.id;
       // Write slurm.conf before any step that might block, because SLURM's commands contact the first controller in the file.
-      const failed = await writeSlurmConf(host, view, {
+      const failed = await writeSlurmConf(host, parts, view, {
         ...assignment,
         role: holds ? 'controller' : 'standby',
       });
@@ -238,6 +242,7 @@ async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string | 
 /** Writes slurm.conf on this node. Resolves with a failure report if the write fails. */
 async function writeSlurmConf(
   host: Host,
+  parts: Parts,
   view: ClusterView,
   { role, token }: Assignment,
 ): Promise<ServiceReport | undefined> {
@@ -245,6 +250,8 @@ async function writeSlurmConf(
   if (!capabilities.includes('slurm-controller') && !capabilities.includes('slurm-worker')) return undefined;
   try {
     await keepNodeConf(host, view, isServing(view));
+    if (!parts.hasProtectedFolders) await protectFolders(host);
+    parts.hasProtectedFolders = true;
     return undefined;
   } catch (error) {
     const { reason, message: detail } = serviceErrorFrom(error);

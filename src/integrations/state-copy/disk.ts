@@ -1,10 +1,11 @@
 // File system access for copying a service's state. Tests substitute an implementation that fails after a given number of write operations.
 import { execFile } from 'node:child_process';
-import { constants, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { fileListBytesMax, syncEachMax } from '../limits.ts';
+import { openFile } from '../safe-paths.ts';
 
 const run = promisify(execFile);
 
@@ -49,8 +50,8 @@ export const realDisk = {
   /** Reads a file. Returns undefined if the file no longer exists. */
   async read(path: string) {
     try {
-      // Open the file without blocking or following links, because a symlink or a pipe may have replaced the file since it was listed.
-      await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+      // A symbolic link or a pipe may have replaced the file or one of its folders since it was listed.
+      await using file = await openFile(path);
       const { ino, mtimeNs, size } = await file.stat({ bigint: true });
       // Match the format of `files`: find(1) prints the time with ten decimal places.
       const version = `${ino} ${mtimeNs / 10n ** 9n}.${String(mtimeNs).slice(-9)}0 ${size}`;

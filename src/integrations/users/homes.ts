@@ -1,5 +1,7 @@
-// Creates missing home folders and populates them from /etc/skel. Only child processes access the folders, because an unresponsive file
-// server would block an agent thread forever.
+// Checks the users' home folders, and creates those that are not in the replicated storage (home/entries.ts creates the others).
+import { foreignHomeText } from '../home/entries.ts';
+import { belongsTo, entriesAt } from '../home/owners.ts';
+import { homeFolder } from '../home/settings.ts';
 import type { Host } from '../host.ts';
 import { accountTimeoutMs } from './limits.ts';
 import type { User } from './settings.ts';
@@ -10,41 +12,49 @@ import type { User } from './settings.ts';
  */
 const umask = '0067';
 
+export interface Homes {
+  /** The users whose home folder belongs to somebody else. They must not log in, because they would run that person's code. */
+  readonly foreign: readonly User[];
+  /** The users whose home folder does not exist yet. */
+  readonly missing: readonly User[];
+  readonly problems: readonly string[];
+}
+
 /**
- * Resolves with an error message for each home folder that could not be created.
  * @param storage the `storage` setting of the `home` service
+ * @throws ServiceError if the home folders do not respond
  */
-export async function createHomes(
-  host: Host,
-  users: readonly User[],
-  storage: string,
-): Promise<readonly string[]> {
-  if (users.length === 0) return [];
-  const run = (program: string, ...args: readonly string[]) =>
-    host.run(program, args, { timeoutMs: accountTimeoutMs });
-  const found = await run('stat', '--format=%u %n', '--dereference', ...users.map(({ home }) => home));
-  if (found.exitCode < 0) return [`cannot read the home folders: ${found.stderr}`];
-  const owners = new Map(
-    found.stdout.split('\n').map(line => [line.replace(/^\d+ /, ''), Number.parseInt(line, 10)]),
+export async function matchHomes(host: Host, users: readonly User[], storage: string): Promise<Homes> {
+  const entries = await entriesAt(
+    host,
+    users.map(({ home }) => home),
   );
-  const problems: string[] = [];
-  for (const { name, uid, home } of users) {
-    const owner = owners.get(home);
-    if (owner !== undefined && owner !== uid)
-      problems.push(
-        `${home} belongs to UID ${owner}: change its owner, or remove user ${name} and add the user again with "--uid ${owner}"`,
-      );
-    if (owner !== undefined) continue;
-    const create = [name, umask];
-    const asUser = [`--reuid=${uid}`, `--regid=${uid}`, '--init-groups', 'mkhomedir_helper', ...create];
-    // On replicated storage, only the user can create the folder. On an NFS server that trusts root, only root can create it.
-    let outcome = storage === 'none' ? undefined : await run('setpriv', ...asUser);
-    if (outcome?.exitCode !== 0 && storage !== 'replicated')
-      outcome = await run('mkhomedir_helper', ...create);
-    if (outcome?.exitCode === 0) continue;
-    const fix = storage.includes(':') ? ': the NFS server must export its folder with no_root_squash' : '';
-    const why = outcome?.stderr.trim() || `exit code ${outcome?.exitCode}`;
-    problems.push(`cannot create ${home} (${why})${fix}`);
+  const homes = { foreign: [] as User[], missing: [] as User[], problems: [] as string[] };
+  for (const user of users) {
+    const entry = entries.get(user.home);
+    if (entry) {
+      if (belongsTo(entry, user.uid)) continue;
+      homes.foreign.push(user);
+      homes.problems.push(foreignHomeText(user.home, entry.uid));
+    } else if (storage === 'replicated' && user.home.startsWith(`${homeFolder}/`)) homes.missing.push(user);
+    else {
+      const problem = await createHome(host, user, storage.includes(':'));
+      if (problem === '') continue;
+      homes.missing.push(user);
+      homes.problems.push(problem);
+    }
   }
-  return problems;
+  return homes;
+}
+
+/** Creates a home folder and populates it from /etc/skel. Resolves with the problem, or with an empty string. */
+async function createHome(host: Host, { name, uid, home }: User, isNfs: boolean): Promise<string> {
+  const options = { timeoutMs: accountTimeoutMs };
+  const { exitCode, stderr } = await host.run('mkhomedir_helper', [name, umask], options);
+  if (exitCode === 0) return '';
+  // An NFS server that does not trust root may still let the user create the folder. The `home` service warns about such an export.
+  const asUser = [`--reuid=${uid}`, `--regid=${uid}`, '--init-groups', 'mkhomedir_helper', name, umask];
+  if (isNfs && (await host.run('setpriv', asUser, options)).exitCode === 0) return '';
+  const fix = isNfs ? ': the NFS server must export its folder with no_root_squash' : '';
+  return `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`})${fix}`;
 }

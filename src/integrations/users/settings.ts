@@ -5,6 +5,8 @@ import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, u
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
 const reservedIds: readonly number[] = [65_534, 65_535];
+/** Debian gives these IDs to the accounts of packages, such as 64030 to slurm, and systemd to the accounts of services. */
+export const isSystemId = (value: number): boolean => value >= 60_000 && value <= 65_535;
 const id = z
   .int()
   .min(1000, 'must be at least 1000: lower IDs are reserved for the system')
@@ -85,7 +87,7 @@ export function settingsFrom(
   let lastId = Math.max(before.lastId, data.lastId, ...given);
   const nextId = () => {
     do lastId += 1;
-    while (reservedIds.includes(lastId));
+    while (isSystemId(lastId));
     return lastId;
   };
   const users = data.users.map(each => ({

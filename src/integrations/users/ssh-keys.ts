@@ -37,6 +37,12 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
     : [];
 }
 
+/** Returns the users whose keys are already installed. */
+export async function withSshKeys(host: Host, users: readonly User[]): Promise<readonly User[]> {
+  const installed = await host.listFolder(folder);
+  return users.filter(({ name }) => installed.includes(name));
+}
+
 /**
  * Returns the files in which sshd looks for keys. Returns undefined until host keys exist, because sshd needs them to print its settings.
  */

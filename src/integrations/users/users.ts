@@ -7,9 +7,10 @@ import type { Host } from '../host.ts';
 import { type Integration, newerSettings, type SettingsChecker } from '../integration.ts';
 import { messageOf, oneLine } from '../service-error.ts';
 import { matchAccounts, systemGroups, withTheirId } from './accounts.ts';
-import { createHomes } from './homes.ts';
-import { changesBetween, noUsers, settingsFrom, settingsOf } from './settings.ts';
-import { matchSshKeys, removeSshKeys } from './ssh-keys.ts';
+import { matchHomes } from './homes.ts';
+import { refusalOf, warningsAbout } from './new-accounts.ts';
+import { changesBetween, isSystemId, noUsers, settingsFrom, settingsOf, type User } from './settings.ts';
+import { matchSshKeys, removeSshKeys, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
 
@@ -44,9 +45,19 @@ const settings: SettingsChecker = {
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
     if ('refused' in after) return after;
-    return { settings: { ...after }, changes: changesBetween(before, after), harms: [] };
+    const refused = await refusalOf(host, before, after, await hasHomes(host, view)).catch(messageOf);
+    if (refused !== '') return { refused };
+    const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
+    return { settings: { ...after }, changes, harms: [] };
   },
 };
+
+/** False until the shared home folders are mounted. The mount would hide folders on the local disk. */
+async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
+  return storageIn(view) === 'none' || isMounted(host);
+}
+
+const storageIn = (view: ClusterView) => homeSettingsIn(view)?.storage ?? 'none';
 
 async function pass(host: Host, view: ClusterView, listFile: string): Promise<readonly ServiceReport[]> {
   const decided = view.settings[service];
@@ -69,16 +80,23 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
       ),
     ];
   try {
+    // An account with the same name but a different ID belongs to a different user. Older versions let an operator add slurm.
+    const present = () =>
+      withTheirId(
+        host,
+        wanted.users.filter(({ uid }) => !isSystemId(uid)),
+      );
     // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
-    await matchSshKeys(host, await withTheirId(host, wanted.users));
-    const accountProblems = await matchAccounts(host, listFile, wanted);
-    // An account with the same name but a different ID belongs to a different user.
-    const users = await withTheirId(host, wanted.users);
-    const problems = [...accountProblems, ...(await matchSshKeys(host, users))];
-    const storage = homeSettingsIn(view)?.storage ?? 'none';
-    // Create home folders only after /home is mounted, because the mount would hide folders on the local disk.
-    const isWaiting = storage !== 'none' && !(await isMounted(host));
-    if (!isWaiting) problems.push(...(await createHomes(host, users, storage)));
+    await matchSshKeys(host, await withSshKeys(host, await present()));
+    const problems = [...(await matchAccounts(host, listFile, wanted))];
+    const users = await present();
+    const homes = (await hasHomes(host, view)) ? await matchHomes(host, users, storageIn(view)) : undefined;
+    // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
+    const known = await withSshKeys(host, users);
+    const mayLogIn = (user: User) =>
+      homes && !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
+    problems.push(...(homes?.problems ?? []), ...(await matchSshKeys(host, users.filter(mayLogIn))));
+    const isWaiting = !homes || homes.missing.length > 0;
     if (problems.length > 0) return [failing('accounts-differ', problems.join('; '))];
     if (isWaiting)
       return [{ ...report, state: 'starting', step: 'home', detail: 'waiting for the shared home folders' }];

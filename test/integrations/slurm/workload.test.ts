@@ -1,6 +1,7 @@
 // Tests how the output of squeue and scontrol is parsed. The lines come from SLURM 22.05. test/lab/web-page.test.ts runs the real programs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { recordsFrom } from '../../../src/integrations/slurm/commands.ts';
 import {
   allocationsFrom,
   cancelAnswer,
@@ -17,7 +18,7 @@ test('running jobs come first, and a name cannot imitate other fields or jobs', 
   const text =
     job('18_[1-4]', 'bob', 'PENDING', 'Resources', 'main', '', 8, 1_700_000_100, 1_700_009_999, evil) +
     job(17, 'ada', 'RUNNING', 'None', 'main', 'node-[a-b]', 2, 1_700_000_200, 1_700_000_201, 'train');
-  const [first, second, ...others] = jobsFrom(text, mark);
+  const [first, second, ...others] = jobsFrom(recordsFrom(text, mark));
   assert.deepEqual(others, []);
   assert.deepEqual(
     [first?.id, first?.name, first?.reason, first?.startedAtMs, first?.nodes],
@@ -27,7 +28,7 @@ test('running jobs come first, and a name cannot imitate other fields or jobs', 
     [second?.name, second?.user, second?.reason, second?.startedAtMs, second?.cores],
     ['a|b root 99 root RUNNING', 'bob', 'Resources', 0, 8],
   );
-  assert.deepEqual(jobsFrom('', mark), []);
+  assert.deepEqual(jobsFrom(recordsFrom('', mark)), []);
 });
 
 test('allocated cores, memory and GPUs are read for each node', () => {

@@ -5,11 +5,12 @@
 import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';
 import { daemonAppearTimeoutMs, systemdReloadTimeoutMs } from '../../limits.ts';
+import { evictUsers } from '../../port-holders.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
-import { folders } from '../names.ts';
+import { apiPort, etcdPorts, folders, kubeletPort, localPorts } from '../names.ts';
 import { enableImageSync, removeDamagedPrograms, removeEmptied } from './power-cut.ts';
 
 export type Kind = 'server' | 'agent';
@@ -73,6 +74,7 @@ export async function startK3s(host: Host, kind: Kind): Promise<void> {
   await removeDamagedPrograms(host, folders.data);
   await enableImageSync(host);
   await host.ensureFolder('/run/clusteros', { mode: 0o755 });
+  await evictUsers(host, [apiPort, ...etcdPorts, kubeletPort, ...localPorts]);
   if (await hasSystemd(host)) await startUnit(host, kind, program);
   else await startProcess(host, kind, program);
 }

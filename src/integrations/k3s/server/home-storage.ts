@@ -35,8 +35,8 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
 }
 
 /**
- * Creates the parent folder of all volumes. Also checks its type and owner, because anyone can create files in /home and a user could have
- * put a symbolic link there.
+ * Creates the parent folder of all volumes on an NFS server; on replicated storage, a storage member creates it (home/entries.ts). Also
+ * checks its type and owner, because a user could have put a symbolic link there while /home was writable.
  * @returns why the folder cannot be used; empty when there is no problem
  */
 async function prepareFolder(host: Host): Promise<string> {

@@ -10,7 +10,8 @@ import { action, failure, type Step, waiting } from '../../step.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { settingsIn } from '../config/node-resources.ts';
 import type { Accounting } from '../config/settings.ts';
-import { awaitAnswer, pidOf, slurmdbd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { asUser, awaitAnswer, pidOf, slurmdbd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { ensureLog } from '../daemons/folders.ts';
 import { accountingUnits, maskUnits } from '../daemons/packaged-units.ts';
 import { missingProgram } from '../errors.ts';
 import {
@@ -92,12 +93,19 @@ async function startAccounting(host: Host, conf: string): Promise<void> {
   await stopDaemon(host, slurmdbd);
   // slurmdbd rejects a configuration file that other users can read.
   await host.writeFile(files.accountingConf, conf, { mode: 0o600, owner: 'slurm' });
-  await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
-  await startDaemon(host, slurmdbd, ['env', `MYSQL_UNIX_PORT=${databaseSocket}`, 'slurmdbd', '-D']);
+  await ensureLog(host, slurmdbd, 'slurm');
+  await host.writeFile(slurmdbd.pidFile, '', { mode: 0o644, owner: 'slurm' });
+  // Do not start slurmdbd as root, because the account slurm can edit the configuration file.
+  await startDaemon(
+    host,
+    slurmdbd,
+    asUser('slurm', ['env', `MYSQL_UNIX_PORT=${databaseSocket}`, 'slurmdbd', '-D']),
+  );
 }
 
-/** Whether slurmdbd accepts connections on this machine. */
+/** Whether our slurmdbd accepts connections on this machine. It exits if another program has its port. */
 async function accountingListens(host: Host): Promise<boolean> {
+  if ((await pidOf(host, slurmdbd)) === undefined) return false;
   return host.accepts('127.0.0.1', accountingPort, slurmdAnswerTimeoutMs);
 }
 

@@ -1,11 +1,13 @@
 // Runs the database for slurmdbd: a separate MariaDB instance on the controller's machine. Clients connect only through a Unix socket and
-// are authenticated by UID, so no password is needed.
+// are authenticated by UID, so no password is needed. No MariaDB program runs as root: the accounts mysql and slurm control the socket
+// and the dump, and a server or a dump can make the client read files and run commands.
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
 import { ServiceError } from '../../service-error.ts';
 import { outputOf } from '../commands.ts';
-import { awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
+import { asUser, awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
+import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import {
   accountsBytesMax,
   accountsRoomBytesMin,
@@ -19,7 +21,7 @@ export const schema = 'slurm_acct_db';
 const data = `${folders.accounting}/data`;
 const conf = `${folders.accounting}/database.cnf`;
 const markFile = `${folders.accounting}/taken`;
-/** Only root can read this folder, because it holds all accounting data during a dump or load. */
+/** Holds all accounting data during a dump or load. Only root can create files here, and only root and slurm can read them. */
 const work = `${folders.accounting}/work`;
 /** This folder is on an in-memory file system, so it must be recreated after a reboot. It is owned by the mysql user. */
 const runFolder = '/run/clusteros-database';
@@ -47,36 +49,41 @@ max_allowed_packet=16M
 
 /** Starts the database and grants access to the slurm user. @throws ServiceError with the reason from the database's log */
 export async function startDatabase(host: Host): Promise<void> {
+  await protectFolders(host);
+  await host.ensureFolder(folders.accounting, { mode: 0o755, owner: 'root' });
   // The options file is written only after the database has been created, so a missing file means that there is no database yet.
   if ((await host.readFile(conf)) === undefined) await makeDatabase(host);
   await host.ensureFolder(runFolder, { mode: 0o755, owner: 'mysql' });
-  await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
-  // Create the log file for mariadbd, which cannot create files in the log folder because the slurm user owns it.
-  if ((await host.readFile(mariadbd.log)) === undefined)
-    await host.writeFile(mariadbd.log, '', { mode: 0o640, owner: 'mysql' });
+  await ensureLog(host, mariadbd, 'mysql');
+  // An older agent wrote this file as root.
+  if ((await pidOf(host, mariadbd)) === undefined) await host.removeFile(mariadbd.pidFile);
   // Rewrite the options on every start, so that a ClusterOS upgrade can change them.
   await host.writeFile(conf, confText, { mode: 0o644 });
   // Write a separate PID file right away, because mariadbd writes its own only after replaying its log.
   const start = `echo $$ >${mariadbd.pidFile}; exec mariadbd --defaults-file=${conf}`;
-  await startDaemon(host, mariadbd, ['sh', '-c', start]);
+  await startDaemon(host, mariadbd, asUser('mysql', ['sh', '-c', start]));
   await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => databaseAnswers(host));
   const access = `CREATE DATABASE IF NOT EXISTS ${schema}; CREATE USER IF NOT EXISTS slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON ${schema}.* TO slurm@localhost;`;
-  await ask(host, 'giving slurmdbd access to the database', ['--execute', access]);
+  await ask(host, 'mysql', 'giving slurmdbd access to the database', ['--execute', access]);
 }
 
 /** Creates an empty database. First removes any files left by an interrupted attempt. */
 async function makeDatabase(host: Host): Promise<void> {
-  await host.ensureFolder(folders.accounting, { mode: 0o755 });
   await remove(host, data);
   await host.ensureFolder(data, { mode: 0o700, owner: 'mysql' });
   const make = ['mariadb-install-db', '--no-defaults', `--datadir=${data}`] as const;
   const options = ['--user=mysql', '--skip-test-db'];
-  await outputOf(host, 'creating the database', [...make, ...options], databaseMakeTimeoutMs);
+  await outputOf(
+    host,
+    'creating the database',
+    asUser('mysql', [...make, ...options]),
+    databaseMakeTimeoutMs,
+  );
 }
 
 export async function databaseAnswers(host: Host): Promise<boolean> {
   if ((await pidOf(host, mariadbd)) === undefined) return false;
-  return ask(host, 'querying the database', ['--execute', 'SELECT 1']).then(
+  return ask(host, 'mysql', 'querying the database', ['--execute', 'SELECT 1']).then(
     () => true,
     () => false,
   );
@@ -107,7 +114,10 @@ export async function takeContent(host: Host, clusterId: string, token: number):
   const dump = await host.readFile(files.accountingDump);
   if (dump !== undefined) await loadContent(host, dump);
   else if (former !== '' && former !== clusterId)
-    await ask(host, 'deleting the accounting data of another cluster', ['--execute', recreateSchema]);
+    await ask(host, 'slurm', 'deleting the accounting data of another cluster', [
+      '--execute',
+      recreateSchema,
+    ]);
   await host.writeFile(markFile, `${assignmentMark(clusterId, token)}\n`, { mode: 0o600 });
 }
 
@@ -123,9 +133,10 @@ async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
     const detail = `cannot load ${files.accountingDump} (${why}): ${fix}`;
     return new ServiceError('accounts-damaged', true, detail, true);
   };
-  await host.ensureFolder(work, { mode: 0o700 });
+  await host.ensureFolder(work, { mode: 0o711 });
   try {
-    await host.writeFile(`${text}.gz`, dump, { mode: 0o600 });
+    // gzip gives the unpacked file the same owner.
+    await host.writeFile(`${text}.gz`, dump, { mode: 0o600, owner: 'slurm' });
     const unpack = ['gzip', '--decompress', '--force', `${text}.gz`] as const;
     const corrupt = /not in gzip format|unexpected end|crc error|invalid compressed/;
     await outputOf(host, 'decompressing the accounting dump', unpack, databaseCopyTimeoutMs).catch(error => {
@@ -137,7 +148,7 @@ async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
     // Without --abort-source-on-error, the client continues after an error and reports success.
     const load = `${recreateSchema} USE ${schema}; SOURCE ${text};`;
     const options = ['--abort-source-on-error', '--execute', load];
-    await ask(host, 'loading the accounting dump', options, databaseCopyTimeoutMs);
+    await ask(host, 'slurm', 'loading the accounting dump', options, databaseCopyTimeoutMs);
   } finally {
     await remove(host, work);
   }
@@ -155,11 +166,12 @@ export async function dumpContent(host: Host, timeoutMs: number = databaseCopyTi
     const detail = `not enough disk space under ${folders.accounting} to dump the accounting data: free some space`;
     throw new ServiceError('accounts-no-room', false, detail, true);
   }
-  await host.ensureFolder(work, { mode: 0o700 });
+  await host.ensureFolder(work, { mode: 0o711 });
   try {
     const args = ['--no-defaults', `--socket=${databaseSocket}`, '--single-transaction', '--skip-dump-date'];
     const dump = ['mariadb-dump', ...args, '--routines', `--result-file=${text}`, schema] as const;
-    await outputOf(host, 'dumping the accounting data', dump, timeoutMs);
+    await host.writeFile(text, '', { mode: 0o600, owner: 'slurm' });
+    await outputOf(host, 'dumping the accounting data', asUser('slurm', dump), timeoutMs);
     const pack = ['gzip', '--no-name', '--force', text] as const;
     await outputOf(host, 'compressing the accounting dump', pack, timeoutMs);
     const content = (await host.readFile(`${text}.gz`)) ?? new Uint8Array();
@@ -182,16 +194,21 @@ function remove(host: Host, folder: string): Promise<string> {
 export function changesSoFar(host: Host): Promise<string> {
   const counters =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Handler_write', 'Handler_update', 'Handler_delete')";
-  return ask(host, 'checking the database for changes', ['--skip-column-names', '--execute', counters]);
+  return ask(host, 'mysql', 'checking the database for changes', [
+    '--skip-column-names',
+    '--execute',
+    counters,
+  ]);
 }
 
-/** Runs the MariaDB client with the given arguments. */
+/** Runs the MariaDB client. The account mysql administers the server, and slurm has access only to the accounting data. */
 function ask(
   host: Host,
+  user: 'mysql' | 'slurm',
   what: string,
   args: readonly string[],
   timeoutMs = commandTimeoutMs,
 ): Promise<string> {
   const client = ['mariadb', '--no-defaults', `--socket=${databaseSocket}`, '--batch'] as const;
-  return outputOf(host, what, [...client, ...args], timeoutMs);
+  return outputOf(host, what, asUser(user, [...client, ...args]), timeoutMs);
 }

@@ -55,24 +55,29 @@ export function networkOf(ips: readonly string[]): string {
   return `${[24, 16, 8, 0].map(shift => Math.floor(start / 2 ** shift) % 256).join('.')}/${length}`;
 }
 
-/** oci.conf(5), for "srun --container". %m is the job step's own folder, which belongs to the user. */
+/**
+ * oci.conf(5), for "srun --container". SLURM passes these lines to a shell without quoting, and runs all but the first as root. Only the
+ * first line may therefore contain the bundle's path (%b), which the user chooses. %m is the job step's own folder.
+ */
 const containerConf = `${confMark}
 EnvExclude="^(SLURM_CONF|SLURM_CONF_SERVER)="
 RunTimeEnvExclude="^(SLURM_CONF|SLURM_CONF_SERVER)="
-${[
-  ['RunTimeRun', 'run'],
-  ['RunTimeQuery', 'state'],
-  ['RunTimeKill', 'kill'],
-  ['RunTimeDelete', 'delete'],
-]
-  .map(([key, action]) => `${key}="${files.containerScript} ${action} %m/crun %n.%u.%j.%s.%t %b"\n`)
-  .join('')}`;
+RunTimeRun="${files.containerScript} run %m/crun %n.%u.%j.%s.%t %b"
+RunTimeQuery="${files.containerScript} state %m/crun %n.%u.%j.%s.%t"
+RunTimeKill="${files.containerScript} kill %m/crun %n.%u.%j.%s.%t"
+RunTimeDelete="${files.containerScript} delete %m/crun %n.%u.%j.%s.%t"
+`;
 
 /** SLURM also queries containers that have exited. Because crun may have deleted them by then, this script reports "stopped" itself. */
 const containerScript = `#!/bin/sh
 ${confMark}
-# Runs a container of a job as the job's user. usage: ${files.containerScript} run|state|kill|delete FOLDER ID BUNDLE
+# Runs a container of a job as the job's user. usage: ${files.containerScript} run|state|kill|delete FOLDER ID [BUNDLE]
 folder=$2 id=$3
+# SLURM has created the parent folder for the job's user. As root, crun would run the hooks and kill the processes that the user lists there.
+if [ "$(id -u)" = 0 ]; then
+  owner=$(stat --format='--reuid=%u --regid=%g' "\${folder%/crun}") || exit
+  [ "\${owner%% *}" = --reuid=0 ] || exec env -i PATH=/usr/bin:/bin setpriv $owner --clear-groups "$0" "$@"
+fi
 run_crun() { crun --rootless=true --root="$folder" "$@"; }
 case $1 in
   run)

@@ -3,6 +3,8 @@ import type { ServiceRecord } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { MaintenanceStep } from '../../step.ts';
 import { keepNodeConf } from '../config/node-conf.ts';
+import { slurmctld, slurmdbd } from '../daemons/daemons.ts';
+import { reopenRotatedLog } from '../daemons/folders.ts';
 import type { QueueUsers } from '../machine/user-check.ts';
 import { recordOf } from '../unsaved-jobs/job-records.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
@@ -22,6 +24,12 @@ export function controllerMaintenance(parts: {
       async run(host, view) {
         await keepNodeConf(host, view, true);
         await keepNodes(host, view);
+      },
+    },
+    {
+      problem: 'cannot create a log file',
+      async run(host) {
+        for (const daemon of [slurmctld, slurmdbd]) await reopenRotatedLog(host, daemon);
       },
     },
     { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },

@@ -7,6 +7,7 @@ import type { Host } from '../../host.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { deathOf, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import { errorFrom } from '../errors.ts';
 import {
   controllerAnswerTimeoutMs,
@@ -85,9 +86,10 @@ async function startController(
   const why = 'this node cannot reach a majority of the voters, so slurmctld must not run here';
   const expired = () => new ServiceError('lease-expired', false, why, true);
   if (begins() > 0) throw expired();
+  await protectFolders(host);
   await copies.recover(folders.state);
   await host.ensureFolder(folders.state, { mode: 0o700, owner: 'slurm' });
-  await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
+  await ensureLog(host, slurmctld, 'slurm');
   await host.ensureFolder(dirname(files.controllerPid), { mode: 0o755, owner: 'slurm' });
   await startKeeping(host, { conf, saved }, async () => {
     await renewLease();
@@ -117,8 +119,8 @@ export async function awaitController(host: Host): Promise<void> {
     // Check the port first. If the local slurmctld does not respond, SLURM's commands try the other controllers, which takes several
     // seconds if one of them is down.
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
-    if (listens && (await answers(host))) return true;
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
+    if (listens && (await answers(host))) return true;
     const file = missingFile.exec(await textOrEmpty(host, files.controllerLog))?.[1];
     if (file === undefined) return false;
     const detail = `slurmctld needs ${file}, which does not exist`;

@@ -1,29 +1,19 @@
 // Lists the SLURM cluster's jobs and allocated resources, and cancels jobs. Runs on the member with the controller role.
-import { randomUUID } from 'node:crypto';
 import type { Host } from '../../host.ts';
-import { outputBytesMax } from '../../limits.ts';
 import type { Allocation, Job, Workload } from '../../workload.ts';
-import { outputOf, scontrol, squeue, wordIn } from '../commands.ts';
+import { jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
 
-/** Field separator for job records. The job name is the last field, because it can contain any character. */
-const separator = '\x1f';
-/** See squeue(1). */
+/** See squeue(1). The job name is the last field, because it can contain any character. */
 const fields = ['%i', '%u', '%T', '%r', '%P', '%N', '%C', '%V', '%S', '%j'];
 
 /** @throws ServiceError when slurmctld does not respond */
 export async function workloadOn(host: Host): Promise<Workload> {
-  // Job names can contain line breaks, so each record begins with a marker that users cannot guess.
-  const mark = randomUUID();
-  const format = [mark, ...fields].join(separator);
-  // Make squeue print Unix timestamps and complete lists of array tasks.
-  const environment = ['SLURM_TIME_FORMAT=%s', 'SLURM_BITSTR_LEN=0'];
-  const list = ['squeue', '--noheader', '--all', '--format', format];
-  const [queue, nodes] = await Promise.all([
-    outputOf(host, 'listing the jobs', ['env', ...environment, ...list]),
+  const [{ records, isTruncated }, nodes] = await Promise.all([
+    jobRecords(host, fields, []),
     scontrol(host, ['--details', '--oneliner', 'show', 'nodes']),
   ]);
-  const jobs = jobsFrom(queue, mark);
+  const jobs = jobsFrom(records);
   const waiting = jobs.find(({ reason }) => reason === 'Resources' || reason === 'Priority');
   return {
     jobs: jobs.slice(0, jobsListedMax),
@@ -31,7 +21,7 @@ export async function workloadOn(host: Host): Promise<Workload> {
     waitingSinceMs: waiting?.submittedAtMs ?? 0,
     allocations: allocationsFrom(nodes),
     kubernetesNodes: [],
-    problem: queue.length < outputBytesMax ? '' : 'the queue is too long, so some jobs are not shown',
+    problem: isTruncated ? 'the queue is too long, so some jobs are not shown' : '',
   };
 }
 
@@ -53,20 +43,15 @@ function countsOf(jobs: readonly Job[]): Workload['jobCounts'] {
   });
 }
 
-/**
- * Parses the output of squeue. Sorts the jobs by submission time, with pending jobs last.
- * @param mark the marker at the start of each job record
- */
-export function jobsFrom(text: string, mark: string): Job[] {
-  const texts = text.split(`${mark}${separator}`).slice(1);
-  const jobs = texts.map(jobFrom).sort((a, b) => a.submittedAtMs - b.submittedAtMs);
+/** Converts the records of squeue to jobs. Sorts the jobs by submission time, with pending jobs last. */
+export function jobsFrom(records: readonly (readonly string[])[]): Job[] {
+  const jobs = records.map(jobFrom).sort((a, b) => a.submittedAtMs - b.submittedAtMs);
   const waits = ({ state }: Job) => state === 'PENDING';
   return [...jobs.filter(job => !waits(job)), ...jobs.filter(waits)];
 }
 
-function jobFrom(text: string): Job {
-  const [id = '', user = '', state = '', reason = '', partition = '', nodes = '', ...rest] =
-    text.split(separator);
+function jobFrom(record: readonly string[]): Job {
+  const [id = '', user = '', state = '', reason = '', partition = '', nodes = '', ...rest] = record;
   const [cores, submittedS, startedS, ...name] = rest;
   const waits = state === 'PENDING';
   return {

@@ -3,18 +3,21 @@
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
+import { evictUsers } from '../../port-holders.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { errorFrom } from '../errors.ts';
 import { logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
-import { files } from '../names.ts';
+import { accountingPort, controllerPort, files, workerPort } from '../names.ts';
 
 export interface Daemon {
   readonly program: 'munged' | 'slurmctld' | 'slurmd' | 'slurmdbd' | 'mariadbd';
   readonly pidFile: string;
   /** The log file. If the daemon exits, it writes the reason here rather than to standard error. */
   readonly log: string;
+  /** The TCP ports that must not belong to a user when the daemon starts. */
+  readonly ports?: readonly number[];
 }
 
 export const munged: Daemon = {
@@ -26,12 +29,20 @@ export const slurmctld: Daemon = {
   program: 'slurmctld',
   pidFile: files.controllerPid,
   log: files.controllerLog,
+  // slurmctld logs in to slurmdbd as soon as it starts.
+  ports: [controllerPort, accountingPort],
 };
-export const slurmd: Daemon = { program: 'slurmd', pidFile: files.workerPid, log: files.workerLog };
+export const slurmd: Daemon = {
+  program: 'slurmd',
+  pidFile: files.workerPid,
+  log: files.workerLog,
+  ports: [workerPort],
+};
 export const slurmdbd: Daemon = {
   program: 'slurmdbd',
   pidFile: files.accountingPid,
   log: files.accountingLog,
+  ports: [accountingPort],
 };
 
 /** Process ID of a daemon; undefined if it is not running. */
@@ -41,13 +52,18 @@ export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number 
 
 type Command = readonly [string, ...string[]];
 
+/** Returns `command` with a prefix that runs it as the system account `user`. */
+export function asUser(user: 'slurm' | 'mysql', command: Command): Command {
+  return ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups', ...command];
+}
+
 /**
  * Starts a daemon and waits for its PID file, so that the agent does not start a second instance.
  * @param command runs the daemon in the foreground
  * @throws ServiceError with the reason, taken from new log lines or the daemon's output
  */
 export async function startDaemon(host: Host, daemon: Daemon, command: Command): Promise<void> {
-  const { program, log } = daemon;
+  const { program, log, ports = [] } = daemon;
   const isRunning = async () => (await pidOf(host, daemon)) !== undefined;
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
@@ -57,6 +73,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
   const [launcher, ...args] = unit === undefined ? inSession(errorFile, command) : inUnit(unit, command);
+  await evictUsers(host, ports);
   const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
   if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;

@@ -5,7 +5,7 @@ import { textOf } from '../../file-text.ts';
 import { entriesOf } from '../../getent.ts';
 import type { Host } from '../../host.ts';
 import { oneLine } from '../../service-error.ts';
-import { squeue } from '../commands.ts';
+import { jobRecords } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { jobNameLengthMax, offerTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
@@ -15,6 +15,9 @@ import { formerIdIn, type JobRequest, type NewIds, resubmitBlocker, sbatchOption
 import { requestVariable, restoreMark } from './job-submit.ts';
 import { nextSavedId, requestAside, unrecordedFile, unrecordedIds } from './set-aside.ts';
 import { environmentFrom } from './state-files.ts';
+
+/** The ID, the UID and the comment of each job. */
+type Queue = readonly (readonly string[])[];
 
 /** Adds lost jobs to the cluster state, unless they are already listed there. Resolves with true when all of them are listed. */
 type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
@@ -27,15 +30,17 @@ type Remember = (jobs: readonly RecoveredJob[]) => Promise<boolean>;
 export async function offerUnrecorded(host: Host, remember: Remember): Promise<string> {
   const jobs: RecoveredJob[] = [];
   let areKnown = false;
-  let queue: string | undefined;
+  const queues = new Map<string, Promise<Queue>>();
+  // Ask for one user's jobs, because other users can make the output too long to be read.
+  const queueOf = (userId: string) =>
+    queues.getOrInsertComputed(
+      userId,
+      async () => (await jobRecords(host, ['%A', '%U', '%k'], ['--states=all', `--user=${userId}`])).records,
+    );
   try {
     for (const id of await unrecordedIds(host)) {
-      let result = await resultOf(host, id);
-      if (result === undefined) {
-        // After a crash, the job may already be in the queue even though its result was never saved.
-        queue ??= await squeue(host, '--all', '--states', 'all', '--format', '%A %U %k');
-        result = await resubmit(host, id, queue, new Map(jobs.map(job => [job.formerId, job.id])));
-      }
+      const newIds = new Map(jobs.map(job => [job.formerId, job.id]));
+      const result = (await resultOf(host, id)) ?? (await resubmit(host, id, newIds, queueOf));
       jobs.push(await recovered(host, id, result));
     }
   } finally {
@@ -57,13 +62,19 @@ async function resultOf(host: Host, formerId: number): Promise<string | undefine
 }
 
 /** Resubmits a job, or determines why it cannot be resubmitted. Saves and returns the result. */
-async function resubmit(host: Host, formerId: number, queue: string, newIds: NewIds): Promise<string> {
+async function resubmit(
+  host: Host,
+  formerId: number,
+  newIds: NewIds,
+  queueOf: (userId: string) => Promise<Queue>,
+): Promise<string> {
   const request = await requestAside(host, formerId);
-  // Ignore other users' jobs, because users can set any comment on their own jobs.
-  const present = [...queue.matchAll(/^ *(\d+) +(\d+) (.*)$/gm)].find(
-    ([, , user, comment = '']) => formerIdIn(comment) === formerId && user === request?.userId,
-  );
-  const result = present?.[1] ?? (await offer(host, formerId, request, newIds));
+  // After a crash, the job may already be in the queue even though its result was never saved.
+  // Check the UID, because users can set any comment on their own jobs, and squeue lists all jobs if it does not know the user.
+  const queue = request ? await queueOf(request.userId) : [];
+  const [present] =
+    queue.find(([, uid, comment = '']) => uid === request?.userId && formerIdIn(comment) === formerId) ?? [];
+  const result = present ?? (await offer(host, formerId, request, newIds));
   const path = unrecordedFile(formerId, result.startsWith('0') ? 'refused' : 'offered');
   await host.writeFile(path, result, { mode: 0o600, owner: 'slurm' });
   return result;

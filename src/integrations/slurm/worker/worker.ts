@@ -13,6 +13,7 @@ import { isOurs } from '../config/generated-files.ts';
 import { nodeConfText } from '../config/node-conf.ts';
 import { featuresOf, jobMemoryMib, settingsIn } from '../config/node-resources.ts';
 import { pidOf, slurmctld, slurmd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { protectFolders } from '../daemons/folders.ts';
 import { missingProgram } from '../errors.ts';
 import { hasKey, missingMungeStep, mungeAnswers, noKeyText, runsWithKey } from '../machine/munge.ts';
 import { controllerPort, files, folders, mungeKey } from '../names.ts';
@@ -98,7 +99,7 @@ async function startWorker(
   { memoryMib, features, gres }: Resources,
 ): Promise<void> {
   await host.ensureFolder(folders.spool, { mode: 0o755 });
-  await host.ensureFolder(folders.log, { mode: 0o755, owner: 'slurm' });
+  await protectFolders(host);
   const shape = [
     ...(memoryMib === undefined ? [] : [`RealMemory=${memoryMib}`]),
     ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),

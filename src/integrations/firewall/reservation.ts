@@ -1,0 +1,47 @@
+// Stops ordinary users from binding the cluster's ports, with systemd's SocketBindDeny= (systemd.resource-control(5)). The setting is made
+// with `set-property`, because systemd does not apply a drop-in to a control group that already exists.
+import type { Host } from '../host.ts';
+import { workerPort } from '../slurm/names.ts';
+import { hasSystemd, systemctl } from '../systemd.ts';
+import type { Port } from './ports.ts';
+
+/** Without cgroup support in SLURM, jobs run in the unit of slurmd, which itself needs one of the ports. */
+const slurmdUnits = 'clusteros-slurmd-';
+/** The units in which users can start programs: logins, logins without logind, scheduled commands, and jobs. prerm has the same list. */
+const userUnits = [
+  'user.slice',
+  'ssh.service',
+  'cron.service',
+  'atd.service',
+  '*slurmstepd.scope',
+  `${slurmdUnits}*`,
+];
+
+/** Denies `ports` in every unit that does not deny them yet. The settings last until the next boot. @throws ServiceError */
+export async function reservePorts(host: Host, ports: readonly Port[]): Promise<void> {
+  for (const { unit, denied } of await unitsOn(host)) {
+    const missing = ports.filter(
+      ({ number }) => !denied.includes(number) && !(number === workerPort && unit.startsWith(slurmdUnits)),
+    );
+    const settings = missing.map(({ protocol, number }) => `SocketBindDeny=${protocol}:${number}`);
+    if (settings.length > 0) await systemctl(host, 'set-property', '--runtime', unit, ...settings);
+  }
+}
+
+/** Lets users bind all ports again. @throws ServiceError */
+export async function releasePorts(host: Host): Promise<void> {
+  for (const { unit, denied } of await unitsOn(host))
+    if (denied.length > 0) await systemctl(host, 'set-property', '--runtime', unit, 'SocketBindDeny=');
+}
+
+async function unitsOn(host: Host): Promise<readonly { unit: string; denied: readonly number[] }[]> {
+  if (!(await hasSystemd(host))) return [];
+  const text = await systemctl(host, 'show', '--property=Id,LoadState,SocketBindDeny', ...userUnits);
+  return text
+    .split('\n\n')
+    .filter(each => /^LoadState=loaded$/m.test(each))
+    .map(each => ({
+      unit: /^Id=(.*)$/m.exec(each)?.[1] ?? '',
+      denied: [...each.matchAll(/^SocketBindDeny=\D*(\d+)$/gm)].map(([, port]) => Number(port)),
+    }));
+}
