@@ -127,21 +127,21 @@ test('a user cannot create the home folder of somebody else', async () => {
 
 test('a user cannot become root through a container', async () => {
   // SLURM runs the commands that query and delete a container as root, in a shell, and with a folder of the user.
-  const hook = `{"hooks":{"poststop":[{"path":"/usr/bin/touch","args":["touch","/hooked"]}]}}`;
   const output = await login(
     'eve',
     a,
     `sh /opt/clusteros/test/lab/fixtures/make-bundle.sh; cp -a bundle '/tmp/b;id>injected'
-srun --mem=10 -w node-a --container '/tmp/b;id>injected' sh -c 'echo ran'
-srun --mem=10 -w node-a --container ~/bundle sh -c 'cat >/dev/null' < <(sleep 4) &
-sleep 2; cd /var/spool/slurmd/oci-job$(squeue --me --noheader --states=running --format=%A)-0 || exit
-id=$(ls task-0/crun | grep -v '^log$' | sed 's/0$/-1/'); mkdir -p crun/$id
-echo '{"pid":4194000,"process-start-time":1,"cgroup-path":"","rootfs":"/","bundle":"/","created":"x","external_descriptors":"[]"}' > crun/$id/status
-echo '${hook}' > crun/$id/config.json; echo planted; wait`,
+srun --mem=10 -w node-a --container '/tmp/b;id>injected' sh -c 'echo ran'`,
   );
-  assert.match(output, /^ran\n(.*\n)*planted\n/m);
-  await until(a, { what: 'the jobs to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');
-  assert.deepEqual([await exists(a, '/injected'), await exists(a, '/hooked')], [false, false]);
+  assert.equal(output, 'ran\n');
+  await until(a, { what: 'the job to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');
+  assert.equal(await exists(a, '/injected'), false);
+  await shell(
+    a,
+    'install -d -o eve /var/tmp/step; mkdir /var/tmp/step/crun; touch /var/tmp/step/crun/of-root',
+  );
+  const { stderr } = await a.run(['/etc/slurm/clusteros-container', 'delete', '/var/tmp/step/crun', 'id']);
+  assert.match(stderr, /of-root.*Permission denied/, "the clean-up does not run as the folder's owner");
 });
 
 test('the account slurm cannot make root change a file', async () => {
