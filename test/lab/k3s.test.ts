@@ -67,7 +67,11 @@ test('the ports of a server are reachable exactly as docs/security.md says', asy
   // The lab has no kube-proxy, so a plain listener stands in for a NodePort service.
   const nodePort = await target.spawn(sockets('listen', '30080'));
   await waitFor(() => nodePort.stdout.length > 0, { what: 'the listener' });
-  const documented = await documentedReachOf(target);
+  // VXLAN never answers, so a probe cannot tell whether its port is open.
+  const { 'udp/8472': vxlan, ...documented } = await documentedReachOf(target);
+  assert.equal(vxlan, 'no no yes');
+  const { stdout: rules } = await target.run(['nft', 'list', 'table', 'inet', 'clusteros']);
+  assert.match(rules, /udp dport 8472 drop/);
   const found = await reachOf(target, { outsider, lanAddresses, member }, Object.keys(documented));
   nodePort.kill('SIGKILL');
   await target.run(['ip', 'link', 'delete', `lan${outsider.port.number}`]);
