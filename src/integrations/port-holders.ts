@@ -4,6 +4,7 @@ import { textOf, textOrEmpty } from './file-text.ts';
 import { entriesOf } from './getent.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs, firstUserId, portReleaseMs, portReleasePollMs, portRetakenMs } from './limits.ts';
+import { runAsUser } from './systemd.ts';
 import { waitUntil } from './wait-until.ts';
 
 const options = { timeoutMs: commandTimeoutMs };
@@ -11,7 +12,7 @@ const releaseTimes = { timeoutMs: portReleaseMs, pollMs: portReleasePollMs };
 const evictionsFolder = '/run/clusteros/evictions';
 
 /**
- * Kills the processes of ordinary users that hold one of these TCP or UDP ports. Call this right before starting the daemon that needs the
+ * Kills the processes of ordinary users that hold one of these TCP ports. Call this right before starting the daemon that needs the
  * ports. Programs of root and of system accounts are left alone, so the daemon can still fail with "address in use".
  */
 export async function evictUsers(host: Host, ports: readonly number[]): Promise<void> {
@@ -25,10 +26,9 @@ export async function evictUsers(host: Host, ports: readonly number[]): Promise<
       return host.run('logger', ['--tag=clusteros', '--priority=auth.warning', message], options);
     };
     const isRepeated = await recordEviction(host, name);
-    for (const pid of await processesWith(
-      host,
-      inodes.map(inode => `socket:\\[${inode}\\]`),
-    )) {
+    const links = inodes.map(inode => `socket:\\[${inode}\\]`);
+    // Spare other users, because the owner can pass a socket to their programs.
+    for (const pid of await processesWith(host, links, each => each === uid)) {
       await report(`process ${pid}`);
       await host.signal(pid, 'SIGKILL');
     }
@@ -36,7 +36,7 @@ export async function evictUsers(host: Host, ports: readonly number[]): Promise<
     if (!isRepeated && (await waitUntil(host, releaseTimes, isFree))) continue;
     // The user's program starts the listener again, or hides its socket.
     await report('all processes');
-    await host.run('setpriv', [`--reuid=${uid}`, 'sh', '-c', 'kill -KILL -1'], options);
+    await runAsUser(host, [`--reuid=${uid}`, 'sh', '-c', 'kill -KILL -1'], options);
     await waitUntil(host, releaseTimes, async () => (await userSockets(host, [port])).length === 0);
   }
 }
@@ -45,8 +45,8 @@ async function userSockets(host: Host, ports: readonly number[]) {
   if (ports.length === 0) return [];
   const filter = ports.map(port => `sport = :${port}`).join(' or ');
   // Do not ask for the process names, because a user can choose them to look like any other field.
-  const { stdout } = await host.run('ss', ['-Hnaetu', filter], options);
-  const sockets = [...stdout.matchAll(/^(?:\S+ +){4}\S+:(\d+) [^/\n]* uid:(\d+) ino:(\d+) /gm)]
+  const { stdout } = await host.run('ss', ['-Hnaet', filter], options);
+  const sockets = [...stdout.matchAll(/^(?:\S+ +){3}\S+:(\d+) [^/\n]* uid:(\d+) ino:(\d+) /gm)]
     .map(([, port, uid, inode]) => ({ port: Number(port), uid: Number(uid), inode: Number(inode) }))
     .filter(({ uid, inode }) => uid >= firstUserId && inode > 0);
   if (sockets.length === 0) return [];
@@ -68,7 +68,11 @@ async function recordEviction(host: Host, name: string): Promise<boolean> {
  * Returns the processes of ordinary users that have one of these files open, or use it as their working directory.
  * @param targets patterns for find(1) `-lname`
  */
-export async function processesWith(host: Host, targets: readonly string[]): Promise<readonly number[]> {
+export async function processesWith(
+  host: Host,
+  targets: readonly string[],
+  isUser = (uid: number) => uid >= firstUserId,
+): Promise<readonly number[]> {
   const pids = (await host.listFolder('/proc')).filter(name => /^\d+$/.test(name));
   const links = pids.flatMap(pid => [`/proc/${pid}/fd`, `/proc/${pid}/cwd`]);
   const matches = targets.flatMap(target => ['-o', '-lname', target]).slice(1);
@@ -78,7 +82,7 @@ export async function processesWith(host: Host, targets: readonly string[]): Pro
   const found: number[] = [];
   for (const pid of new Set(stdout.match(/(?<=^\/proc\/)\d+/gm))) {
     const status = await textOrEmpty(host, `/proc/${pid}/status`);
-    if (Number(/^Uid:\s+(\d+)/m.exec(status)?.[1]) >= firstUserId) found.push(Number(pid));
+    if (isUser(Number(/^Uid:\s+(\d+)/m.exec(status)?.[1]))) found.push(Number(pid));
   }
   return found;
 }

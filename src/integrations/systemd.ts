@@ -1,6 +1,6 @@
 // Detects systemd, and runs systemctl.
 import { textOf } from './file-text.ts';
-import type { Host } from './host.ts';
+import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { ServiceError } from './service-error.ts';
 
@@ -22,4 +22,29 @@ export async function systemctl(host: Host, ...args: readonly string[]): Promise
   });
   if (exitCode === 0) return stdout;
   throw new ServiceError('unit-failed', false, `"systemctl ${args.join(' ')}" failed: ${stderr}`, true);
+}
+
+/**
+ * Runs a command as a user, outside the agent's unit. The user can take control of any process with their UID, and inside the unit such a
+ * process could bind the cluster's ports, use the agent's priority, and tell systemd that the agent hangs.
+ * @param command the arguments of setpriv(1)
+ */
+export async function runAsUser(
+  host: Host,
+  command: readonly string[],
+  options: RunOptions,
+): Promise<Outcome> {
+  if (!(await hasSystemd(host))) return host.run('setpriv', command, options);
+  const scope = [
+    '--quiet',
+    '--collect',
+    '--scope',
+    '--slice=user.slice',
+    '--',
+    'choom',
+    '--adjust',
+    '0',
+    '--',
+  ];
+  return host.run('systemd-run', [...scope, 'setpriv', ...command], options);
 }

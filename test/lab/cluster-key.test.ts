@@ -83,7 +83,8 @@ test('a machine that was off gets the new cluster key when it returns', async ()
   await cluster.lab.powerOn('node-e');
   await cluster.restart('node-e');
   await untilCluster(node('a'), 130, 'members=5', 'healthy');
-  assert.equal(keyOn(node('e')), keyOn(node('a')));
+  // The machine stores the key only after it has read the rotation from the log, which can be after the others see it as alive.
+  await waitFor(() => keyOn(node('e')) === keyOn(node('a')), { what: 'node-e to store the cluster key' });
 });
 
 test('after all agents have restarted, they elect a leader using the new cluster key', async () => {

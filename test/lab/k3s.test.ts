@@ -71,7 +71,7 @@ test('the ports of a server are reachable exactly as docs/security.md says', asy
   const { 'udp/8472': vxlan, ...documented } = await documentedReachOf(target);
   assert.equal(vxlan, 'no no yes');
   const { stdout: rules } = await target.run(['nft', 'list', 'table', 'inet', 'clusteros']);
-  assert.match(rules, /udp dport 8472 drop/);
+  assert.match(rules, /udp dport \{[^}]* 8472 \} drop/);
   const found = await reachOf(target, { outsider, lanAddresses, member }, Object.keys(documented));
   nodePort.kill('SIGKILL');
   await target.run(['ip', 'link', 'delete', `lan${outsider.port.number}`]);

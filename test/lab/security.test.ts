@@ -217,6 +217,9 @@ test("the LAN can reach the owner's own services but not those of users, unless 
   const ports = ['8080', '8888', '40000', '6818'];
   const fromLan = async () => String(await openPorts(outsider, lanAddresses[0], ports));
   assert.equal(await fromLan(), '8080');
+  const flood = await outsider.spawn(sockets('flood', lanAddresses[0], '8888', '600'));
+  assert.equal(await waitFor(() => flood.stdout[0], { what: 'the connections' }), '0', 'with SYN cookies');
+  flood.kill('SIGKILL');
   assert.equal(String(await openPorts(outsider, target.ip, ports)), '8080,8888');
   await until(target, { what: "jobs to reach each other in the members' LAN" }, async () => {
     return String(await openPorts(member, betweenMembers, ports)) === '8080,8888,40000';
@@ -234,12 +237,42 @@ test("the LAN can reach the owner's own services but not those of users, unless 
   await done(target, ['pkill', '--uid', 'ada', 'python3']);
 });
 
+test("a user's lost job does not run inside the agent's unit, and cannot keep the agent busy", async () => {
+  const host = await controller();
+  // sbatch blocks when the agent resubmits this job. The licence makes slurmctld log a line that is hard to match.
+  host.writeFile('/tmp/job', '#!/bin/sh\n#SBATCH --wait\n');
+  await login(
+    'eve',
+    host,
+    `sbatch --licenses="$(yes 'cannot stat file a: retrying' | head -2000 | xargs)" --wrap true`,
+  );
+  const agent = () => done(host, ['systemctl', 'show', '--value', '--property=MainPID', 'node-agent']);
+  const before = await agent();
+  // slurmctld saves the first job at once, and the second one up to five seconds later.
+  const submit =
+    "runuser -u eve -- sh -c 'cd /tmp; sbatch --hold --wrap true; sleep 1; timeout 0.5 sbatch --hold /tmp/job; true'";
+  let cgroup = '';
+  for (let tries = 0; tries < 5 && cgroup === ''; tries++) {
+    await shell(host, `${submit}; kill -KILL $(pidof slurmctld)`);
+    const find =
+      'for _ in $(seq 150); do pid=$(pgrep --uid eve -x sbatch) && exec cat /proc/$pid/cgroup; sleep 0.2; done';
+    cgroup = await shell(host, find);
+  }
+  assert.match(cgroup, /^0::.*\/user\.slice\//m);
+  await untilHealthy(host);
+  await shell(host, 'scancel --user=eve');
+  assert.equal(await agent(), before);
+});
+
 test('a user cannot bind a port of the cluster in a login or in a job, and cannot connect to an agent', async () => {
   const standby = members.find(each => each !== target) ?? a;
   const attempts = `for port in 6817 6819; do timeout 2 ${listen} $port 2>&1 | tail -n 1; done`;
   const denied = 'PermissionError: [Errno 1] Operation not permitted\n'.repeat(2);
   assert.equal(await login('eve', standby, attempts), denied);
-  assert.equal(await login('eve', standby, `srun --mem=10 -w ${standby.name} sh -c '${attempts}'`), denied);
+  assert.equal(
+    await login('eve', standby, `srun --quiet --mem=10 -w ${standby.name} sh -c '${attempts}'`),
+    denied,
+  );
   // The agent limits connections by address, so a user could otherwise lock out the agent of her own machine.
   assert.match(await login('eve', standby, `exec 3<>/dev/tcp/${target.ip}/7443`), /Connection refused/);
 });

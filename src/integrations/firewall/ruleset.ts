@@ -1,5 +1,5 @@
 // Renders the nftables table of ClusterOS (nft(8)). The table only drops packets for the cluster's own ports. Accepting a packet here does
-// not override another table, so the rules of ufw, Docker and Tailscale still apply. The rules need no connection tracking. Pure.
+// not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
 import { confMark } from '../file-text.ts';
 import { dynamicPorts, nodePorts, type Port } from './ports.ts';
 
@@ -91,16 +91,24 @@ function outputRules(policy: Policy): readonly string[] {
     ),
     ...insiders(policy, 'out').map(match => `${match} ${acceptance} accept`),
     // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a brick.
-    `tcp sport ${dynamicPorts} ${acceptance} meta skuid 0 drop`,
+    ...addressIn(policy.otherAddresses, 'out').map(match => `${match} ${acceptance} meta skuid != 0 accept`),
+    `tcp sport ${dynamicPorts} ${acceptance} drop`,
     ...[...tailnet(policy, 'out'), ...addressIn(policy.otherAddresses, 'out')].map(
       match => `${match} accept`,
     ),
-    ...oneOf('meta skuid', userIds).map(owner => `${acceptance} ${owner} drop`),
+    ...oneOf('meta skuid', userIds).flatMap(owner => [
+      `${acceptance} ${owner} drop`,
+      // Anybody can make the kernel answer with SYN cookies, by filling a listener's backlog. Such an answer may be for a user's program.
+      `${acceptance} meta skuid >= 0 accept`,
+      `tcp sport >= 1024 ${acceptance} drop`,
+    ]),
   ];
 }
 
 function nodePortRules(policy: Policy): readonly string[] {
   return [
+    // The answers to a pod's own connections can arrive at any port, because the pod's address is masqueraded.
+    'ct direction reply accept',
     ...[...insiders(policy, 'in'), ...tailnet(policy, 'in')].map(match => `${match} accept`),
     `fib daddr type local meta l4proto { tcp, udp } th dport ${nodePorts} drop`,
   ];

@@ -110,6 +110,10 @@ export const jobIdGap = 10_000;
 export const requestsMax = 1024;
 /** Timeout for sbatch when it resubmits a lost job. This leaves sbatch several seconds to retry. Without a timeout, a script that contains "#SBATCH --wait" would block sbatch forever, because the job is submitted on hold. */
 export const offerTimeoutMs = 10_000;
+/** Number of attempts to resubmit a job while slurmctld is responding. After that, the job is listed as lost. */
+export const offerAttemptsMax = 5;
+/** Maximum length of a log line that the agent examines, in characters. Users can make slurmctld log very long lines. */
+export const logLineLengthMax = 500;
 /** Maximum length of a job name or user name in job listings, in characters. This is enough to identify the job. */
 export const jobNameLengthMax = 64;
 /** Maximum number of jobs shown on the web page and in `clusterctl top`. A longer list would not fit in a message to another member. */

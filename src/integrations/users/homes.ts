@@ -3,6 +3,7 @@ import { foreignHomeText } from '../home/entries.ts';
 import { belongsTo, entriesAt } from '../home/owners.ts';
 import { homeFolder } from '../home/settings.ts';
 import type { Host } from '../host.ts';
+import { runAsUser } from '../systemd.ts';
 import { accountTimeoutMs } from './limits.ts';
 import type { User } from './settings.ts';
 
@@ -54,7 +55,7 @@ async function createHome(host: Host, { name, uid, home }: User, isNfs: boolean)
   if (exitCode === 0) return '';
   // An NFS server that does not trust root may still let the user create the folder. The `home` service warns about such an export.
   const asUser = [`--reuid=${uid}`, `--regid=${uid}`, '--init-groups', 'mkhomedir_helper', name, umask];
-  if (isNfs && (await host.run('setpriv', asUser, options)).exitCode === 0) return '';
+  if (isNfs && (await runAsUser(host, asUser, options)).exitCode === 0) return '';
   const fix = isNfs ? ': the NFS server must export its folder with no_root_squash' : '';
   return `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`})${fix}`;
 }

@@ -12,14 +12,18 @@ import { schedulingPauseMs } from '../limits.ts';
  */
 export async function pauseScheduling(host: Host, wallMs: number): Promise<void> {
   if ((await squeue(host, '--states', 'pending', '--format', '%A')).trim() === '') return;
-  await scontrol(host, [
-    'create',
-    'reservation',
-    `reservationname=clusteros-failover-${Math.round(wallMs)}`,
-    'starttime=now',
-    `endtime=now+${schedulingPauseMs / 1000}`,
-    'nodes=ALL',
-    'users=root',
-    'flags=ignore_jobs,overlap',
-  ]);
+  await scontrol(
+    host,
+    [
+      'create',
+      'reservation',
+      `reservationname=clusteros-failover-${Math.round(wallMs)}`,
+      'starttime=now',
+      `endtime=now+${schedulingPauseMs / 1000}`,
+      'nodes=ALL',
+      'users=root',
+      'flags=ignore_jobs,overlap',
+    ],
+    /Duplicate reservation/i,
+  );
 }

@@ -11,6 +11,7 @@ import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import { errorFrom } from '../errors.ts';
 import {
   controllerAnswerTimeoutMs,
+  logLineLengthMax,
   slurmdAnswerTimeoutMs,
   slurmQueryTimeoutMs,
   stateRoomBytesMin,
@@ -107,7 +108,7 @@ async function startController(
  * If a configuration file is missing, slurmctld waits for a minute and does not respond to requests. Its log then ends with a line that
  * matches this pattern.
  */
-const missingFile = /cannot stat file (\S+): .*retrying[^\n]*\s*$/;
+const missingFile = /cannot stat file (\S+): .*retrying/;
 
 /**
  * Waits for slurmctld to respond. A timeout is not an error, because slurmctld may still be loading a large queue.
@@ -121,7 +122,8 @@ export async function awaitController(host: Host): Promise<void> {
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
     if (listens && (await answers(host))) return true;
-    const file = missingFile.exec(await textOrEmpty(host, files.controllerLog))?.[1];
+    const log = (await textOrEmpty(host, files.controllerLog)).trimEnd();
+    const file = missingFile.exec(log.slice(log.lastIndexOf('\n') + 1).slice(0, logLineLengthMax))?.[1];
     if (file === undefined) return false;
     const detail = `slurmctld needs ${file}, which does not exist`;
     throw new ServiceError('conf-file-missing', false, detail, true);

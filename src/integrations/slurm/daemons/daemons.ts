@@ -8,7 +8,7 @@ import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { errorFrom } from '../errors.ts';
-import { logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
+import { logLineLengthMax, logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
 import { accountingPort, controllerPort, files, workerPort } from '../names.ts';
 
 export interface Daemon {
@@ -172,5 +172,5 @@ function fatalLineOf(text: string): string {
   const lines = text.trim().split('\n');
   const line = lines.findLast(each => /fatal|error/i.test(each)) ?? lines.at(-1) ?? '';
   // Remove the timestamp, so that the same problem always produces the same report.
-  return line.replace(/^\[[^\]]*\]\s*/, '');
+  return line.slice(0, logLineLengthMax).replace(/^\[[^\]]*\]\s*/, '');
 }

@@ -5,9 +5,10 @@ import { textOf } from '../../file-text.ts';
 import { entriesOf } from '../../getent.ts';
 import type { Host } from '../../host.ts';
 import { oneLine } from '../../service-error.ts';
-import { jobRecords } from '../commands.ts';
+import { runAsUser } from '../../systemd.ts';
+import { jobRecords, squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
-import { jobNameLengthMax, offerTimeoutMs } from '../limits.ts';
+import { jobNameLengthMax, offerAttemptsMax, offerTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { startProblem } from './guarded-start.ts';
 import type { RecoveredJob } from './job-records.ts';
@@ -159,14 +160,24 @@ async function submit(
   const asUser = [`--reuid=${userId}`, `--regid=${groupId}`, '--init-groups', 'env', '-i', sbatch];
   const held = ['--parsable', '--hold', '--export=ALL', `--export-file=${offerFiles.environment}`];
   const args = [...asUser, ...held, ...options, offerFiles.script, ...scriptArguments];
-  const { exitCode, stdout, stderr } = await host.run('setpriv', args, { timeoutMs: offerTimeoutMs });
+  const { exitCode, stdout, stderr } = await runAsUser(host, args, { timeoutMs: offerTimeoutMs });
   const id = /^(\d+)(;|$)/m.exec(stdout)?.[1];
-  if (id !== undefined) return { id, why: '' };
+  if (id !== undefined) {
+    failures.delete(userId);
+    return { id, why: '' };
+  }
   // Do not retry after an error about the job itself, because the error would occur again.
   if (exitCode > 0 && !temporary.test(stderr))
     return { id: '0', why: oneLine(stderr.replaceAll(/^sbatch: (error: )?/gm, '')) };
-  throw errorFrom('resubmitting a job', stderr);
+  // The script itself can make sbatch hang, or print any message. Do not let it hold up the jobs of other users for ever.
+  await squeue(host, '--user', userId);
+  failures.set(userId, (failures.get(userId) ?? 0) + 1);
+  if ((failures.get(userId) ?? 0) < offerAttemptsMax) throw errorFrom('resubmitting a job', stderr);
+  return { id: '0', why: oneLine(stderr) };
 }
+
+/** UID → how often in a row sbatch has failed for that user although slurmctld was responding. */
+const failures = new Map<string, number>();
 
 /** Error messages from SLURM's commands that indicate a temporary problem. */
 const temporary =
