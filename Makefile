@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-k3s test-tailnet test-image test-package test-disk test-pods check package image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-all test-lab test-soak test-k3s test-tailnet test-image test-package test-disk test-pods soak check package image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -34,6 +34,10 @@ test-lab: node_modules/.installed
 test-k3s: node_modules/.installed
 	@$(NODE) test/run.ts --tier k3s
 
+# Run jobs through faults that last for minutes, such as a three-minute network gap. Takes 8 minutes. Needs root.
+test-soak: node_modules/.installed
+	@$(NODE) test/run.ts --tier soak
+
 # Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
@@ -54,6 +58,11 @@ test-disk: node_modules/.installed
 # and Go.
 test-pods: node_modules/.installed
 	@$(NODE) test/run.ts test/disk/kubernetes.test.ts
+
+# Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
+# the faults, and MINUTES=10 their duration. Needs root.
+soak: node_modules/.installed
+	@$(NODE) test/soak/main.ts
 
 # Build the Debian packages in dist/. ARCH=arm64 and VERSION=1.2.3 select the architecture and version; RELEASE=1 makes smaller packages and
 # takes a minute longer.

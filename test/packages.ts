@@ -18,6 +18,7 @@ export const tierPackages: Readonly<Record<string, readonly string[]>> = {
   k3s: [...clusterPackages, ...k3sCompiler, 'curl', 'iptables', 'python3'],
   package: [...clusterPackages, ...debianBuilder, ...diskTools],
   lab: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl'],
+  soak: [...clusterPackages, ...debianBuilder, ...compiler],
   tailnet: clusterPackages,
   image: virtualMachines,
   disk: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

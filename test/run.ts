@@ -25,6 +25,7 @@ const tiers = {
   k3s: 'test/lab/k3s*.test.ts',
   package: 'test/package/**/*.test.ts',
   lab: 'test/lab/!(k3s*).test.ts',
+  soak: 'test/soak/*.test.ts',
   tailnet: 'test/tailnet/**/*.test.ts',
   image: 'test/image/**/*.test.ts',
   disk: 'test/disk/**/*.test.ts',

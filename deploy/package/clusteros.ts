@@ -79,9 +79,14 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
     ],
     entries: [
       ...programs(parts),
-      ...units.map(unit => ({
+      // The slice is not one of `units`, because stopping it would stop SLURM's daemons.
+      ...[...units, 'clusteros.slice'].map(unit => ({
         path: `/usr/lib/systemd/system/${unit}`,
         copy: join(root, 'deploy/systemd', unit),
+      })),
+      ...['tailscaled', 'glusterd'].map(unit => ({
+        path: `/usr/lib/systemd/system/${unit}.service.d/60-clusteros-control-plane.conf`,
+        copy: join(root, 'deploy/systemd/control-plane.conf'),
       })),
       {
         path: '/usr/lib/udev/rules.d/90-clusteros-wifi.rules',

@@ -18,6 +18,8 @@ export const leaveGraceMs = 400;
 export const reconcileIntervalMs = 10_000;
 /** Delay before a reconciler's next pass if the previous pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
+/** A node that has had no confirmation from the majority for this long was cut off, so it does not count that time against absent members. An election or a slow write takes less. */
+export const cutOffAfterMs = 8000;
 /** How long the set of admitted nodes must be stable before the leader assigns the first role. Until a role is assigned, a standalone node can still join a larger cluster. */
 export const settleMs = 2500;
 /** How long a standalone node waits for its configured peers before it assigns the first role. In a test on slow emulated machines, nodes took 48 s to find each other. */
@@ -48,9 +50,13 @@ export const problemRepeatMs = 600_000;
 export const problemsRememberedMax = 1000;
 /** Interval between free space checks on the data disk. The check does not call fsync, so an idle disk can sleep. */
 export const diskCheckMs = 2000;
-/** If a log write takes longer than this, the disk is considered slow. Failover does not depend on this deadline: if the leader's disk hangs, the other voters elect a new leader much sooner. */
+/** A write that takes at least this long is slow. A busy hard disk needs about a tenth of this time. */
+export const diskSlowWriteMs = 800;
+/** Number of slow writes in a row after which the disk is considered slow. */
+export const diskSlowWrites = 3;
+/** If a single log write takes longer than this, the disk is considered slow. Failover does not depend on this deadline: if the leader's disk hangs, the other voters elect a new leader much sooner. */
 export const diskDeadlineMs = 5000;
-/** How long a disk is still considered slow after a slow write. This period is shorter than the delay before the cluster replaces a voter whose disk is slow. */
+/** How long after the last slow write a slow disk is tested again. This period is shorter than the delay before the cluster replaces a voter whose disk is slow. */
 export const diskSlowHoldMs = 30_000;
 /** Size of the reserve file on the data disk. When the disk is nearly full, deleting this file frees enough space for months of log entries. */
 export const diskReserveBytes = 16 * 1024 * 1024;
@@ -64,6 +70,8 @@ export const diskNeededBytes = 8 * 1024 * 1024;
 export const readTimeoutMs = 3000;
 /** How long a stopping agent waits for its reconcilers to finish their current passes. */
 export const passGraceMs = 5000;
+/** How long a stopping agent waits for the leader to move a role that it has released. The move takes one log entry. */
+export const releaseSeenMs = 1000;
 /** Time limit for a clean shutdown. This leaves the agent time to log an error before systemd kills it after 30 s. */
 export const stopTimeoutMs = 25_000;
 /** Maximum average number of new handshakes per second. This limits the load when a switch reboots and all peers reconnect. */

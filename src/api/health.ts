@@ -50,6 +50,7 @@ export async function askHealth(client: HealthSource): Promise<Health> {
     leaderCheck(leader, status),
     membersCheck(members),
     votersCheck(status),
+    ...diskChecks(members),
     ...conflictChecks(status),
     operationsCheck(status, operations),
     ...serviceChecks(members),
@@ -76,10 +77,15 @@ export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
 
 const startVoters = 'Start machines until a majority of the voters is online.';
 
-function leaderCheck(leader: LeaderReply__Output | AdminError, { id }: StatusReply__Output): Check {
-  if (leader instanceof AdminError) return check('leader', 'none', leader.detail, startVoters);
+function leaderCheck(
+  leader: LeaderReply__Output | AdminError,
+  { id, votersAnswering, quorum }: StatusReply__Output,
+): Check {
+  const fix =
+    votersAnswering < quorum ? startVoters : 'If this lasts, check the disks and the network of the voters.';
+  if (leader instanceof AdminError) return check('leader', 'none', leader.detail, fix);
   const fault = leaderFault(leader, id);
-  if (fault !== '') return check('leader', 'unconfirmed', fault, startVoters);
+  if (fault !== '') return check('leader', 'unconfirmed', fault, fix);
   return check('leader', 'ok', `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`);
 }
 
@@ -121,6 +127,22 @@ function votersCheck({ voters, votersAnswering, quorum }: StatusReply__Output): 
   if (votersAnswering < quorum) return check('voters', 'lost', detail, startVoters);
   if (votersAnswering === voters) return check('voters', 'ok', detail);
   return check('voters', 'reduced', detail, 'Run "clusterctl voters", and start the missing voters.');
+}
+
+function diskChecks(members: readonly Member__Output[]): Check[] {
+  const here = members.filter(({ state }) => state !== 'dead' && state !== 'left');
+  const fixes = {
+    full: 'Free some space on the disk that contains /var/lib/clusteros.',
+    slow: 'Run "iostat -x 1" there to see whether the disk is busy, and "dmesg" to see whether it is failing.',
+  };
+  for (const [state, fix] of Object.entries(fixes)) {
+    const affected = here.filter(({ problems }) => problems.includes(`disk-${state}`));
+    if (affected.length > 0)
+      return [
+        check('disks', state, someOf(affected.map(({ name }) => `the disk of ${name} is ${state}`)), fix),
+      ];
+  }
+  return [];
 }
 
 /** Two clusters can end up with the same key if they formed during a network partition, or if the old voters return after a recovery. */

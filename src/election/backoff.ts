@@ -1,6 +1,12 @@
 // Lengthens the election timeouts when several leaders in a row stop responding. Overloaded machines can cause a cycle of elections: each
 // election adds load, which delays the next leader's heartbeats.
-import { backoffResetMs, backoffStepsMax, silentInARowMs } from './limits.ts';
+import {
+  backoffResetMs,
+  backoffStepsMax,
+  silentInARowMs,
+  slowSaveMaxMs,
+  slowSaveMemoryMs,
+} from './limits.ts';
 
 export class ElectionBackoff {
   #steps = 0;
@@ -25,5 +31,21 @@ export class ElectionBackoff {
     return this.#steps === 0
       ? 0
       : Math.max(0, this.#steps - Math.floor((nowMs - this.#lostAtMs) / backoffResetMs));
+  }
+}
+
+/** Remembers the slowest recent log write. A node does not answer while it writes, so on slow disks every timeout must allow for that. */
+export class SaveTimes {
+  #slowestMs = 0;
+  #atMs = Number.NEGATIVE_INFINITY;
+
+  saved(durationMs: number, nowMs: number): void {
+    const slowestMs = Math.min(durationMs, slowSaveMaxMs);
+    if (2 * slowestMs >= this.slackMs(nowMs)) [this.#slowestMs, this.#atMs] = [slowestMs, nowMs];
+  }
+
+  /** Time to add to a timeout: enough for the other node to finish one write and make another, if its disk is like this node's. */
+  slackMs(nowMs: number): number {
+    return nowMs - this.#atMs < slowSaveMemoryMs ? 2 * this.#slowestMs : 0;
   }
 }

@@ -131,6 +131,9 @@ export class Election {
       case 'advice':
         this.#discovery.advise(input.members, input.awaitsStrangers, nowMs);
         this.#leaderTasks.advise(input.members, nowMs);
+        raft.setSlow(
+          new Set(input.members.filter(({ problem }) => problem === 'disk-slow').map(({ id }) => id)),
+        );
         this.#chooseCluster(nowMs);
         break;
       case 'neighbours':
@@ -142,6 +145,9 @@ export class Election {
         break;
       case 'fitness':
         raft.setFit(input.fit, nowMs);
+        break;
+      case 'slow-save':
+        raft.saved(input.durationMs, nowMs);
         break;
       case 'lost':
         raft.lost(input.id, nowMs);

@@ -14,6 +14,14 @@ export const backoffStepsMax = 3;
 export const backoffResetMs = 300_000;
 /** Base delay before a candidate retries an inconclusive election. The actual delay is chosen at random between this value and twice this value. */
 export const campaignTimeoutMs = 700;
+/** Maximum number of times that the campaign timeout doubles after inconclusive elections. The other voters may need seconds to save their votes. */
+export const campaignDoublingsMax = 3;
+/** A log write that takes at least this long extends the election timeouts. Faster writes fit into the normal timeouts. */
+export const slowSaveMinMs = 100;
+/** Longest log write that the election timeouts allow for. A leader whose disk is even slower should be replaced. */
+export const slowSaveMaxMs = 5000;
+/** How long a slow log write extends the election timeouts. */
+export const slowSaveMemoryMs = 60_000;
 /** How long a voter waits before requesting pre-votes after its stream to the leader is reset. This gives the other voters time to notice the failure. */
 export const lostLeaderMs = 50;
 /** Staggers campaigns after the leader is lost: each voter waits this much longer than the previous one, in order of node ID. The delay is long enough for several round trips, even through a relay. */
@@ -56,8 +64,8 @@ export const discoveryWindowMs = 3000;
 export const aloneMaxMs = 10_000;
 /** Default number of voters. A cluster with fewer than three nodes has a single voter. */
 export const votersWanted = 3;
-/** How long a voter must be unresponsive or degraded before a learner replaces it. A reboot usually takes less time, so a rebooting voter is not replaced. */
-export const replaceVoterAfterMs = 60_000;
+/** How long a voter must be unresponsive or degraded before a learner replaces it. A server can need five minutes to reboot, and a rebooting voter should not be replaced. */
+export const replaceVoterAfterMs = 360_000;
 /** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must stay healthy during the delay. */
 export const spreadVotersAfterMs = 300_000;
 /** How long a node must have been healthy to be considered stable. The leader prefers stable nodes as voters. */

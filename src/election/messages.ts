@@ -151,6 +151,8 @@ export type ElectionInput =
       readonly command: Command;
       readonly session?: Session;
     }
+  /** The last `save` was slow. Must be the first input after that save. */
+  | { readonly kind: 'slow-save'; readonly durationMs: number }
   /** Whether this machine is healthy enough to lead. */
   | { readonly kind: 'fitness'; readonly fit: boolean }
   /** Asks for confirmation that this node is still the leader (read index). */

@@ -1,16 +1,18 @@
 // Implements a Raft node (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version). Also implements
 // these features from Ongaro's dissertation: pre-vote, check-quorum, leader stickiness, read index, leadership transfer and joint
 // configuration changes. `Raft` handles elections and follower behaviour. While this node is the leader, `Leader` replicates the log.
-import { ElectionBackoff } from './backoff.ts';
+import { ElectionBackoff, SaveTimes } from './backoff.ts';
 import type { Command } from './command.ts';
 import { Leader } from './leader.ts';
 import { Lease } from './lease.ts';
 import {
+  campaignDoublingsMax,
   campaignTimeoutMs,
   electionTimeoutMaxMs,
   electionTimeoutMinMs,
   lostLeaderMs,
   lostLeaderTurnMs,
+  slowSaveMaxMs,
   termJumpMax,
   unfitElectionTimeouts,
 } from './limits.ts';
@@ -44,6 +46,11 @@ export class Raft {
   readonly #random: () => number;
   readonly #outbox: Outbox;
   readonly #backoff = new ElectionBackoff();
+  readonly #saves = new SaveTimes();
+  /** Number of this node's elections in a row that timed out. Pre-votes do not count, because they need no disk. */
+  #timedOutElections = 0;
+  /** The members that report a slow disk. */
+  #slow: ReadonlySet<string> = new Set();
   #heardLeaderAtMs: number;
   #electionAtMs: number;
   #electionTimeoutMs = electionTimeoutMaxMs;
@@ -87,7 +94,20 @@ export class Raft {
 
   /** True if this node is the leader or has received a heartbeat within `timeoutMs`. Startup counts as a heartbeat. */
   hearsLeader(timeoutMs: number, nowMs: number): boolean {
-    return this.role === 'leader' || nowMs < this.#heardLeaderAtMs + timeoutMs * this.#backoff.factor(nowMs);
+    return this.role === 'leader' || nowMs < this.#heardLeaderAtMs + this.#adapted(timeoutMs, nowMs);
+  }
+
+  /** Extends a timeout after several leader losses, and on a slow disk. */
+  #adapted(timeoutMs: number, nowMs: number): number {
+    return timeoutMs * this.#backoff.factor(nowMs) + this.#saves.slackMs(nowMs);
+  }
+
+  /** Called right after a slow write. This node could not hear anybody during the write, so that time does not count towards its timeouts. */
+  saved(durationMs: number, nowMs: number): void {
+    const slackMs = this.#saves.slackMs(nowMs);
+    this.#saves.saved(durationMs, nowMs);
+    this.#heardLeaderAtMs += durationMs;
+    this.#electionAtMs += durationMs + this.#saves.slackMs(nowMs) - slackMs;
   }
 
   nextWakeMs(): number {
@@ -107,13 +127,19 @@ export class Raft {
 
   tick(nowMs: number): void {
     if (this.leading) {
-      const silentMs = electionTimeoutMinMs * this.#backoff.factor(nowMs);
-      if (this.leading.tick(silentMs, nowMs)) return;
+      // A new leader has not heard from anybody yet, and the voters need as long for its first entry as they did for their votes.
+      const factor = this.ready ? 1 : 2 ** this.#timedOutElections;
+      if (this.ready) this.#timedOutElections = 0;
+      const theirSavesMs = this.configuration.voters.some(id => this.#slow.has(id)) ? slowSaveMaxMs : 0;
+      if (this.leading.tick(this.#adapted(electionTimeoutMinMs * factor, nowMs) + theirSavesMs, nowMs))
+        return;
       this.#backoff.lost(nowMs);
       this.#stepDown(this.term, nowMs);
       return;
     }
     if (this.#electionAtMs > nowMs) return;
+    if (this.role === 'candidate')
+      this.#timedOutElections = Math.min(this.#timedOutElections + 1, campaignDoublingsMax);
     this.#loseLeader(nowMs);
     if (this.clusterId !== '' && this.#isVoter) this.#campaign(true, nowMs);
     else this.#electionAtMs = nowMs + this.#drawElectionTimeoutMs();
@@ -178,6 +204,11 @@ export class Raft {
     this.#electionAtMs = Math.min(this.#electionAtMs, nowMs + delayMs);
   }
 
+  /** Sets the members with a slow disk. A leader waits longer for them before it concludes that it has lost its majority. */
+  setSlow(ids: ReadonlySet<string>): void {
+    this.#slow = ids;
+  }
+
   /** Raises this node's term by `termJumpMax`, the largest increase that other nodes accept. */
   approachTerm(nowMs: number): void {
     this.#stepDown(this.term + termJumpMax, nowMs);
@@ -211,7 +242,7 @@ export class Raft {
     this.role = 'follower';
     this.leader = '';
     this.#votes.clear();
-    this.#electionAtMs = nowMs + this.#drawElectionTimeoutMs();
+    this.#electionAtMs = nowMs + this.#drawElectionTimeoutMs() + this.#saves.slackMs(nowMs);
   }
 
   /** @param transfer whether the leader asked for this election */
@@ -220,7 +251,9 @@ export class Raft {
     this.leader = '';
     if (!preVote) this.replica.enterTerm(this.term + 1, this.id);
     this.#votes = new Set([this.id]);
-    this.#electionAtMs = nowMs + campaignTimeoutMs * (1 + this.#random());
+    const timeoutMs = campaignTimeoutMs * (1 + this.#random());
+    this.#electionAtMs =
+      nowMs + (preVote ? timeoutMs : timeoutMs * 2 ** this.#timedOutElections + this.#saves.slackMs(nowMs));
     if (this.#wonVotes(nowMs)) return;
     const { voters, outgoing } = this.configuration;
     for (const to of new Set([...voters, ...outgoing])) {
@@ -262,6 +295,8 @@ export class Raft {
     if (preVote) {
       const granted = message.term > this.term && upToDate;
       const term = granted ? message.term : this.term;
+      // The candidate must save its own vote before it asks for this one. A second candidate would split the votes.
+      if (granted) this.#electionAtMs = Math.max(this.#electionAtMs, nowMs + this.#saves.slackMs(nowMs));
       this.#outbox.send(from, { kind: 'vote-reply', clusterId, term, preVote, granted });
       return;
     }
@@ -272,7 +307,7 @@ export class Raft {
       this.#stepDown(message.term, nowMs);
     }
     const granted = message.term === this.term && upToDate && this.replica.vote(from);
-    if (granted) this.#electionAtMs = nowMs + this.#drawElectionTimeoutMs();
+    if (granted) this.#electionAtMs = nowMs + this.#drawElectionTimeoutMs() + this.#saves.slackMs(nowMs);
     this.#outbox.send(from, { kind: 'vote-reply', clusterId, term: this.term, preVote, granted });
   }
 
@@ -301,7 +336,8 @@ export class Raft {
     if (message.term > this.term || this.role !== 'follower') this.#stepDown(message.term, nowMs);
     this.leader = from;
     this.#heardLeaderAtMs = nowMs;
-    this.#electionAtMs = nowMs + this.#electionTimeoutMs * this.#backoff.factor(nowMs);
+    this.#electionAtMs = nowMs + this.#adapted(this.#electionTimeoutMs, nowMs);
+    this.#timedOutElections = 0;
     return true;
   }
 

@@ -11,8 +11,8 @@ export interface ServiceReport {
   /** Fencing token (log index) of the role assignment being reported on. */
   readonly token: number;
   /**
-   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: the assignment
-   * with this `token` moved the role to another node, and this node has stopped all work for the role. `absent`: the software for the role
+   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: this node has
+   * stopped all work for the role, because the assignment with this `token` moved the role away, or because its agent stops. `absent`: the software for the role
    * is not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
   readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
@@ -44,6 +44,11 @@ export interface ViewNode {
   /** Only voters and learners receive the log from the leader, so only they can hold an exclusive role. */
   readonly standing: 'voter' | 'learner' | 'observer';
   readonly state: MemberState;
+  /**
+   * How long the member has been dead or gone, in milliseconds; 0 if it is neither. The count restarts when this node itself was out of
+   * contact with the majority, because every other member looks dead from the wrong side of a partition.
+   */
+  readonly awayMs: number;
   /** Capabilities detected by the node's agent, such as `slurm-controller`, `slurm-worker`, `cores=8`, `memory-mib=7950`. */
   readonly capabilities: readonly string[];
   /** Labels set by an operator. */
@@ -133,6 +138,8 @@ export interface ClusterView {
    */
   readonly isCurrent: boolean;
   readonly operations: readonly OperationView[];
+  /** The most recent records of all services, each with the wall-clock time at which it was saved. */
+  readonly serviceRecords: readonly (ServiceRecord & { readonly service: string; readonly atMs: number })[];
   /** Names of the encrypted secrets in the log. */
   readonly secretNames: readonly string[];
   readonly roleLease: RoleLeaseView;

@@ -29,6 +29,8 @@ export interface Copies {
     readonly copy: CopyName | undefined;
     /** Peers with a newer copy that could not be fetched. */
     readonly missed: readonly (CopyName & { readonly id: string })[];
+    /** IDs of the peers that did not say which copy they have. Any of them may have a newer one. */
+    readonly silent: readonly string[];
   }>;
   /**
    * Replaces `folder` with the local copy, owned by `owner`. Keeps the old folder under another name.

@@ -22,6 +22,8 @@ export interface Ownership {
   readonly mode: number;
   /** Name or UID of the owner; by default the agent's user. */
   readonly owner?: string;
+  /** Set for a file that need not survive a power cut. Writing it then does not wait for the disk. */
+  readonly isVolatile?: true;
 }
 
 export interface RunOptions {
@@ -70,7 +72,7 @@ export interface Host {
   /** Whether a TCP connection to this address succeeds within `timeoutMs`. */
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
   /** Sends a signal. Resolves with false if the process no longer exists. */
-  signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGCONT' | 'SIGUSR2'): Promise<boolean>;
+  signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGUSR2'): Promise<boolean>;
   pause(durationMs: number): Promise<void>;
 }
 
@@ -92,7 +94,8 @@ export function realHost(): Host {
     which,
     readFile: async path => {
       await using file = await ifExists(openFile(path));
-      return file && new Uint8Array(await file.readFile());
+      const content = await (file && ifExists(file.readFile()));
+      return content && new Uint8Array(content);
     },
     listFolder: async path => ((await ifExists(inFolder(path, at => readdir(at)))) ?? []).sort(),
     writeFile: (path, content, ownership) => atEntry(path, entry => replaceFile(entry, content, ownership)),
@@ -143,7 +146,7 @@ export function realHost(): Host {
 async function replaceFile(
   path: string,
   content: string | Uint8Array,
-  { mode, owner }: Ownership,
+  { mode, owner, isVolatile }: Ownership,
 ): Promise<void> {
   const temporary = `${path}.clusteros-new`;
   await rm(temporary, { force: true });
@@ -154,9 +157,9 @@ async function replaceFile(
     await file.chown(uid, gid);
   }
   await file.chmod(mode);
-  await file.sync();
+  if (!isVolatile) await file.sync();
   await rename(temporary, path);
-  await syncFolder(dirname(path));
+  if (!isVolatile) await syncFolder(dirname(path));
 }
 
 /** Creates a folder and its parents, unless they exist. */
@@ -212,7 +215,8 @@ async function ifExists<T>(result: Promise<T>): Promise<T | undefined> {
   try {
     return await result;
   } catch (error) {
-    if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') return undefined;
+    // ESRCH: the file is in /proc, and its process has just exited.
+    if (['ENOENT', 'ENOTDIR', 'ESRCH'].includes(codeOf(error) ?? '')) return undefined;
     throw error;
   }
 }

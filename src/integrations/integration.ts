@@ -69,18 +69,20 @@ export interface Integration {
   /** Returns the pending decisions; empty if there are none. Runs only on the leader. Has no side effects. */
   decide(view: ClusterView): Decision[];
   /**
-   * Stops the service's exclusive role on this node immediately, without waiting for the current pass to finish. Called when the node is no
-   * longer allowed to run the role. Resolves with true if anything was running. Services without an exclusive role omit this method and
-   * `renew`.
+   * Pauses the service's exclusive role on this node immediately, without waiting for the current pass to finish. Called when the role lease
+   * has expired. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
    */
   lapse?(host: Host): Promise<boolean>;
-  /** Allows this node to run its exclusive role for another `leftMs()` milliseconds. Called repeatedly while the role lease is valid. */
-  renew?(host: Host, leftMs: () => number): Promise<void>;
   /**
-   * Stops the exclusive role on this node, and lets the standby nodes copy its final state. Called before the agent stops, when no pass is
-   * running.
+   * Allows this node to run the exclusive role of the assignment `token` for another `leftMs()` milliseconds. Called repeatedly while the
+   * role lease is valid.
    */
-  stop?(host: Host, view: ClusterView): Promise<void>;
+  renew?(host: Host, leftMs: () => number, token: number): Promise<void>;
+  /**
+   * Called before the agent stops, when no pass is running. Stops the exclusive role on this node, unless the agent is only restarting.
+   * Resolves with a `released` report if the role should move at once.
+   */
+  stop?(host: Host, view: ClusterView): Promise<ServiceReport | undefined>;
   /**
    * Stops all of the service's processes on this node, and deletes its keys and settings. Called after the node has been removed from the
    * cluster, when no pass is running. Resolves with a description of anything left behind, or with an empty string if the clean-up was

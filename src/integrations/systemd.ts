@@ -48,3 +48,17 @@ export async function runAsUser(
   ];
   return host.run('systemd-run', [...scope, 'setpriv', ...command], options);
 }
+
+/** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */
+export async function isRestarting(host: Host, unit: string): Promise<boolean> {
+  if (!(await hasSystemd(host))) return false;
+  const args = ['list-jobs', '--no-legend', '--full', unit];
+  const { stdout } = await host.run('systemctl', args, { timeoutMs: commandTimeoutMs });
+  // The columns are JOB, UNIT, TYPE and STATE.
+  return /^\s*\d+\s+\S+\s+(try-)?restart\s/m.test(stdout);
+}
+
+export const agentUnit = 'node-agent.service';
+
+/** Properties that give a unit priority over users and jobs (deploy/systemd/clusteros.slice). */
+export const controlPlane = ['Slice=clusteros.slice', 'OOMScoreAdjust=-900'] as const;

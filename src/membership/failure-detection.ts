@@ -76,9 +76,12 @@ export function perform(node: LocalNode, action: ProbeAction, nowMs: number): vo
  */
 export function tcpProbed(node: LocalNode, id: string, outcome: TcpProbeOutcome, nowMs: number): void {
   const stalls = node.prober.tcpProbed(id, outcome, nowMs);
-  const stallsMax = isDeaf(node, nowMs) ? stallsPerStreamDeaf : stallsPerStream;
+  const usualMax = isDeaf(node, nowMs) ? stallsPerStreamDeaf : stallsPerStream;
+  // After an outage, TCP may wait as long as the outage lasted before it retransmits (RFC 6298, section 5.5). A new stream is faster.
+  const stallsMax = node.prober.hadOutage(id) ? 1 : usualMax;
   const record = node.table.get(id);
   if (stalls < stallsMax || !record || !node.streams.has(id)) return;
+  node.prober.reconnecting(id);
   node.disconnect(id);
   node.streams.hurry(record.address);
 }

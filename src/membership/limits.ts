@@ -57,6 +57,8 @@ export const stalledAfterMs = 5000;
 export const stallsPerStream = 3;
 /** Higher threshold used instead of `stallsPerStream` on a node that is not receiving traffic reliably (see `deafAfterMs`). Under heavy packet loss, it is rare for this many TCP probes to succeed in a row. */
 export const stallsPerStreamDeaf = 6;
+/** Number of unanswered TCP probes after which a silent link is considered to have an outage. This takes about five seconds; after a shorter gap, TCP retransmits soon enough. */
+export const outageProbes = 3;
 
 // --- link quality ---
 

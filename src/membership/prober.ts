@@ -8,6 +8,7 @@ import {
   firstProbeDelayMs,
   helpersMax,
   helperTimeoutMs,
+  outageProbes,
   pingAgainMs,
   probeIntervalMinMs,
   probeJitter,
@@ -47,6 +48,8 @@ interface Probe {
   lossWhenHeard: number;
   /** Number of consecutive TCP probes that succeeded while the member itself sent nothing. */
   stalls: number;
+  /** Number of TCP probes that got no answer since the last message from the member. */
+  unanswered: number;
   readonly quality: LinkQuality;
 }
 
@@ -130,6 +133,7 @@ export class Prober {
         againAtMs: Number.POSITIVE_INFINITY,
         heardAtMs: Number.NEGATIVE_INFINITY,
         stalls: 0,
+        unanswered: 0,
         lossWhenHeard: 0,
         watchedSinceMs: nowMs,
         quality: new LinkQuality(),
@@ -155,6 +159,7 @@ export class Prober {
       probe.heardAtMs = nowMs;
       probe.lossWhenHeard = probe.quality.loss;
       probe.stalls = 0;
+      probe.unanswered = 0;
     }
     if (this.#relays.size === 0) return [];
     const actions: ProbeAction[] = [];
@@ -210,10 +215,23 @@ export class Prober {
     const probe = this.#probes.get(subject);
     if (!probe) return 0;
     probe.stalls = outcome === 'accepted' ? probe.stalls + 1 : 0;
+    if (outcome === 'silent') probe.unanswered += 1;
     if (probe.seq === 0) return probe.stalls;
     probe.probeTcp = outcome;
     if (outcome === 'refused' || probe.helpersLeft <= 0) probe.deadlineMs = nowMs;
     return probe.stalls;
+  }
+
+  /** True if a link that was good has been down completely, and has carried no message since. */
+  hadOutage(subject: string): boolean {
+    const probe = this.#probes.get(subject);
+    return probe !== undefined && probe.unanswered >= outageProbes && probe.lossWhenHeard < doubtfulLoss;
+  }
+
+  /** Forgets an outage, so that it causes only one reconnection. */
+  reconnecting(subject: string): void {
+    const probe = this.#probes.get(subject);
+    if (probe) probe.unanswered = 0;
   }
 
   /** Starts an indirect probe of `subject` on behalf of the member `origin`. */

@@ -4,7 +4,6 @@ import { test } from 'node:test';
 import { openRoleLease } from '../../src/agent/reconcile/role-lease.ts';
 import { heartbeatMs } from '../../src/election/limits.ts';
 import { roleLeaseAloneMs, roleLeaseMs } from '../../src/integrations/limits.ts';
-import { controllerSaveMs } from '../../src/integrations/slurm/limits.ts';
 import { Timeline } from '../simulation/timeline.ts';
 
 function setUp() {
@@ -18,7 +17,7 @@ function setUp() {
     },
     membership: { record: () => undefined },
     onLapse: service => results.lapses.push(service),
-    onRenewed: services => results.renewals.push([...services]),
+    onRenewed: services => results.renewals.push([...services.keys()]),
   });
   const advanceTo = (nowMs: number) => {
     while (timeline.next(nowMs));
@@ -52,7 +51,7 @@ test('slurmctld keeps running on a follower if the next heartbeat is 800 ms late
     advanceTo(nowMs);
     // A follower's lease starts two heartbeats in the past (election/lease.ts).
     roleLease.renew(nowMs - 2 * heartbeatMs);
-    if (results.renewals.splice(0).length > 0) stopsAtMs = nowMs + roleLease.leftMs() - controllerSaveMs;
+    if (results.renewals.splice(0).length > 0) stopsAtMs = nowMs + roleLease.leftMs();
     assert.ok(
       stopsAtMs > nowMs + heartbeatMs + 800,
       `at ${nowMs} ms, slurmctld would stop at ${stopsAtMs} ms`,

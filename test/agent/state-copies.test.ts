@@ -175,7 +175,7 @@ test('a standby ignores a holder with an older role assignment', async t => {
   await former.copies.hold(7, former.folder);
   standby.copies.follow(former);
   await reports(standby, /fencing token 7, but this node's copy has the newer token 8/);
-  assert.deepEqual(await standby.copies.newestFrom([former], 5000), { copy, missed: [] });
+  assert.deepEqual(await standby.copies.newestFrom([former], 5000), { copy, missed: [], silent: [] });
 });
 
 test('a new holder uses the newest copy of any reachable member', async t => {
@@ -206,7 +206,11 @@ test('if no member is reachable, the search for copies ends in time and finds no
   const { agents } = await started(t, 2);
   const [alone, gone] = agents;
   await gone.stop();
-  assert.deepEqual(await alone.copies.newestFrom([gone], 1000), { copy: undefined, missed: [] });
+  assert.deepEqual(await alone.copies.newestFrom([gone], 1000), {
+    copy: undefined,
+    missed: [],
+    silent: [gone.id],
+  });
   await assert.rejects(
     alone.copies.materialise(alone.folder, undefined),
     /has no copy of the service's state/,
@@ -238,7 +242,11 @@ test('a node that is not admitted receives no state', async t => {
   await holder.copies.hold(7, holder.folder);
   standby.copies.follow(holder);
   await reports(standby, /PERMISSION_DENIED/);
-  assert.deepEqual(await standby.copies.newestFrom([holder], 2000), { copy: undefined, missed: [] });
+  assert.deepEqual(await standby.copies.newestFrom([holder], 2000), {
+    copy: undefined,
+    missed: [],
+    silent: [holder.id],
+  });
 });
 
 test("a member's identity on another tailnet device receives no state", async t => {
@@ -279,7 +287,7 @@ test('a manifest with a path outside the folder is rejected completely', async t
     standby.copies.follow(liar);
     await reports(standby, new RegExp(`invalid file .*${path}`));
     const missed = [{ id: liar.id, token: 9, generation: 1, atMs: 1 }];
-    assert.deepEqual(await standby.copies.newestFrom([liar], 2000), { copy: undefined, missed });
+    assert.deepEqual(await standby.copies.newestFrom([liar], 2000), { copy: undefined, missed, silent: [] });
     standby.copies.follow(undefined);
     await liar.transport.close();
   }

@@ -73,7 +73,7 @@ const cases: Record<string, (fixture: HostFixture) => Promise<void>> = {
     assert.equal(await host.runningPid(pidFile, program), pid);
     assert.equal(await host.runningPid(pidFile, 'another'), undefined, 'another program uses the PID');
     await host.removeFile(pidFile);
-    assert.equal(await host.signal(pid, 'SIGCONT'), true);
+    assert.equal(await host.signal(pid, 'SIGSTOP'), true);
     assert.equal(await host.isRunning(pid, program), true);
     assert.equal(await host.isRunning(pid, 'another'), false);
     assert.equal(await host.signal(pid, 'SIGKILL'), true);

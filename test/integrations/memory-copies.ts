@@ -14,6 +14,8 @@ export class CopyWorld {
   /** Node ID → the copy on its disk, which survives a restart. */
   readonly disks = new Map<string, Copy>();
   generation = 0;
+  /** IDs of the nodes that do not say which copy they have. */
+  silent: readonly string[] = [];
 }
 
 export class MemoryCopies implements Copies {
@@ -55,7 +57,7 @@ export class MemoryCopies implements Copies {
   async newestFrom(peers: readonly Counterpart[]) {
     const { nodes, disks } = this.#world;
     for (const { id } of peers) this.#save(nodes.get(id)?.state() ?? disks.get(id));
-    return { copy: this.newest(), missed: [] };
+    return { copy: this.newest(), missed: [], silent: this.#world.silent };
   }
 
   async materialise(folder: string): Promise<void> {

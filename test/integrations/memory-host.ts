@@ -36,6 +36,7 @@ export class MemoryHost implements Host {
   clockAheadS = 0;
   /** The key that munged read when it started. */
   mungedKey: Uint8Array | undefined;
+  onWrite: (path: string) => void = () => {};
   #lastPid = 100;
 
   async run(
@@ -72,6 +73,7 @@ export class MemoryHost implements Host {
   ): Promise<void> {
     const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : Uint8Array.from(content);
     this.files.set(path, { content: bytes, mode, owner });
+    this.onWrite(path);
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -123,8 +125,12 @@ export class MemoryHost implements Host {
   }
 
   async signal(pid: number, name: string): Promise<boolean> {
-    if (name === 'SIGCONT') this.files.delete(`/proc/${pid}/stat`);
-    return name === 'SIGHUP' || name === 'SIGCONT' ? this.processes.has(pid) : this.processes.delete(pid);
+    const stat = `/proc/${pid}/stat`;
+    if (name === 'SIGSTOP' && this.processes.has(pid))
+      this.put(stat, `${pid} (${this.processes.get(pid)}) T 1`);
+    // A paused process does not handle SIGTERM.
+    const survives = name === 'SIGHUP' || (name !== 'SIGKILL' && this.files.has(stat));
+    return survives ? this.processes.has(pid) : this.processes.delete(pid);
   }
 
   async pause(): Promise<void> {}
@@ -195,6 +201,7 @@ export class SlurmWorld {
       const daemon = { 6817: 'slurmctld', 6818: 'slurmd', 6819: 'slurmdbd' }[port];
       return daemon !== undefined && asked?.runs(daemon) === true;
     };
+    supervise(host);
     host.folders.set('/var/lib/slurm', { mode: 0o755 });
     host.put('/proc/sys/kernel/hostname', `${name}\n`);
     host.put('/proc/sys/kernel/osrelease', '6.1.0-18-amd64\n');
@@ -303,6 +310,20 @@ export class SlurmWorld {
     const places = partitions.map(([partition]) => partition).join(',');
     return `NodeName=${name} State=${state} Partitions=${places} ${keys}\n`;
   }
+}
+
+/** Models the supervisor of slurmctld, at the constant uptime of 1000 s. */
+function supervise(host: MemoryHost): void {
+  let ownToken = 0;
+  host.onWrite = path => {
+    if (path !== '/run/clusteros-slurmctld.lease') return;
+    const [end = 0, token = 0] = host.text(path).split(' ').map(Number);
+    if (token !== ownToken) host.kill('slurmctld');
+    ownToken = token;
+    const pid = host.pidOf('slurmctld') ?? 0;
+    if (end > 100_000) host.files.delete(`/proc/${pid}/stat`);
+    else void host.signal(pid, 'SIGSTOP');
+  };
 }
 
 /** Applies changes such as `state=resume` to a node. */

@@ -9,7 +9,6 @@ import type {
 } from '../../src/integrations/cluster-view.ts';
 import type { Counterparts } from '../../src/integrations/counterparts.ts';
 import { machineCapabilities } from '../../src/integrations/machine.ts';
-import { decideSlurm } from '../../src/integrations/slurm/plan/decide.ts';
 import { slurmIntegration } from '../../src/integrations/slurm/slurm.ts';
 import { applied } from './k3s/log-state.ts';
 import { CopyWorld, MemoryCopies } from './memory-copies.ts';
@@ -35,6 +34,8 @@ export class Bench {
   readonly copies = new CopyWorld();
   /** IDs of machines that are switched off. */
   readonly away = new Set<string>();
+  /** How long these machines have been off. */
+  awayMs = 3_600_000;
   roleLease = openLease;
   readonly nodes: Node[] = [];
   assignments: readonly Assignment[] = [];
@@ -79,6 +80,7 @@ export class Bench {
         retry: attempt => attempt(),
         copies: new MemoryCopies(this.copies, id, host),
         counterparts: this.#counterparts,
+        wallMs: () => this.wallMs,
         record: async () => true,
       }),
     );
@@ -89,7 +91,17 @@ export class Bench {
       const drain = this.drains.get(id);
       const state = this.away.has(id) ? 'dead' : 'alive';
       const tags = this.tags.get(id) ?? {};
-      return viewNode({ id, name, ip, state, capabilities, tags, reports, ...(drain && { drain }) });
+      return viewNode({
+        id,
+        name,
+        ip,
+        state,
+        awayMs: state === 'dead' ? this.awayMs : 0,
+        capabilities,
+        tags,
+        reports,
+        ...(drain && { drain }),
+      });
     });
     return clusterView({
       self,
@@ -108,7 +120,7 @@ export class Bench {
   /** Applies the decisions of `leader` until there are none left. */
   decide(leader: Node): void {
     for (let round = 0; round < 10; round++) {
-      const decisions = decideSlurm(this.view(leader));
+      const decisions = leader.slurm.decide(this.view(leader));
       if (decisions.length === 0) return;
       for (const decision of decisions) this.apply(decision);
     }

@@ -97,6 +97,9 @@ test('after a failover, nodes with running jobs register again, even if slurmctl
   host.programs.set('scontrol', (args, ...rest) =>
     args.at(-1) === 'nodes' ? { exitCode: 1, stderr: 'Requested nodes are busy' } : scontrol(args, ...rest),
   );
+  host.kill('slurmctld');
+  host.put('/var/lib/slurm/slurmctld/hash.1/job.1/script', '');
+  bench.wallMs = 1_000_000;
   const signals: string[] = [];
   host.signal = async (pid, name) => signals.push(`${host.processes.get(pid)} ${name}`) > 0;
   await pass();

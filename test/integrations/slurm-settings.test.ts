@@ -33,7 +33,13 @@ const confOf = (settings: SlurmSettings) =>
   });
 
 test('missing settings get their default values', () => {
-  const settings = { partitions: [main, fast], memoryPerCpuMib: 2000, extra: ['KillWait=20'] };
+  const settings = {
+    partitions: [main, fast],
+    memoryPerCpuMib: 2000,
+    failoverSeconds: 60,
+    keepJobsMinutes: 5,
+    extra: ['KillWait=20'],
+  };
   assert.deepEqual(accepted(settings), {
     ...settings,
     partitions: [
@@ -230,7 +236,7 @@ test('new settings are not treated as rejected if the lease ends while slurmctld
   };
   bench.settings = { slurm: { version: 40, settings: { partitions: [main], extra: ['KillWait=9'] } } };
   await bench.pass(a);
-  assert.equal(reportOf(a, 'controller').reason, 'lease-ended');
+  assert.equal(reportOf(a, 'controller').reason, 'lease-expired');
   await bench.settle(a);
   assert.match(a.host.text(controllerConf), /^KillWait=9$/m);
   assert.deepEqual([reportOf(a, 'controller').state, reportOf(a, 'controller').detail], ['ready', '']);
@@ -255,7 +261,10 @@ test('the lines in an operator’s local.conf are used, and the file is not chan
   assert.match(a.host.text('/etc/slurm/local.conf'), /^# Lines of slurm.conf/);
   a.host.put('/etc/slurm/local.conf', 'KillWait=9\n');
   await bench.settle(a);
-  assert.match(a.host.text(controllerConf), /\nKillWait=9\n# Of this start only\.\n/);
+  assert.match(
+    a.host.text(controllerConf),
+    /\nKillWait=9\n# For SLURM 22\.05\.8\.\n# Of this start only\.\n/,
+  );
   assert.equal(a.host.text('/etc/slurm/local.conf'), 'KillWait=9\n');
 });
 

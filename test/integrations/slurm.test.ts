@@ -348,17 +348,6 @@ test('a controller whose disk is full loses its role to a node with free space, 
   assert.equal(bench.controller?.node, c.id, 'a node with a full disk does not take over');
 });
 
-test('if a signal has stopped slurmctld, the agent reports this and resumes the same process', async () => {
-  const { bench, a } = await readyCluster();
-  const pid = a.host.pidOf('slurmctld');
-  a.host.put(`/proc/${pid}/stat`, `${pid} (slurmctld) T 1 1`);
-  await bench.pass(a);
-  assert.deepEqual(failure(reportOf(a, 'controller')), ['failing', 'slurmctld-stopped']);
-  await bench.settle(a);
-  assert.deepEqual(states(a), controllerReady);
-  assert.equal(a.host.pidOf('slurmctld'), pid);
-});
-
 test('a new controller waits until the previous controller has certainly stopped, and does not start without a role lease', async () => {
   const { bench, a, b } = await readyCluster();
   a.host.reboot();

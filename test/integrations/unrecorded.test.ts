@@ -120,7 +120,7 @@ test('if job_state is missing, its previous version is used, and a file of an un
   await setAside(host);
   assert.deepEqual(await machine.ids(), []);
   host.put(`${state}/job_state`, 'something else');
-  await startKeeping(host, { conf: '', saved: false }, async () => {});
+  await startKeeping(host, { conf: '', saved: false, wallMs: 0 }, async () => {});
   const first = new RegExp(`^FirstJobId=${8 + jobIdGap}$`, 'm');
   assert.match(host.text('/etc/slurm/clusteros-slurmctld.conf'), first, 'no job ID is used twice');
   assert.deepEqual(await machine.ids(), []);

@@ -18,6 +18,8 @@ export function viewNode(change: Partial<ViewNode> & Pick<ViewNode, 'id'>): View
     address: `${ip}:7443`,
     standing: 'voter',
     state: 'alive',
+    // By default, an absent member has been away for long.
+    awayMs: change.state === 'dead' || change.state === 'left' ? 3_600_000 : 0,
     capabilities: [],
     tags: {},
     reports: [],
@@ -35,6 +37,7 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     clusterVersion: 1,
     assignments: [],
     operations: [],
+    serviceRecords: [],
     settings: {},
     wallMs: 0,
     isCurrent: true,

@@ -37,7 +37,7 @@ async function controllerServes(on: Host): Promise<void> {
   const isReached = async () =>
     (await membersOn(on)).some(row => serves(row, 'controller')) &&
     (await on.run(['timeout', '5', 'squeue', '-h'])).exitCode === 0;
-  await waitFor(isReached, { timeoutMs: 30_000, what: 'a SLURM controller' });
+  await waitFor(isReached, { timeoutMs: 70_000, what: 'a SLURM controller' });
 }
 const names = (rows: readonly MemberRow[]) => rows.map(({ name }) => name).sort();
 

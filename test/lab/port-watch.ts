@@ -17,7 +17,7 @@ export class PortWatch {
     this.#child = child;
   }
 
-  /** Starts connecting to `ips` from `bystander`, until `end` is called. */
+  /** Starts connecting to `ips` from `bystander`, until `end` is called. The members' firewalls must let it in (`trustArguments`). */
   static async begin(bystander: Host, port: number, ips: readonly string[]): Promise<PortWatch> {
     const script = fileURLToPath(new URL('fixtures/port-asker.ts', import.meta.url));
     return new PortWatch(await bystander.spawn([process.execPath, script, String(port), ...ips]));
@@ -38,4 +38,10 @@ export class PortWatch {
 export function turnsOf(taken: readonly Taken[]): readonly string[] {
   const inOrder = taken.toSorted((a, b) => a.toMs - b.toMs);
   return inOrder.map(({ host }) => host).filter((host, at, all) => host !== all[at - 1]);
+}
+
+/** The arguments of clusterctl that let `bystander` through the members' firewalls. They refer to a file that this function writes on `on`. */
+export function trustArguments(on: Host, bystander: Host): readonly string[] {
+  on.writeFile('/run/trusted.yaml', `trustedNetworks: [ ${bystander.ip} ]`);
+  return ['service', 'configure', 'firewall', '--file', '/run/trusted.yaml', '--yes'];
 }

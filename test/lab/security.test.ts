@@ -1,14 +1,9 @@
 // Attacks a cluster as an ordinary user, from the LAN, and from the tailnet. The three members run the built package on Debian 13, with
 // replicated homes and accounting. CLUSTEROS_TEST_PACKAGE names another package to test, such as an older one.
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
-import { copyFileSync, globSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { after } from 'node:test';
 import { Guide, shellOn } from '../guide.ts';
 import { done, until, untilHealthy } from '../image/agent-service.ts';
-import { buildPackages } from '../package/packages.ts';
 import { missingForPackage } from '../package/requirements.ts';
 import { testUnless } from '../test-unless.ts';
 import type { MemberRow } from './agent-host.ts';
@@ -22,6 +17,7 @@ import {
   sockets,
 } from './documented-ports.ts';
 import type { Host } from './host.ts';
+import { installPackage } from './installed-package.ts';
 import { Lab } from './lab.ts';
 import { missingForSystemd } from './requirements.ts';
 import { serves } from './slurm-controller.ts';
@@ -63,31 +59,12 @@ async function controller(): Promise<Host> {
   return lab.host(rows.find(row => serves(row, 'controller'))?.name ?? 'the controller');
 }
 
-async function installPackage(): Promise<void> {
-  const out = mkdtempSync(join(tmpdir(), 'clusteros-security-'));
-  if (!process.env.CLUSTEROS_TEST_PACKAGE) buildPackages({ OUT: out });
-  const [deb = ''] = globSync(process.env.CLUSTEROS_TEST_PACKAGE ?? `${out}/clusteros_*.deb`);
-  const key = `${randomBytes(32).toString('base64')}\n`;
-  for (const host of members) {
-    copyFileSync(deb, host.outside('/root/clusteros.deb'));
-    await done(host, ['dpkg', '-i', '/root/clusteros.deb'], 120_000);
-    const integrations = '{ tailscale: { enabled: false }, slurm: { accounting: true } }';
-    const peers = members.map(({ ip }) => `${ip}:7443`).join(', ');
-    host.writeFile(
-      host.paths.config,
-      `bind: ${host.ip}:7443\npeers: [ ${peers} ]\nintegrations: ${integrations}\n`,
-    );
-    host.writeFile(host.paths.clusterKey, key, { mode: 0o600 });
-  }
-  rmSync(out, { recursive: true });
-}
-
 test('the package forms a cluster next to another firewall, and users can run jobs on all members', async () => {
   lab = await Lab.start({ hosts: 4, tree: debianTree('trixie') });
   [a, , , outsider] = lab.hosts as [Host, Host, Host, Host];
   members = lab.hosts.slice(0, 3);
   for (const each of lab.hosts) await untilBooted(each);
-  await installPackage();
+  await installPackage(members);
   for (const each of members)
     await shell(each, 'systemctl enable node-agent; systemctl start --no-block node-agent');
   await untilHealthy(a);

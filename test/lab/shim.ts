@@ -14,7 +14,7 @@ export function missingForShim(): string | undefined {
 }
 
 /** Compiles a library into a new folder that every user can read. @throws Error with the compiler's output */
-export function compileShim(name: 'lossy-disk' | 'clock-ahead'): {
+export function compileShim(name: 'lossy-disk' | 'clock-ahead' | 'slow-disk'): {
   readonly shim: string;
   readonly remove: () => void;
 } {

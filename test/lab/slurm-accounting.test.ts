@@ -149,7 +149,6 @@ test('after a failover, the new controller has all records from the last copy', 
   // It takes two seconds to detect the failure. Until then, the old controller is still reported.
   const next = await controllerSeenBy(other, {
     except: holder.name,
-    timeoutMs: 60_000,
     explain: async () => JSON.stringify(await clusterctl(other, ['service', 'show', 'slurm'])),
   });
   holder = cluster.lab.host(next);

@@ -1,5 +1,5 @@
 // Finds the member that is the SLURM controller, as reported by the agent on one host.
-import { type MemberRow, membersOn } from './agent-host.ts';
+import { clusterctlText, type MemberRow, membersOn } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { type WaitOptions, waitFor } from './wait-for.ts';
 
@@ -20,7 +20,17 @@ export function controllerSeenBy(on: Host, { except, ...options }: ControllerOpt
   const look = async () =>
     (await membersOn(on)).find(row => row.name !== except && serves(row, 'controller'))?.name;
   const what = except === undefined ? 'a controller' : `a controller other than ${except}`;
-  return waitFor(look, { timeoutMs: 20_000, what, ...options });
+  return waitFor(look, { timeoutMs: except === undefined ? 20_000 : 70_000, what, ...options });
+}
+
+/** Makes the controller role move after five seconds instead of thirty, for tests with several failovers. Resets all other settings. */
+export async function shortenFailover(on: Host): Promise<void> {
+  on.writeFile('/run/failover.yaml', '{ partitions: [{ name: main, default: true }], failoverSeconds: 5 }');
+  await clusterctlText(
+    on,
+    ['service', 'configure', 'slurm', '--file', '/run/failover.yaml', '--yes'],
+    60_000,
+  );
 }
 
 /** Waits until two standbys have a current copy of the job queue. */

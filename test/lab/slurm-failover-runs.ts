@@ -10,10 +10,10 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { AgentEvent } from './agent-host.ts';
-import { membersOn, untilCluster } from './agent-host.ts';
+import { clusterctlText, membersOn, untilCluster } from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
-import { PortWatch } from './port-watch.ts';
+import { PortWatch, trustArguments } from './port-watch.ts';
 import { missingForSlurm } from './requirements.ts';
 import { serves } from './slurm-controller.ts';
 import { SlurmLoad } from './slurm-load.ts';
@@ -118,7 +118,10 @@ async function failOver(): Promise<Run> {
     values.fault === 'stop' ? 'member.left' : 'member.failed',
     ({ member }) => member === former,
   );
-  const assigned = await seen('service.assigned', ({ text }) => text.includes('slurm controller'));
+  // An agent that is restarted in time keeps the role.
+  const assigned = isAgentOnly
+    ? failed
+    : await seen('service.assigned', ({ text }) => text.includes('slurm controller'));
   const ready = await seen('service.ready', ({ text }) => text.includes('slurm controller'));
   const srunMs = await srun;
   await restarted;
@@ -157,13 +160,18 @@ try {
   const watch = await PortWatch.begin(cluster.bystander, 6817, ips);
   const { first } = cluster;
   await untilCluster(first, 60, 'members=5');
+  await clusterctlText(first, trustArguments(first, cluster.bystander), 60_000);
   for (let n = 1; n <= runs; n++) {
     const run = await failOver();
     done.push(run);
     console.error(`run ${n} of ${runs}: ${JSON.stringify(run)}`);
   }
   turns.push(cluster.lab.host(await settled(first)).ip);
-  assert.deepEqual(watch.turns(), turns, 'two controllers served at the same time');
+  assert.deepEqual(
+    watch.turns(),
+    turns.filter((ip, at) => ip !== turns[at - 1]),
+    'two controllers served at the same time',
+  );
 } catch (error) {
   console.error(error);
   process.exitCode = 1;

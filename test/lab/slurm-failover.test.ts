@@ -3,13 +3,20 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { testUnless } from '../test-unless.ts';
-import { clusterctl, clusterctlProgram, type MemberRow, membersOn, untilCluster } from './agent-host.ts';
+import {
+  clusterctl,
+  clusterctlProgram,
+  clusterctlText,
+  type MemberRow,
+  membersOn,
+  untilCluster,
+} from './agent-host.ts';
 import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
-import { PortWatch } from './port-watch.ts';
+import { PortWatch, trustArguments } from './port-watch.ts';
 import { untilProbeRounds } from './probe-rounds.ts';
 import { missingForSlurm } from './requirements.ts';
-import { controllerSeenBy, serves, untilStandbys } from './slurm-controller.ts';
+import { controllerSeenBy, serves, shortenFailover, untilStandbys } from './slurm-controller.ts';
 import {
   endJob,
   jobText,
@@ -30,6 +37,10 @@ const holders: string[] = [];
 after(() => cluster.stop());
 
 const isStandingBy = (row: MemberRow) => serves(row, 'standby');
+
+/** Returns the state of slurmctld's process (ps(1)), or an empty string if there is none. */
+const controllerStateOn = async (host: Host) =>
+  (await host.run(['ps', '-C', 'slurmctld', '-o', 'state='])).stdout.trim();
 
 /** Waits until there is a controller with two standbys. @returns the name of the controller */
 async function settled(on: Host): Promise<string> {
@@ -77,6 +88,8 @@ test('two standbys have a copy of the job queue', async () => {
   );
   const host = cluster.lab.host('node-d');
   await untilCluster(host, 130, 'members=4', 'healthy');
+  await clusterctlText(host, trustArguments(host, cluster.bystander), 60_000);
+  await shortenFailover(host);
   holders.push(await settled(host));
 });
 
@@ -146,25 +159,28 @@ test('after the controller loses power, the new controller has the same queue, a
 });
 
 for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
-  test(`if the agent on the controller's host gets ${signal}, slurmctld stops there and starts on another host`, async () => {
+  test(`if the agent on the controller's host gets ${signal}, slurmctld is paused there and starts on another host`, async () => {
     const { former, others, one } = await hostsBy(settled);
     cluster.agentOn(former).kill(signal);
     const holder = await served(others, former);
     const old = cluster.lab.host(former);
-    assert.equal(
-      (await old.run(['pgrep', '-x', 'slurmctld'])).exitCode,
-      1,
-      'the old slurmctld is still running',
-    );
+    assert.equal(await controllerStateOn(old), 'T', 'the old slurmctld is paused');
+    // Without an agent, the supervisor ends it, so that job steps try the next controller.
+    if (signal === 'SIGKILL')
+      await waitFor(async () => (await controllerStateOn(old)) === '', {
+        timeoutMs: 90_000,
+        what: 'the old slurmctld to end',
+      });
     if (signal === 'SIGSTOP') cluster.agentOn(former).kill('SIGCONT');
     else await cluster.restart(former);
     await untilStandby(one, former);
+    assert.equal(await controllerStateOn(old), '');
     assert.equal(await controllerSeenBy(one), holder);
     const srun = await one.run(['srun', '-N1', 'hostname'], { timeoutMs: 30_000 });
     assert.equal(srun.exitCode, 0, srun.stderr);
   });
 
-test('a disconnected host stops its slurmctld, and keeps the changes of the new controller when it returns', async () => {
+test('a disconnected host pauses its slurmctld, and keeps the changes of the new controller when it returns', async () => {
   const { former, others, one } = await hostsBy(settled);
   const held = await submit(one, 'true', '--hold');
   await queueKept(cluster.lab.host(former), held, 2);
@@ -175,14 +191,10 @@ test('a disconnected host stops its slurmctld, and keeps the changes of the new 
   const over = () => untilEndedOnce(one, held);
   await over();
   const old = cluster.lab.host(former);
-  assert.equal(
-    (await old.run(['pgrep', '-x', 'slurmctld'])).exitCode,
-    1,
-    'slurmctld is still running on the disconnected host',
-  );
-  assert.match(old.readFile('/var/log/slurm/slurmctld.log'), /because its lease was not renewed/);
+  assert.equal(await controllerStateOn(old), 'T', 'slurmctld is paused on the disconnected host');
   await cluster.lab.heal();
   await untilStandby(one, former);
+  assert.equal(await controllerStateOn(old), '');
   assert.equal(await controllerSeenBy(one), holder);
   await over();
 });

@@ -1,6 +1,6 @@
 // Runs one pass of the SLURM integration. Reads the cluster view as JSON from standard input. Prints a line of JSON for each progress
 // report, and a last line with the final reports. Only run this program on lab hosts, because it changes the machine.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { ClusterView } from '../../src/integrations/cluster-view.ts';
 import type { Copies } from '../../src/integrations/copies.ts';
 import { realHost } from '../../src/integrations/host.ts';
@@ -27,7 +27,7 @@ const copies: Copies = {
   release: async () => {},
   follow: () => {},
   newest: () => undefined,
-  newestFrom: async () => ({ copy: undefined, missed: [] }),
+  newestFrom: async () => ({ copy: undefined, missed: [], silent: [] }),
   materialise: async () => {},
 };
 const roleLease = {
@@ -40,6 +40,7 @@ const slurm = inOnePass(
   slurmIntegration({
     fencingFile: '/var/lib/clusteros/fencing.json',
     takenFile: '/var/lib/clusteros/slurm-taken',
+    wallMs: Date.now,
     retry: retryWithBackoff,
     copies,
     record: async () => true,
@@ -58,7 +59,8 @@ const reports = await slurm.pass(
   },
   progress => console.log(JSON.stringify({ progress })),
 );
-// Normally, the agent keeps renewing slurmctld's lease. Without an agent, write a lease that never expires and belongs to PID 1 of the
-// host.
-writeFileSync(files.controllerLease, `${Number.MAX_SAFE_INTEGER} 1\n`);
+// Normally, the agent keeps renewing slurmctld's lease. Without an agent, write a lease that never expires.
+const { token = 0 } = view.assignments.find(({ role }) => role === 'controller') ?? {};
+writeFileSync(`${files.controllerLease}.new`, `${Number.MAX_SAFE_INTEGER} ${token}\n`);
+renameSync(`${files.controllerLease}.new`, files.controllerLease);
 console.log(JSON.stringify({ reports, ms: Math.round(performance.now() - startedAt) }));

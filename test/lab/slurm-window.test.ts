@@ -94,7 +94,6 @@ test('jobs are submitted right before the controller loses power', async () => {
 
   await controllerSeenBy(one, {
     except: former,
-    timeoutMs: 40_000,
     explain: () => cluster.agentOn(one.name).logTail(30),
   });
 });
@@ -117,7 +116,10 @@ test('unsaved jobs are submitted again exactly once, on hold and unchanged, and 
   for (const { formerId, id, user, note } of listed) {
     assert.ok(id, note);
     assert.equal(user, 'games');
-    assert.equal(note, '');
+    assert.match(
+      note,
+      /^$|^may have run twice: it had already started on node-. before the controller failed$/,
+    );
     assert.ok(now.has(String(formerId)));
     now.set(String(formerId), String(id));
     assert.match(await jobText(one, String(id)), /UserId=games\(.*Reason=JobHeldUser/);

@@ -7,7 +7,7 @@ import type { MemberRow } from './agent-host.ts';
 import { debianTree } from './debian-tree.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
-import { turnsOf } from './port-watch.ts';
+import { trustArguments, turnsOf } from './port-watch.ts';
 import { serves } from './slurm-controller.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -63,6 +63,7 @@ export class SystemdCluster {
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
     for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
+    await control(this.#first, ...trustArguments(this.#first, this.#bystander));
     const ips = this.#members.map(({ ip }) => ip).join(' ');
     const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/lab/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;
@@ -78,21 +79,25 @@ export class SystemdCluster {
     const fault = faults[this.#faults++ % faults.length] ?? 'kill';
     const former = await this.#settled();
     const [before] = await this.#controllers();
+    const agent = () => done(former, ['systemctl', 'show', '--value', '--property=InvocationID', agentUnit]);
+    const agentBefore = await agent();
     const atMs = performance.now();
     const signal = `--signal=${fault === 'kill' ? 'KILL' : 'STOP'}`;
     const action = fault === 'stop' ? ['stop'] : ['kill', signal, '--kill-whom=main'];
     await done(former, ['systemctl', ...action, agentUnit]);
     const other = this.#members.find(each => each !== former) ?? this.#first;
-    // If the agent returns in time, its host keeps the role, but the agent starts a new slurmctld.
+    // systemd replaces a killed or hung agent in time, and the new agent adopts the paused slurmctld.
     const isServing = async () => {
       const now = await this.#controllers();
       const answer = await other.run(['timeout', '2', 'squeue', '--noheader']);
-      return now.length === 1 && now[0] !== before && answer.exitCode === 0;
+      const isReplaced = fault === 'stop' ? now[0] !== before : (await agent()) !== agentBefore;
+      return now.length === 1 && isReplaced && answer.exitCode === 0;
     };
     await until(former, { what: 'SLURM to work again', timeoutMs: faultTimeoutMs }, isServing);
     const seconds = (performance.now() - atMs) / 1000;
     if (fault === 'stop') await done(former, ['systemctl', 'start', agentUnit]);
     const next = await this.#settled();
+    if (fault !== 'stop') assert.deepEqual(await this.#controllers(), [before], 'slurmctld was restarted');
     if (next !== former) this.#turns.push(next.ip);
     return `fault "${fault}" on ${former.name}, SLURM works again after ${seconds.toFixed(1)} s with the controller on ${next.name}`;
   }

@@ -12,6 +12,7 @@ import {
   leaderOf,
   settled,
   tryWrite,
+  untilAnotherLeads,
   votersOf,
   write,
   writeThrough,
@@ -198,6 +199,43 @@ inCluster('S32: one of two machines with the same identity exits', 3, 40, async 
   assert.equal(new Set(rest.map(clusterIdOf)).size, 1, 'there is one cluster');
   await allHold(world, ['after']);
 });
+
+inCluster(
+  'S80: voters with slow disks elect a leader, keep it, and report their disks',
+  3,
+  60,
+  async (world, seed) => {
+    // In a third of the runs, one of the disks is fast.
+    const slow = world.machines.slice(seed % 3 === 0 ? 1 : 0);
+    for (const { disk } of slow) disk.slowMs = seed % 2 === 0 ? 2000 : 1000;
+    const former = leaderOf(world);
+    former.crash();
+    await untilAnotherLeads(world, former, 30_000);
+    world.boot(former);
+    const problems = () =>
+      world.machines.map(({ id }) => world.machine(0).agent?.record(id)?.problems.join() ?? '');
+    const expected = world.machines.map(machine => (slow.includes(machine) ? 'disk-slow' : ''));
+    await world.runUntil(
+      () => String(problems()) === String(expected),
+      60_000,
+      'the slow disks are reported',
+    );
+    await world.run(30_000);
+    await world.runUntil(() => world.leader() !== undefined, 30_000, 'a leader');
+    const { term } = leaderOf(world);
+    for (let n = 0; n < 5; n++) {
+      void write(leaderOf(world), `slow-${n}`);
+      await allHold(world, [`slow-${n}`]);
+      await world.run(world.random() * 80_000);
+      await world.runUntil(() => world.leader() !== undefined, 30_000, 'a leader');
+    }
+    assert.equal(leaderOf(world).term, term, 'the leader stays');
+    assert.deepEqual(problems(), expected);
+    for (const { disk } of slow) disk.slowMs = 0;
+    await world.runUntil(() => problems().join('') === '', 60_000, 'the disks are reported as healthy');
+    await world.settleDown();
+  },
+);
 
 /** Boots a machine whose log lacks entries that it had acknowledged, and waits until it exits for this reason. */
 async function exitsAfterLosingLog(world: World, victim: Machine): Promise<void> {

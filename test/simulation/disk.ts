@@ -22,8 +22,10 @@ export class VirtualDisk {
   readonly #after: (delayMs: number, run: () => void) => void;
   readonly #random: () => number;
   #pending: Pending[] = [];
-  /** Maximum duration of an fsync. The minimum is a tenth of this value. */
+  /** Maximum duration of an fsync, in addition to `slowMs`. The minimum is a tenth of this value. */
   fsyncMsMax = 3;
+  /** The time that every fsync needs on a slow disk. */
+  slowMs = 0;
   /** Called when a write to the log starts. */
   onWrite: () => void = () => {};
   /** The error with which reads and writes of the log fail; undefined while the disk works. */
@@ -96,6 +98,7 @@ export class VirtualDisk {
       freeBytes: async () => this.freeBytes,
       reserve: async () => {},
       release: async () => {},
+      probe: () => this.#write(() => {}),
     };
   }
 
@@ -121,7 +124,7 @@ export class VirtualDisk {
     return new Promise(resolve => {
       const pending: Pending = { commit, cancelled: false };
       this.#pending.push(pending);
-      this.#after(this.fsyncMsMax * (0.1 + 0.9 * this.#random()), () => {
+      this.#after(this.slowMs + this.fsyncMsMax * (0.1 + 0.9 * this.#random()), () => {
         if (pending.cancelled) return;
         this.#pending = this.#pending.filter(each => each !== pending);
         pending.commit();

@@ -285,7 +285,7 @@ inWorld('S14: duplicated and reordered messages do no harm', 3, 40, async world 
   await world.settleDown();
 });
 
-inCluster('S37: a learner replaces a lost voter after a minute', 5, 20, async world => {
+inCluster('S37: a learner replaces a lost voter after six minutes', 5, 20, async world => {
   await world.run(10_000);
   const leader = leaderOf(world);
   const victim = followerOf(world);
@@ -295,7 +295,7 @@ inCluster('S37: a learner replaces a lost voter after a minute', 5, 20, async wo
     assert.equal(leader.voters.length, 3, 'there are always three voters');
     return !leader.voters.includes(victim.id);
   };
-  await world.runUntil(replaced, 90_000, 'a learner has replaced it');
+  await world.runUntil(replaced, replaceVoterAfterMs + 30_000, 'a learner has replaced it');
   const tookMs = world.timeline.nowMs - sinceMs;
   assert.ok(tookMs >= replaceVoterAfterMs, 'a voter that reboots is not replaced');
   await writeThrough(world, 'with-the-learner');

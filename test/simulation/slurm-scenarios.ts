@@ -34,6 +34,7 @@ function withSlurm(
             retry: attempt => attempt(),
             copies: new MemoryCopies(copies, id, host),
             counterparts: { ask: async () => undefined },
+            wallMs: () => world.timeline.nowMs,
             record: async () => true,
           }),
         ];
@@ -182,3 +183,48 @@ withSlurm('S52b: three isolated machines later form one cluster', 3, 30, async w
   await world.runUntil(() => hasAssignment(world), 60_000, 'the first role assignment');
   await world.settleDown();
 });
+
+withSlurm(
+  'S81: gaps, losses, slow disks and crashed agents do not restart the controller',
+  3,
+  30,
+  async (world, slurm) => {
+    world.bootAll();
+    const serving = () =>
+      [...slurm.hosts].flatMap(([ip, host]) =>
+        host.runs('slurmctld') ? [`${ip} ${host.pidOf('slurmctld')}`] : [],
+      );
+    const isReady = ({ agent, id }: Machine) =>
+      agent?.record(id)?.services.filter(({ state }) => state === 'ready').length === 2;
+    const untilReady = () =>
+      world.runUntil(() => world.machines.every(isReady), 60_000, 'all roles are ready');
+    await untilReady();
+    const first = serving();
+    for (let round = 0; round < 12; round++) {
+      const hit = world.random() < 0.2 ? world.machines : [world.machine(Math.floor(world.random() * 3))];
+      const links = hit.flatMap(one => world.others(one).map(other => [one.id, other.id] as const));
+      const kind = Math.floor(world.random() * 5);
+      const durationMs = kind === 4 ? 5000 : 1000 + world.random() * 24_000;
+      if (kind === 0) for (const machine of hit) world.isolate(machine);
+      if (kind === 1) for (const link of links) world.network.lossy(...link, 0.2);
+      if (kind === 2) for (const link of links) world.network.narrow(...link, 2000);
+      if (kind === 3) for (const { disk } of hit) disk.slowMs = 2000;
+      if (kind === 4) for (const machine of hit) machine.crash();
+      void world.leader()?.agent?.consensus.decide({ kind: 'want-voters', count: 3 });
+      await world.run(durationMs);
+      world.network.healAll();
+      for (const machine of hit) {
+        machine.disk.slowMs = 0;
+        if (!machine.agent) world.boot(machine);
+      }
+      await world.run(10_000);
+      await untilReady();
+      assert.deepEqual(serving(), first, `after a fault of kind ${kind} for ${Math.round(durationMs)} ms`);
+    }
+    const holder = world.machines.find(({ host }) => host instanceof MemoryHost && host.runs('slurmctld'));
+    assert.ok(holder);
+    holder.crash();
+    reboot(holder);
+    await world.runUntil(() => serving().length === 1, 45_000, 'another machine takes over');
+  },
+);

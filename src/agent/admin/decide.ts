@@ -8,6 +8,7 @@ import { decisionRetryMs, decisionSeenMs, decisionTimeoutMs } from '../limits.ts
 import type { PeerAddress } from '../peers/calls.ts';
 import type { AdminContext } from './handler.ts';
 import { invalid, notFound, type Refusal, rejected, unavailable } from './refusal.ts';
+import { votersOf } from './replies.ts';
 
 export const refusalTexts = {
   'unknown-node': 'the node has not been admitted to the cluster',
@@ -79,8 +80,12 @@ export function checked(command: object, rule: string): OperatorCommand {
   throw invalid('bad-request', `invalid request: ${rule}`);
 }
 
-export function noLeader({ consensus: { waitingFor } }: Agent): Refusal {
-  const why = 'the cluster has no leader: a majority of the voters is unreachable';
+export function noLeader(agent: Agent): Refusal {
+  const { waitingFor } = agent.consensus;
+  const { votersAnswering, quorum } = votersOf(agent);
+  const cause =
+    votersAnswering < quorum ? 'a majority of the voters is unreachable' : 'an election is in progress';
+  const why = `the cluster has no leader: ${cause}`;
   return unavailable(
     'no-leader',
     waitingFor === '' ? why : `this node has not joined a cluster yet: ${waitingFor}`,

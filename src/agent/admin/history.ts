@@ -34,6 +34,7 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'operation.failed',
   'job.recovered',
   'job.lost',
+  'job.repeated',
 ]);
 
 /**

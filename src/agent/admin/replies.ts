@@ -9,7 +9,7 @@ import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 
-function votersOf(agent: Agent): { voters: number; votersAnswering: number; quorum: number } {
+export function votersOf(agent: Agent): { voters: number; votersAnswering: number; quorum: number } {
   const { voters } = agent.configuration;
   return {
     voters: voters.length,
@@ -65,6 +65,7 @@ export function memberOf(agent: Agent, record: MemberRecord): Member {
     services: [...record.services],
     tags: record.tags,
     capabilities: [...record.capabilities],
+    problems: [...record.problems],
     name: agent.nameOf(id),
     role: roleOf(id, agent.leadership.leader, agent.configuration),
     rttMs: rttMs ?? 0,

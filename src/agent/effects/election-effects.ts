@@ -1,6 +1,7 @@
 // Performs the log and network effects of the election core (Raft). Notifies the membership core and the services when the cluster state
 // changes.
 import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
+import { slowSaveMinMs } from '../../election/limits.ts';
 import type { ElectionEffect, Role } from '../../election/messages.ts';
 import { type Configuration, emptyConfiguration } from '../../election/quorum.ts';
 import { formerClustersMax } from '../../membership/limits.ts';
@@ -16,7 +17,8 @@ import { type DiskProblem, type DiskWatch, watchDisk } from './disk-watch.ts';
 
 const diskProblemTexts: Readonly<Record<DiskProblem, string>> = {
   'disk-full': 'the data disk is nearly full, so this node cannot be the leader: free some space',
-  'disk-slow': 'the data disk is too slow, so this node cannot be the leader: check "dmesg" for disk errors',
+  'disk-slow':
+    'the data disk is slow, so other nodes are preferred as the leader: check "iostat -x 1" and "dmesg"',
 };
 
 const noticeEvents = {
@@ -67,9 +69,12 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
   async perform(effect: ElectionEffect): Promise<void> {
     const { environment, log, consensus, onFatal } = this.#context;
     switch (effect.kind) {
-      case 'save':
-        await this.#diskWatch.timed(environment.logStore.save(effect.save));
+      case 'save': {
+        const durationMs = await this.#diskWatch.timed(environment.logStore.save(effect.save));
+        if (durationMs >= slowSaveMinMs)
+          this.#context.electionQueue.submitFirst({ kind: 'slow-save', durationMs });
         break;
+      }
       case 'abandon': {
         await environment.logStore.clear();
         consensus.state = emptyState;

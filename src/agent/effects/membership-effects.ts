@@ -118,6 +118,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     const isDead = after.state === 'dead';
     const wasDead = before?.state === 'dead';
     if (isDead && !wasDead) this.#hasFailed(after.id);
+    this.#reconciler.absences.changed(after.id, after.state);
     // Run the reconcilers, because they could be waiting for this change.
     if (
       isDead !== wasDead ||
@@ -132,14 +133,16 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
   }
 
   /**
-   * Returns true if the record belongs to another node that holds an exclusive role and whose service reports have changed. Ignores this
+   * Returns true if the record belongs to another node that holds or last held an exclusive role, and whose service reports have changed. Ignores this
    * node's own reports, because the local reconcilers produce them and would otherwise trigger themselves in a loop.
    */
   #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
     const { options, consensus } = this.#context;
     return (
       id !== options.id &&
-      consensus.state.assignments.some(({ exclusive, node }) => exclusive && node === id) &&
+      consensus.state.assignments.some(
+        ({ exclusive, node, former }) => exclusive && [node, former?.node].includes(id),
+      ) &&
       JSON.stringify(before?.services) !== JSON.stringify(services)
     );
   }

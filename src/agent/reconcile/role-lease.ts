@@ -13,8 +13,8 @@ export interface RoleLeaseOptions {
   readonly membership: Pick<Membership, 'record'>;
   /** Called when the lease expires, once for each exclusive role that this node holds or has just lost. */
   readonly onLapse: (service: string) => void;
-  /** Called periodically while the lease is valid. `services` lists the services for which this node holds the exclusive role. */
-  readonly onRenewed: (services: ReadonlySet<string>) => void;
+  /** Called periodically while the lease is valid. `tokens` maps each service whose exclusive role this node holds to its token. */
+  readonly onRenewed: (tokens: ReadonlyMap<string, number>) => void;
 }
 
 export interface RoleLease extends RoleLeaseView {
@@ -35,7 +35,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
   const timers = new Map<string, () => void>();
   let untilMs = Number.NEGATIVE_INFINITY;
   let renewedAtMs = Number.NEGATIVE_INFINITY;
-  let held: ReadonlySet<string> = new Set();
+  let held: ReadonlyMap<string, number> = new Map();
   let isAlone = false;
 
   const leftMs = () => Math.max(0, untilMs - nowMs());
@@ -62,7 +62,7 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
     renew(baseMs) {
       untilMs = Math.max(untilMs, baseMs + lifeMs());
       if (held.size === 0) return;
-      for (const service of held) watch(service, untilMs);
+      for (const service of held.keys()) watch(service, untilMs);
       if (leftMs() === 0 || nowMs() - renewedAtMs < roleLeaseRenewMs) return;
       renewedAtMs = nowMs();
       onRenewed(held);
@@ -79,8 +79,8 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
       for (const token of knownSinceMs.keys())
         if (!exclusive.some(each => each.token === token)) knownSinceMs.delete(token);
       for (const { token } of exclusive) knownSinceMs.getOrInsert(token, nowMs());
-      const before = held;
-      held = new Set(exclusive.filter(({ node }) => node === self).map(({ service }) => service));
+      const before = new Set(held.keys());
+      held = new Map(exclusive.filter(({ node }) => node === self).map(each => [each.service, each.token]));
       // After losing a role, this node must stop the service when its current lease ends, even if it still hears from the leader.
       // Otherwise, two nodes could run the service, because the new holder waits only one lease period. The previous agent process could
       // have renewed the lease just before exiting, so assume that the lease is valid for at least one period after startup.

@@ -1,4 +1,4 @@
-// Runs the services that are assigned to this node, and stops exclusive roles as soon as their lease expires. On the leader, this module
+// Runs the services that are assigned to this node, and pauses exclusive roles as soon as their lease expires. On the leader, this module
 // also proposes the changes that each integration needs. It uses only committed state, so that a new leader resumes where the old leader
 // left off.
 import type { ClusterState } from '../../election/cluster-state.ts';
@@ -6,9 +6,10 @@ import type { Command } from '../../election/command.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
-import { aloneSettleMs, passGraceMs, settleMs } from '../limits.ts';
+import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
+import { Absences } from './absences.ts';
 import { type Executor, executorOf } from './executor.ts';
 import { openRoleLease, type RoleLease } from './role-lease.ts';
 
@@ -16,6 +17,7 @@ export class ServiceReconciler {
   readonly #context: AgentContext;
   readonly #executors: readonly Executor[];
   readonly #roleLease: RoleLease;
+  readonly absences: Absences;
   readonly #reports = new Map<string, readonly ServiceReport[]>();
   readonly #startedAtMs: number;
   readonly #decisions = new SerialQueue();
@@ -29,16 +31,19 @@ export class ServiceReconciler {
     this.#context = context;
     this.#startedAtMs = environment.nowMs();
     this.#nodesSettledAtMs = this.#startedAtMs + settleMs;
+    this.absences = new Absences(() => environment.nowMs());
     this.#roleLease = openRoleLease({
       ...context,
       self: options.id,
       onLapse: service => this.#onLapse(service),
-      onRenewed: services => {
-        // Once this agent is stopping, only `Integration.stop` is allowed to renew the lease.
-        if (this.#isClosed) return;
-        const leftMs = () => this.#roleLease.leftMs();
-        for (const integration of options.integrations)
-          if (services.has(integration.name)) integration.renew?.(environment.host, leftMs).catch(onFatal);
+      onRenewed: tokens => {
+        for (const integration of options.integrations) {
+          const token = tokens.get(integration.name);
+          if (token === undefined) continue;
+          // The role can move before the integration has renewed the lease.
+          const leftMs = () => (this.#roleLease.stands(token) ? this.#roleLease.leftMs() : 0);
+          integration.renew?.(environment.host, leftMs, token).catch(onFatal);
+        }
       },
     });
     const { assignments, nodes } = consensus.state;
@@ -57,7 +62,7 @@ export class ServiceReconciler {
   }
 
   view(): ClusterView {
-    return clusterViewFrom(this.#context, this.#roleLease);
+    return clusterViewFrom(this.#context, this.#roleLease, (id, state) => this.absences.awayMs(id, state));
   }
 
   /** Returns the reachable agents that have the same cluster key but belong to another cluster. */
@@ -71,7 +76,10 @@ export class ServiceReconciler {
 
   /** Extends the role lease from `baseMs`, a monotonic time at which this node had applied all committed entries. */
   renew(baseMs: number): void {
+    const hadLapsed = this.#roleLease.leftMs() === 0;
+    this.absences.confirmed();
     this.#roleLease.renew(baseMs);
+    if (hadLapsed && this.#roleLease.leftMs() > 0) this.poke();
   }
 
   decided(before: ClusterState, { assignments, nodes }: ClusterState): void {
@@ -113,10 +121,27 @@ export class ServiceReconciler {
     const cancelTimer = environment.setTimer(passGraceMs, resolve);
     await Promise.race([this.#closeExecutors(), waited]);
     cancelTimer();
-    for (const integration of options.integrations)
-      await integration.stop?.(environment.host, this.view()).catch((error: Error) => {
-        log.report('service.stop-failed', `cannot stop ${integration.name}: ${error.message}`);
+    for (const { name, stop } of options.integrations) {
+      const released = await stop?.(environment.host, this.view()).catch((error: Error) => {
+        log.report('service.stop-failed', `cannot stop ${name}: ${error.message}`);
       });
+      if (!released) continue;
+      if (released.detail !== '') log.report('service.stop-failed', `${name}: ${released.detail}`);
+      await this.#release(released);
+    }
+  }
+
+  /**
+   * Asks the leader to move a role that this node has stopped, and then confirms the new assignment. Only the confirmation spares the next
+   * holder the wait for this node's lease, because until the move, a new agent could resume the role.
+   */
+  async #release(report: ServiceReport): Promise<void> {
+    const { changes, consensus } = this.#context;
+    const group = `${report.service} ${report.role}`;
+    const next = () => consensus.state.assignments.find(({ former }) => former?.token === report.token);
+    this.#report(group, [report]);
+    await changes.until(() => next() !== undefined, releaseSeenMs);
+    this.#report(group, [{ ...report, token: next()?.token ?? report.token }]);
   }
 
   /** Prevents further passes. Daemons keep running. */
@@ -137,7 +162,7 @@ export class ServiceReconciler {
     this.#context.membershipQueue.submit({ kind: 'describe', change: { services } });
   }
 
-  /** Stops the exclusive role of `service` immediately, because the role lease has expired. */
+  /** Pauses the exclusive role of `service` immediately, because the role lease has expired. */
   #onLapse(service: string): void {
     const { options, environment, log, onFatal } = this.#context;
     const integration = options.integrations.find(({ name }) => name === service);
@@ -145,7 +170,7 @@ export class ServiceReconciler {
       if (!ended) return;
       const why =
         'the role lease expired because a majority of the voters is unreachable or the role has moved';
-      log.report('service.lapsed', `stopped ${service}: ${why}`);
+      log.report('service.lapsed', `paused ${service}: ${why}`);
       this.poke();
     }, onFatal);
   }

@@ -208,9 +208,9 @@ export class StateCopies implements Copies {
   ): Promise<Awaited<ReturnType<Copies['newestFrom']>>> {
     const { describe, link, nowMs, setTimer } = this.#options;
     const untilMs = nowMs() + timeoutMs;
-    const offers = await Promise.all(
-      peers.map(async peer => ({ peer, name: await describe(peer).catch(() => noCopy) })),
-    );
+    const names = await Promise.all(peers.map(peer => describe(peer).catch(() => undefined)));
+    const offers = peers.flatMap((peer, at) => (names[at] ? [{ peer, name: names[at] }] : []));
+    const silent = peers.filter((_, at) => !names[at]).map(({ id }) => id);
     const missed: (CopyName & { readonly id: string })[] = [];
     for (const { peer, name } of offers.sort((a, b) => (isNewer(a.name, b.name) ? -1 : 1))) {
       if (!isNewer(name, this.#store.manifest ?? noCopy)) break;
@@ -221,7 +221,7 @@ export class StateCopies implements Copies {
       opened.close();
     }
     const copy = this.#store.manifest;
-    return { copy, missed: missed.filter(name => isNewer(name, copy)) };
+    return { copy, missed: missed.filter(name => isNewer(name, copy)), silent };
   }
 
   materialise(target: string, owner: string | undefined): Promise<Manifest> {

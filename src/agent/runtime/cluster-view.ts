@@ -34,7 +34,11 @@ export function secretIdOf({ secrets }: ClusterState, name: string): string {
 }
 
 /** Returns the view of the cluster that integrations use. */
-export function clusterViewFrom(context: AgentContext, roleLease: RoleLeaseView): ClusterView {
+export function clusterViewFrom(
+  context: AgentContext,
+  roleLease: RoleLeaseView,
+  awayMs: (id: string, state: ViewNode['state']) => number,
+): ClusterView {
   const { options, environment, membership, consensus } = context;
   const { state, configuration } = consensus;
   const self = membership.self();
@@ -48,6 +52,7 @@ export function clusterViewFrom(context: AgentContext, roleLease: RoleLeaseView)
       address: record?.address ?? '',
       standing: standingOf(id, configuration),
       state: record?.state ?? 'dead',
+      awayMs: awayMs(id, record?.state ?? 'dead'),
       capabilities: record?.capabilities ?? [],
       tags: record?.tags ?? {},
       reports: record?.services ?? [],

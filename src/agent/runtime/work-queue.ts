@@ -66,6 +66,11 @@ export class WorkQueue<Input, Effect = unknown> {
     if (this.#handler && !this.#isRunning) void this.#run(this.#handler);
   }
 
+  /** Puts an input at the head of the queue. Only an effect handler may call this. */
+  submitFirst(input: Input): void {
+    if (!this.#isClosed) this.#queue.unshift(input);
+  }
+
   /** Stops accepting inputs. The effect in progress still completes. */
   close(): void {
     this.#isClosed = true;

@@ -10,6 +10,8 @@ export interface LogDisk {
   reserve(): Promise<void>;
   /** Deletes the reserve file, to make room for writes that must not fail. */
   release(): Promise<void>;
+  /** Makes one small durable write, so that the caller can measure its duration. */
+  probe(): Promise<void>;
 }
 
 /** Returns the disk containing `dataDir`. The folder must exist. */
@@ -30,6 +32,7 @@ export function logDiskOf(dataDir: string): LogDisk {
       await writeFile(reserve, new Uint8Array(diskReserveBytes), { mode: 0o600 });
     },
     release: () => rm(reserve, { force: true }),
+    probe: () => writeFile(join(dataDir, 'probe'), '\n', { mode: 0o600, flush: true }),
   };
 }
 

@@ -1,4 +1,7 @@
 // `clusterctl slurm recovered`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
+import { existsSync, readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { AdminError } from '../../api/admin-client.ts';
 import type { RecoveredJob__Output } from '../../api/gen/clusteros/v1/RecoveredJob.ts';
 import { ageText, countText } from '../../api/text.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
@@ -22,19 +25,32 @@ export function addSlurm(program: Verb): void {
   program
     .command('slurm')
     .description('List the jobs that were recovered after a SLURM controller failover.')
-    .verb('recovered', 'List the jobs that were lost when the controller failed, and their new IDs.', formats)
+    .verb('recovered', 'List the jobs that were lost or ran twice because the controller failed.', formats)
     .run(recovered);
+}
+
+/** A user on a member cannot ask the agent, so the agent publishes the list in this file (src/integrations/slurm/names.ts). */
+const publishedFile = '/run/clusteros-recovered-jobs.json';
+
+function ownJobs(): RecoveredJob__Output[] {
+  const jobs = JSON.parse(readFileSync(publishedFile, 'utf8')) as RecoveredJob__Output[];
+  return jobs.filter(({ user }) => user === userInfo().username);
 }
 
 async function recovered(session: Session): Promise<void> {
   const { client, shell } = session;
-  const { jobs } = await client.recoveredJobs({ service: 'slurm' });
+  const { jobs } = await client.recoveredJobs({ service: 'slurm' }).catch((error: unknown) => {
+    const isLocalUser = error instanceof AdminError && error.reason === 'denied';
+    if (!isLocalUser || !existsSync(publishedFile)) throw error;
+    return { jobs: ownJobs() };
+  });
   await printList(session, jobNoun(shell.nowMs()), jobs);
   if (!isTable(session)) return;
-  const held = jobs.filter(({ id }) => id !== 0).length;
+  const held = jobs.filter(({ id, formerId }) => id !== 0 && id !== formerId).length;
+  const lost = jobs.filter(({ id }) => id === 0).length;
   note(
     shell,
-    `ClusterOS resubmitted ${countText(held, 'job')} in the held state, and could not recover ${countText(jobs.length - held, 'job')}.`,
+    `ClusterOS resubmitted ${countText(held, 'job')} in the held state, and could not recover ${countText(lost, 'job')}.`,
   );
   if (held > 0) hint(shell, 'to start a held job, run "scontrol release NEW_ID" as root or as the job owner');
 }

@@ -8,7 +8,9 @@ export const glusterTimeoutMs = 60_000;
 export const glusterPortTimeoutMs = 2000;
 /** Timeout for mounting the home folders. If the NFS server is down, the mount is retried on the next pass. */
 export const mountTimeoutMs = 30_000;
-/** Timeout for accessing the home folders. When a storage member fails, GlusterFS blocks access for 10 s. */
+/** How long GlusterFS waits for a silent machine, in seconds. Programs on a machine that is cut off wait this long before they get errors, and everybody else waits this long once when a storage member dies. After a gap of more than 25 s, TCP retransmits only at 51 s, so GlusterFS's default of 42 would help no more than 26. */
+export const silenceTimeoutS = 60;
+/** The home folders are reported as not responding if an access takes longer than this. */
 export const homeAnswerTimeoutMs = 15_000;
 /** Maximum number of homes in the wrong hands that a member reports at once. The others are reported when these have been moved aside. */
 export const takenHomesMax = 8;

@@ -5,7 +5,7 @@ import type { Host, Outcome } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { Waiting } from '../reconciler.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
-import { systemctl } from '../systemd.ts';
+import { controlPlane, systemctl } from '../systemd.ts';
 import { ensureCertificate } from './certificate.ts';
 import { type Home, keepEntries } from './entries.ts';
 import { homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
@@ -114,6 +114,7 @@ Where=${homeFolder}
 Type=${type}
 Options=${[...options, '_netdev', 'nosuid', 'nodev'].join(',')}
 TimeoutSec=${mountTimeoutMs / 1000}
+${controlPlane.join('\n')}
 
 [Install]
 WantedBy=remote-fs.target
@@ -143,10 +144,16 @@ async function mount(host: Host, text: string): Promise<void> {
     await systemctl(host, 'start', unit);
     return;
   }
-  // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted.
-  const isBroken = (await statHome(host)).stderr.includes('not connected');
+  // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted. A client that is only cut off gives the same
+  // error, but reconnects automatically, whereas a new mount would fail and expose the local disk.
+  const isBroken = (await statHome(host)).stderr.includes('not connected') && !(await hasClient(host));
   // If the folders are in use, the restart fails and the next pass retries it.
   if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
+}
+
+async function hasClient(host: Host): Promise<boolean> {
+  const args = ['--uid', '0', '--full', `^\\S*/glusterfs .* ${homeFolder}$`];
+  return (await host.run('pgrep', args, { timeoutMs: commandTimeoutMs })).exitCode === 0;
 }
 
 /** Whether the unit is enabled and systemd has loaded the current unit file. A pass can be interrupted before either step. */

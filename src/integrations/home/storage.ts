@@ -9,7 +9,7 @@ import { action, type Step, waiting } from '../step.ts';
 import { isActive, systemctl } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
-import { glusterPortTimeoutMs, homeCopies } from './limits.ts';
+import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, storageParts, volumeName } from './names.ts';
 import { entriesAt } from './owners.ts';
 import { decideHome, storageMembers, storageReport } from './placement.ts';
@@ -134,8 +134,10 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     'client.ssl': 'on',
     'server.ssl': 'on',
     'server.root-squash': 'on',
-    // How long writes block after a storage member fails, in seconds. The default is 42.
-    'network.ping-timeout': '10',
+    // Each of these timers ends a silent connection, and programs get errors when they have lost two of the three copies.
+    'network.ping-timeout': String(silenceTimeoutS),
+    'client.tcp-user-timeout': String(silenceTimeoutS),
+    'server.tcp-user-timeout': String(silenceTimeoutS),
     // Number of seconds between scans for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
     // Disable these caches, because they often make a member read stale data from a file that another member has just written.

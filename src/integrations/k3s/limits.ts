@@ -73,3 +73,5 @@ export const credentialLifeMaxMs = 365 * 86_400_000;
 export const credentialBackdateMs = 300_000;
 /** How far in advance to warn that a certificate will expire. On startup, k3s renews any certificate that expires within this period. */
 export const certificateWarningMs = 120 * 86_400_000;
+/** How long the coordinator must be unreachable before its role moves. Pods do not need the coordinator, and a move interrupts the join or drain that it is running. */
+export const coordinatorAwayMs = 30_000;

@@ -72,12 +72,13 @@ export function errorFrom(what: string, output: string): ServiceError {
   const message = oneLine(output) || 'no error message';
   const { code, fix } = reasons.find(({ pattern }) => pattern.test(output)) ?? { code: 'unexpected' };
   const detail = fix === undefined ? message : `${fix} (${message})`;
-  // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds.
+  // By the time SLURM's commands report that slurmctld is unreachable, they have already retried for several seconds. A rejected key can be
+  // corrected only by a new pass, with the current key.
   return new ServiceError(
     code,
     isPermanent(code),
     `${what} failed: ${detail}`,
-    code === 'controller-unreachable',
+    code === 'controller-unreachable' || code === 'munge-key-rejected',
   );
 }
 
@@ -93,5 +94,5 @@ export function isPermanent(code: string): boolean {
 
 /** Whether the controller role must move to another node when the controller reports this reason code. */
 export function cannotServe(code: string): boolean {
-  return isPermanent(code) || code === 'port-in-use';
+  return isPermanent(code) || code === 'port-in-use' || code === 'unconfirmed';
 }

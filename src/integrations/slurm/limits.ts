@@ -1,10 +1,36 @@
 // Limits for the SLURM integration, with units and rationale.
 
-/** When this much time is left on the role lease, the supervisor signals slurmctld to save its queue and exit. Saving takes a few milliseconds per thousand jobs. With a larger value, even a brief agent stall would stop slurmctld. */
-export const controllerSaveMs = 700;
-/** If the previous SLURM controller's machine is still up, the new controller waits this long for the agent on that machine to restart. systemd restarts the agent after 5 s, and the agent then needs a few seconds to rejoin. */
-export const agentRestartTimeoutMs = 15_000;
-/** Timeout for connecting to a local SLURM daemon, or to slurmd on the previous controller's machine. If that slurmd does not respond, the machine is assumed to be off. */
+/** Default time for which the controller's machine must be unreachable before the role moves, in seconds. A move can lose the last seconds of the queue, whereas waiting only delays commands. Patroni also waits 30 s, and SLURM itself 120 s. */
+export const failoverSecondsDefault = 30;
+/** Shortest failover delay that an operator can set, in seconds. systemd needs this long to restart an agent that has crashed. */
+export const failoverSecondsMin = 5;
+/** Longest failover delay that an operator can set, in seconds. */
+export const failoverSecondsMax = 3600;
+/** Default time for which a silent node keeps its running jobs, in minutes. This outlasts the restart of a router or an access point. */
+export const keepJobsMinutesDefault = 15;
+/** Longest time for which a silent node can keep its running jobs, in minutes. SLURM stores SlurmdTimeout in 16 bits. */
+export const keepJobsMinutesMax = 1000;
+/** The supervisor kills a paused slurmctld if no agent has looked after it for this long. systemd replaces a hung agent within 25 s. */
+export const controllerAbandonedMs = 45_000;
+/** How long slurmctld may run after SIGTERM before it is killed. It writes about ten files, which takes this long if each fsync needs 2 s. */
+export const controllerStopTimeoutMs = 20_000;
+/** How long to wait for a stopping slurmctld in total, including the time for which it is paused. Shorter than `controllerAbandonedMs`, so that a kill by the supervisor is not mistaken for a clean exit. */
+export const pausedStopTimeoutMs = 40_000;
+/** How long a SLURM command or daemon waits for a response, and how long the launch of a job may be under way, in seconds (MessageTimeout, BatchStartTimeout). After a gap of more than 25 s, TCP retransmits only at 51 s. */
+export const messageTimeoutS = 60;
+/** How long slurmctld tries to connect to a node, in seconds (TCPTimeout). If the launch of a job times out, SLURM requeues the job with a delay of two minutes. */
+export const nodeConnectTimeoutS = 45;
+/** How long a new controller waits for a live member that does not say which copy of the queue it has. That member may have the newest one. */
+export const silentCopyTimeoutMs = 60_000;
+/** For how long after a crash or failover the controller looks for jobs that run again. SLURM needs `registrationDelayMs` to requeue the jobs that ended meanwhile, and a machine that lost power needs minutes to return. */
+export const repeatWatchMs = 15 * 60_000;
+/** Maximum number of job launches that a node reports to a new controller, starting with the latest. */
+export const launchesMax = 2000;
+/** Number of takeovers that the state folder remembers, so that a former controller can still hand in its jobs after later failovers. */
+export const takeoversKept = 16;
+/** Maximum size of the files of one job that a former controller hands in, in bytes. They must fit in one message. A larger job is listed as lost. */
+export const handedInBytesMax = 2 * 1024 * 1024;
+/** Timeout for connecting to a local SLURM daemon. */
 export const slurmdAnswerTimeoutMs = 1000;
 /** How long to wait for slurmctld to respond after it starts (measured: 0.05 to 3 s). If slurmctld is still loading a large queue, the next pass checks again. */
 export const controllerAnswerTimeoutMs = 5000;
@@ -72,8 +98,8 @@ export const takeOverTimeoutMs = 20_000;
 export const controllersMax = 3;
 /** Maximum number of months by which the slurmd release can lag behind the slurmctld release. slurmctld accepts slurmd from the two previous releases. Since 24.11, it accepts the three previous releases (slurm.schedmd.com/upgrades.html, "Compatibility Window"). This limit matches that window for releases 20.11 to 26.05. */
 export const olderSlurmdMonthsMax = 21;
-/** Nodes with running jobs re-register this long after slurmctld starts. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus MessageTimeout (10 s each). When slurmctld restarts, job age is measured from the restart. */
-export const registrationDelayMs = 30_000;
+/** Nodes with running jobs re-register this long after slurmctld starts. SLURM detects that a job has ended only if the job is older than BatchStartTimeout plus 10 s. When slurmctld restarts, job age is measured from the restart. */
+export const registrationDelayMs = (messageTimeoutS + 15) * 1000;
 /** How long job scheduling is paused after a crash or failover. Within three seconds of starting, slurmctld asks the nodes to register. A job must not start in the same second that its node registers. */
 export const schedulingPauseMs = 8000;
 /** How long the controller waits for the workers to switch to a new munge key before restarting slurmctld. The workers check every two seconds whether they can change their key (`reconcileSoonMs`), and restarting munged takes less than a second. */

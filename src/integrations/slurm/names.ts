@@ -43,6 +43,10 @@ export const files = {
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
   controllerPid: '/run/slurmctld/slurmctld.pid',
   controllerLease: '/run/clusteros-slurmctld.lease',
+  /** Exists if slurmd has run since this machine booted. */
+  workerBooted: '/run/clusteros-slurmd.started',
+  /** The recovered jobs, for users, who cannot ask the agent. */
+  recoveredJobs: '/run/clusteros-recovered-jobs.json',
   workerPid: '/run/slurmd.pid',
   accountingPid: '/run/slurmdbd.pid',
   controllerLog: '/var/log/slurm/slurmctld.log',

@@ -8,6 +8,7 @@ import { maintain, type Reconciler, reconcile } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import type { MaintenanceStep, Step } from '../step.ts';
+import { agentUnit, isRestarting } from '../systemd.ts';
 import { workloadQuestion } from '../workload.ts';
 import {
   endAccounting,
@@ -19,14 +20,15 @@ import {
 import { assignmentMark } from './accounting/database.ts';
 import { slurmCapabilities } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
-import { settingsIn, unreadableSettings } from './config/node-resources.ts';
+import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
 import { accountingFromStart, settingsChecker } from './config/settings-check.ts';
 import { missingControllerStep, takenBy } from './controller/controller.ts';
 import { registerAgain, registerQuestion } from './controller/ended-jobs.ts';
+import { LeaseLender } from './controller/handover.ts';
 import { ControllerLease } from './controller/lease.ts';
 import { controllerMaintenance } from './controller/maintenance.ts';
 import { jobsOn } from './controller/node-states.ts';
-import { type ConfRefusal, endController } from './controller/slurmctld.ts';
+import { type ConfRefusal, pauseController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
 import { cancelAnswer, workloadOn } from './controller/workload.ts';
 import { pidOf, slurmctld } from './daemons/daemons.ts';
@@ -38,10 +40,14 @@ import { QueueUsers, usersQuestion, userWatch } from './machine/user-check.ts';
 import { folders, mungeKey, partsOf, service } from './names.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
+import { handInAnswer } from './unsaved-jobs/former-state.ts';
+import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
+import { launchesAnswer } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
-export interface SlurmOptions extends Pick<Context, 'retry' | 'copies' | 'counterparts' | 'record'> {
+export interface SlurmOptions
+  extends Pick<Context, 'retry' | 'copies' | 'counterparts' | 'record' | 'wallMs'> {
   /** File with the fencing tokens that this node has accepted. Its folder must exist. */
   readonly fencingFile: string;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
@@ -60,6 +66,7 @@ interface Parts extends SlurmOptions {
   /** False until this process has corrected the folders, which an older agent may have given to the account slurm. */
   hasProtectedFolders: boolean;
   readonly lease: ControllerLease;
+  readonly lender: LeaseLender;
   readonly queueUsers: QueueUsers;
   readonly passOf: ReturnType<typeof passesWith>;
 }
@@ -72,44 +79,51 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     isEnding: false,
     hasProtectedFolders: false,
     lease: new ControllerLease(),
+    lender: new LeaseLender(),
     queueUsers: new QueueUsers(),
     passOf: passesWith(options),
   };
-  const { lease, queueUsers } = parts;
+  const { lease, lender, queueUsers } = parts;
   return {
     name: service,
     keys: [mungeKey],
     settings: settingsChecker,
     capabilities: slurmCapabilities,
-    decide: view => [...(options.startsAccounting ? accountingFromStart(view) : []), ...decideSlurm(view)],
-    lapse: endController,
+    decide: view => [
+      ...(options.startsAccounting ? accountingFromStart(view) : []),
+      ...decideSlurm(view, failoverMs(view)),
+    ],
+    lapse: pauseController,
     async stop(host, view) {
       const assignment = controllerAssignment(view);
-      if (assignment?.node !== view.self.id) return;
-      if (view.nodes.length === 1) {
-        // No other node can have the role, so slurmctld can keep running while the agent restarts. The supervisor stops slurmctld when the
-        // process named in the lease exits, so use PID 1, which never exits.
-        await lease.renew(host, () => view.roleLease.leftMs(), 1);
-        return;
-      }
-      const lost = await endServing(host, parts, assignmentMark(view.clusterId, assignment.token));
-      if (lost !== '') throw new Error(lost);
+      if (assignment?.node !== view.self.id) return undefined;
+      // slurmctld keeps running, or is paused, until the next agent renews its lease.
+      if (view.nodes.length === 1 || (await isRestarting(host, agentUnit))) return undefined;
+      const { role, token } = assignment;
+      const mark = assignmentMark(view.clusterId, token);
+      const lost = await endServing(host, parts, mark, async () => view.roleLease.leftMs() > 0);
+      await parts.copies.release();
+      return { service, role, token, state: 'released', step: '', reason: '', detail: oneLine(lost) };
     },
     withdraw: withdrawSlurm,
-    renew: (host, leftMs) => lease.renew(host, leftMs),
+    renew: (host, leftMs, token) => lease.renew(host, token, leftMs),
     async answer(host, question) {
       if (question === credentialQuestion) return credentialFor(host);
       if (question === keyHashQuestion) return runningKeyHash(host);
       if (question === registerQuestion) return registerAgain(host);
       if (question === usersQuestion) return queueUsers.text;
       if (question === workloadQuestion) return JSON.stringify(await workloadOn(host));
-      const cancelled = await cancelAnswer(host, question);
-      if (cancelled !== undefined) return cancelled;
+      const answer =
+        lender.answer(question, await takenBy(host, options.takenFile)) ??
+        (await launchesAnswer(host, question)) ??
+        (await handInAnswer(host, question, parts.takenFile)) ??
+        (await cancelAnswer(host, question));
+      if (answer !== undefined) return answer;
       throw new Error(
         `unknown request "${question}": the node that sent it may be running a newer version of ClusterOS`,
       );
     },
-    roleGroups: [controllerGroup(parts), workerGroup(parts), accountingGroup(parts)],
+    roleGroups: [controllerGroup(parts), workerGroup(parts), accountingGroup(parts), recoveryGroup(parts)],
   };
 }
 
@@ -142,9 +156,10 @@ function passesWith({ fencingFile, retry }: SlurmOptions) {
 function controllerGroup(parts: Parts): RoleGroup {
   const { copies, passOf } = parts;
   const refusal: ConfRefusal = { text: '', why: '' };
+  const unconfirmed = { sinceMs: undefined };
   const maintenance = controllerMaintenance(parts);
   const pass = passOf('controller', (host, view, assignment) =>
-    missingControllerStep(host, view, assignment, { ...parts, refusal }),
+    missingControllerStep(host, view, assignment, { ...parts, refusal, unconfirmed }),
   );
   return {
     name: 'controller',

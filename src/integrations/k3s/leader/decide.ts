@@ -3,6 +3,7 @@
 // decisions.
 import type { Assignment, ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
+import { coordinatorAwayMs } from '../limits.ts';
 import {
   agentParts,
   caSecret,
@@ -20,7 +21,6 @@ import {
   coordinatorOf,
   type Holder,
   holdersOf,
-  isAway,
   isHere,
   isServing,
   leaveOf,
@@ -89,7 +89,8 @@ function coordinatorMoves(view: ClusterView): Decision[] {
   // so the role must move.
   const isOut = server?.report?.state === 'starting' && server.report.step === 'admission';
   const isFailing = [coordinator, server].some(each => each?.report?.state === 'failing');
-  if (server && !isAway(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
+  const isGone = ({ state, awayMs }: ViewNode) => state === 'left' || awayMs >= coordinatorAwayMs;
+  if (server && !isGone(server.member) && mayCoordinate(server.member) && !isFailing && !isOut) return [];
   const successors = readyServers(view).filter(
     member => member.id !== coordinator?.node && member.state === 'alive' && mayCoordinate(member),
   );

@@ -24,6 +24,8 @@ import {
   stopPollMs,
 } from '../limits.ts';
 import { accountingPort, files, folders } from '../names.ts';
+import { ownNode } from '../plan/candidates.ts';
+import { versionComment } from '../plan/versions.ts';
 import {
   assignmentMark,
   changesSoFar,
@@ -78,7 +80,7 @@ export async function missingAccountingStep(
       await takeContent(host, view.clusterId, token);
     });
   await maskUnits(host, accountingUnits);
-  const conf = accountingConfText(settingsIn(view).accounting);
+  const conf = `${accountingConfText(settingsIn(view).accounting)}${versionComment(ownNode(view))}`;
   const isRunning = (await pidOf(host, slurmdbd)) !== undefined;
   if (!isRunning || (await textOrEmpty(host, files.accountingConf)) !== conf)
     return step('slurmdbd', 'start slurmdbd', () => startAccounting(host, conf));

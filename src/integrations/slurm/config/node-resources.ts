@@ -98,3 +98,6 @@ function numberOf(node: Pick<ViewNode, 'capabilities'> | undefined, key: string)
   const text = node?.capabilities.find(each => each.startsWith(`${key}=`));
   return Number(text?.slice(key.length + 1) ?? 0);
 }
+
+/** How long the controller must be unreachable before its role moves, in milliseconds. */
+export const failoverMs = (view: Pick<ClusterView, 'settings'>) => settingsIn(view).failoverSeconds * 1000;

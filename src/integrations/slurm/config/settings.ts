@@ -8,6 +8,11 @@ import {
   accountingMonthsMax,
   extraLineLengthMax,
   extraLinesMax,
+  failoverSecondsDefault,
+  failoverSecondsMax,
+  failoverSecondsMin,
+  keepJobsMinutesDefault,
+  keepJobsMinutesMax,
   memoryPerCpuMibMax,
   partitionsMax,
 } from '../limits.ts';
@@ -86,6 +91,18 @@ export const shape = z.strictObject({
     .describe(
       'Memory per CPU, in MiB, for jobs that do not request memory. 0 means 1 GiB, or less if a compute node has less than 1 GiB per CPU.',
     ),
+  failoverSeconds: z
+    .int()
+    .min(failoverSecondsMin)
+    .max(failoverSecondsMax)
+    .default(failoverSecondsDefault)
+    .describe('How long the controller must be unreachable before another member takes over.'),
+  keepJobsMinutes: z
+    .int()
+    .min(1)
+    .max(keepJobsMinutesMax)
+    .default(keepJobsMinutesDefault)
+    .describe('How long an unreachable machine keeps its running jobs before SLURM requeues them.'),
   extra: z
     .array(
       z
@@ -140,12 +157,16 @@ export function changesBetween(before: SlurmSettings, after: SlurmSettings): rea
 function textsOf({
   partitions,
   memoryPerCpuMib,
+  failoverSeconds,
+  keepJobsMinutes,
   accounting: accounts,
   extra,
 }: SlurmSettings): Map<string, string> {
   return new Map([
     ...partitions.map(each => [`partition ${each.name}`, `: ${partitionText(each)}`] as const),
     ['default memory per CPU', memoryPerCpuMib === 0 ? ': automatic' : `: ${memoryPerCpuMib} MiB`],
+    ['failover', `: after ${counted(failoverSeconds, 'second')}`],
+    ['jobs of an unreachable machine', `: kept for ${counted(keepJobsMinutes, 'minute')}`],
     [
       'accounting',
       accounts.enabled ? `: records kept for ${counted(accounts.keepMonths, 'month')}` : ': off',

@@ -2,7 +2,7 @@
 // slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../file-text.ts';
-import { slurmNodesMax } from '../limits.ts';
+import { messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
 import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';
@@ -71,10 +71,14 @@ DebugFlags=NO_CONF_HASH
 # A node that returns after a crash gets jobs again automatically.
 ReturnToService=2
 SlurmctldTimeout=30
-SlurmdTimeout=60
+# Outlast a network gap or a pause of the controller.
+MessageTimeout=${messageTimeoutS}
+BatchStartTimeout=${messageTimeoutS}
+${local === undefined ? '' : `TCPTimeout=${nodeConnectTimeoutS}\n`}# The controller drains a silent node within seconds, so these limits only decide when its running jobs are given up.
+SlurmdTimeout=${settings.keepJobsMinutes * 60}
 KillWait=10
 # Without this limit, an srun or salloc that dies unnoticed, for example during a failover, would keep its CPUs forever.
-InactiveLimit=60
+InactiveLimit=${settings.keepJobsMinutes * 60}
 MaxNodeCount=${slurmNodesMax}
 # Dynamic nodes are not in this file, so slurmctld sends messages to each node directly.
 TreeWidth=65533
@@ -85,7 +89,7 @@ ${local ?? `Include ${files.operatorConf}\n`}`;
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */

@@ -6,8 +6,8 @@ import type { Counterparts } from '../../counterparts.ts';
 import { beginsInMs } from '../../exclusive-role.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
-import { hasJoined } from '../../joins.ts';
-import { exclusiveRolePollMs } from '../../limits.ts';
+import { hasJoined, reportOf } from '../../joins.ts';
+import { exclusiveRolePollMs, roleLeaseMarginMs, roleLeaseMs } from '../../limits.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
@@ -16,22 +16,19 @@ import { canKeepAccounts } from '../accounting/accounting.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
 import { operatorLines } from '../config/node-conf.ts';
-import { memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
+import { failoverMs, memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
 import { plainSettings } from '../config/settings.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
-import { pidOf, slurmctld, stopDaemon } from '../daemons/daemons.ts';
+import { killDaemon, pidOf, slurmctld } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
-import {
-  agentRestartTimeoutMs,
-  slurmdAnswerTimeoutMs,
-  takeOverTimeoutMs,
-  workerKeyPollMs,
-  workerKeyTimeoutMs,
-} from '../limits.ts';
+import { silentCopyTimeoutMs, takeOverTimeoutMs, workerKeyPollMs, workerKeyTimeoutMs } from '../limits.ts';
 import { hasKey, missingMungeStep, noKeyText, restartMunged, runsWithKey } from '../machine/munge.ts';
-import { files, folders, mungeKey, service, workerPort } from '../names.ts';
-import { controllerCandidates } from '../plan/candidates.ts';
+import { files, folders, mungeKey, service } from '../names.ts';
+import { controllerCandidates, ownNode } from '../plan/candidates.ts';
+import { versionComment } from '../plan/versions.ts';
+import { markFormer, noteTakeover } from '../unsaved-jobs/former-state.ts';
 import { withoutStartLines } from '../unsaved-jobs/guarded-start.ts';
+import type { LeaseLender } from './handover.ts';
 import type { ControllerLease } from './lease.ts';
 import { pauseScheduling } from './scheduling-pause.ts';
 import {
@@ -39,13 +36,14 @@ import {
   awaitController,
   type ConfRefusal,
   diskProblem,
-  isSuspended,
   startWithFallback,
+  stopController,
 } from './slurmctld.ts';
 
 export interface ControllerParts {
   readonly copies: Copies;
   readonly counterparts: Counterparts;
+  readonly wallMs: () => number;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
   /** Prevents two roles from reconfiguring the munged daemon at the same time. */
@@ -53,6 +51,9 @@ export interface ControllerParts {
   readonly refusal: ConfRefusal;
   /** The lease that the agent must renew to keep slurmctld running. */
   readonly lease: ControllerLease;
+  readonly lender: LeaseLender;
+  /** Since when the lease has been expired although a majority is reachable, on the clock of `RoleLeaseView.knownForMs`. */
+  readonly unconfirmed: { sinceMs: number | undefined };
 }
 
 /** The next step needed to run slurmctld on this node with the current settings; undefined if none is needed. */
@@ -63,6 +64,8 @@ export async function missingControllerStep(
   parts: ControllerParts,
 ): Promise<Step | undefined> {
   const { mutex, refusal, takenFile } = parts;
+  const paused = await pausedStep(host, view, assignment, parts);
+  if (paused) return paused;
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
   const unreadable = unreadableSettings(view);
@@ -72,7 +75,7 @@ export async function missingControllerStep(
     startWithFallback(host, {
       ...parts,
       beginsInMs: () => beginsInMs(view, assignment),
-      renewLease: () => parts.lease.renew(host, () => view.roleLease.leftMs()),
+      renewLease: () => renewLease(host, view, assignment, parts),
       conf,
       fallback,
       saved,
@@ -85,7 +88,7 @@ export async function missingControllerStep(
       // slurmctld must not run while the machines switch to the new munge key. If it sent a job to a machine with a different key, SLURM
       // would delay the job for three minutes.
       const saved = await mutex.run(async () => {
-        const hasSaved = await stopDaemon(host, slurmctld);
+        const hasSaved = await stopController(host);
         await restartMunged(host, key);
         return hasSaved;
       });
@@ -105,8 +108,6 @@ export async function missingControllerStep(
   // start.
   if ((await takenBy(host, takenFile)) < assignment.token)
     return action('slurmctld', 'record that slurmctld is using the state folder', claimState);
-  if (await isSuspended(host, pid))
-    return action('answering', 'resume slurmctld, which was suspended by a signal', () => resume(host, pid));
   if (!(await answers(host)))
     return action('answering', 'wait for slurmctld to respond', async () => {
       await awaitController(host);
@@ -116,7 +117,7 @@ export async function missingControllerStep(
   if (present !== wanted && refusal.text !== wanted)
     return action('slurmctld', 'restart slurmctld with new settings', async () => {
       const why = await faultIn(host, wanted);
-      if (why === '') await start(wanted, present, await stopDaemon(host, slurmctld));
+      if (why === '') await start(wanted, present, await stopController(host));
       else Object.assign(refusal, { text: wanted, why });
     });
   // slurmctld is using the current settings, so clear the record of any rejected configuration.
@@ -134,6 +135,7 @@ async function confsFor(
 ): Promise<{ readonly wanted: string; readonly plain: string }> {
   const settings = settingsIn(view);
   const hostName = (await textOrEmpty(host, '/proc/sys/kernel/hostname')).trim();
+  const version = versionComment(ownNode(view));
   const common = {
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
@@ -141,8 +143,8 @@ async function confsFor(
     ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: 'localhost' } : {}),
   };
   return {
-    wanted: slurmConfText({ ...common, settings, local: await operatorLines(host) }),
-    plain: slurmConfText({ ...common, settings: plainSettings(settings), local: '' }),
+    wanted: slurmConfText({ ...common, settings, local: `${await operatorLines(host)}${version}` }),
+    plain: slurmConfText({ ...common, settings: plainSettings(settings), local: version }),
   };
 }
 
@@ -167,15 +169,38 @@ async function awaitKeyOnWorkers(
   });
 }
 
-/**
- * Resumes a suspended slurmctld. No restart is needed, because its state is still intact.
- * @throws ServiceError always, so that the report names the problem; the next pass checks again
- */
-async function resume(host: Host, pid: number): Promise<never> {
-  await host.signal(pid, 'SIGCONT');
-  const detail =
-    'slurmctld was suspended by a signal, and the agent has resumed it: find out what sent the signal';
-  throw new ServiceError('slurmctld-stopped', false, detail, true);
+function renewLease(
+  host: Host,
+  { roleLease }: ClusterView,
+  { token }: Assignment,
+  { lease }: ControllerParts,
+): Promise<void> {
+  return lease.renew(host, token, () => (roleLease.stands(token) ? roleLease.leftMs() : 0));
+}
+
+/** While the role lease is expired, keeps a paused slurmctld and returns a step that says why nothing else happens. */
+async function pausedStep(
+  host: Host,
+  view: ClusterView,
+  assignment: Assignment,
+  parts: ControllerParts,
+): Promise<Step | undefined> {
+  const { roleLease, nodes } = view;
+  const { unconfirmed } = parts;
+  const voters = nodes.filter(({ standing }) => standing === 'voter');
+  const reachesMajority = 2 * voters.filter(({ state }) => state === 'alive').length > voters.length;
+  const isExpired = beginsInMs(view, assignment) === Number.POSITIVE_INFINITY;
+  const nowMs = roleLease.knownForMs(assignment.token);
+  unconfirmed.sinceMs = isExpired && reachesMajority ? (unconfirmed.sinceMs ?? nowMs) : undefined;
+  if (!isExpired) return undefined;
+  const why = 'waiting for contact with a majority of the voters';
+  if ((await pidOf(host, slurmctld)) === undefined) return waiting('slurmctld', why);
+  if (roleLease.stands(assignment.token)) await renewLease(host, view, assignment, parts);
+  if (nowMs - (unconfirmed.sinceMs ?? nowMs) < failoverMs(view))
+    return waiting('answering', `slurmctld is paused: ${why}`);
+  // The other members see this node as alive, so the role moves only if this node asks for it.
+  const detail = `slurmctld is paused, because the leader does not confirm this node's role in time: check its disk and network`;
+  return failure('answering', why, new ServiceError('unconfirmed', false, detail, true));
 }
 
 /** The next step needed before slurmctld can start with the previous controller's state; undefined if none is needed. */
@@ -183,55 +208,67 @@ async function missingStateStep(
   host: Host,
   view: ClusterView,
   assignment: Assignment,
-  { copies, takenFile }: ControllerParts,
+  { copies, takenFile, lender }: ControllerParts,
 ): Promise<Step | undefined> {
   const { former, token } = assignment;
   const { roleLease } = view;
   if ((await host.which('slurmctld')) === undefined)
     return failure('slurmctld', 'slurmctld is not installed', missingProgram('slurmctld', 'slurmctld'));
-  const timeoutMs = beginsInMs(view, assignment);
-  // The cluster view may be outdated, for example after a restart. Wait for the node to catch up.
-  if (timeoutMs === Number.POSITIVE_INFINITY)
-    return waiting('slurmctld', 'waiting for contact with a majority of the voters');
-  if (timeoutMs > 0)
+  const taken = await takenBy(host, takenFile);
+  if (former && taken < token) lender.open(view, assignment);
+  const times = { timeoutMs: roleLeaseMs + roleLeaseMarginMs, pollMs: exclusiveRolePollMs };
+  if (beginsInMs(view, assignment) > 0)
     return action('slurmctld', 'wait until no other slurmctld can be running', () =>
-      waitUntil(host, { timeoutMs, pollMs: exclusiveRolePollMs }, () => beginsInMs(view, assignment) === 0),
+      waitUntil(host, times, () => beginsInMs(view, assignment) === 0),
     );
-  if (!former || (await takenBy(host, takenFile)) >= token) return undefined;
+  if (!former || taken >= token) return undefined;
   const previous = view.nodes.find(({ id }) => id === former.node);
-  const mayReturn =
-    previous?.state !== 'left' &&
-    !roleLease.hasReleased(assignment) &&
-    roleLease.knownForMs(token) < agentRestartTimeoutMs;
-  // slurmd keeps running without the agent, so if its port is open, the previous controller's machine is still up.
-  if (previous && mayReturn && (await host.accepts(previous.ip, workerPort, slurmdAnswerTimeoutMs)))
+  const hasStopped =
+    roleLease.hasReleased(assignment) ||
+    !previous ||
+    reportOf(view.nodes, { ...assignment, ...former })?.state === 'released' ||
+    Math.max(previous.awayMs, roleLease.knownForMs(token)) >= failoverMs(view);
+  if (!hasStopped || !lender.close())
     return waiting(
       'slurmctld',
-      `waiting for the agent on ${previous.name}, which has the latest queue state`,
+      `waiting for ${previous?.name ?? 'the previous controller'}, which has the latest queue`,
     );
   return action('slurmctld', "take over the previous controller's state", async () => {
-    await stopDaemon(host, slurmctld);
-    await takeOver(view, previous, copies);
+    const pid = await pidOf(host, slurmctld);
+    if (pid !== undefined) await killDaemon(host, slurmctld, pid);
+    const from = await takeOver(view, assignment, previous, copies);
+    await markFormer(host, takenFile, taken);
+    if (from !== undefined) {
+      await copies.materialise(folders.state, 'slurm');
+      await noteTakeover(host, from, token);
+    }
     await host.writeFile(takenFile, `${token}\n`, { mode: 0o600 });
   });
 }
 
 /**
- * Replaces the state folder with the newest copy held by any member.
+ * Fetches the newest copy held by any member.
  * @param previous the previous controller; undefined if it was removed. It has the latest state, so it is queried even if it is no longer a
  * candidate
+ * @returns the token of the assignment that the copy comes from; undefined if there is no copy
  * @throws ServiceError when no node has a copy of the queue, or a newer copy cannot be fetched
  */
-async function takeOver(view: ClusterView, previous: ViewNode | undefined, copies: Copies): Promise<void> {
+async function takeOver(
+  view: ClusterView,
+  { token }: Assignment,
+  previous: ViewNode | undefined,
+  copies: Copies,
+): Promise<number | undefined> {
   await copies.recover(folders.state);
   const peers = new Set([...controllerCandidates(view), ...(previous ? [previous] : [])]);
   const present = [...peers].filter(
     ({ id, state }) => id !== view.self.id && (state === 'alive' || state === 'degraded'),
   );
-  const { copy, missed } = await copies.newestFrom(present, takeOverTimeoutMs);
-  if (missed.length > 0) throw new ServiceError('newer-copy', false, newerCopyText, true);
-  if (copy) await copies.materialise(folders.state, 'slurm');
-  else if (previous) throw new ServiceError('no-copy', false, noCopyText, true);
+  const { copy, missed, silent } = await copies.newestFrom(present, takeOverTimeoutMs);
+  const mayHaveNewer = silent.length > 0 && view.roleLease.knownForMs(token) < silentCopyTimeoutMs;
+  if (missed.length > 0 || mayHaveNewer) throw new ServiceError('newer-copy', false, newerCopyText, true);
+  if (!copy && previous) throw new ServiceError('no-copy', false, noCopyText, true);
+  return copy?.token;
 }
 
 const newerCopyText =

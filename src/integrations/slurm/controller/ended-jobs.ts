@@ -1,13 +1,14 @@
 // Finds jobs that ended after slurmctld last saved its queue. When slurmctld starts again, it still lists these jobs as running, so other
 // jobs cannot use their CPUs. slurmctld checks a node's jobs when the node registers. slurmctld first asks nodes to register three seconds
-// after startup, which is too early to find these jobs. After that, it repeats the request only once every 20 pings (almost seven minutes;
+// after startup, which is too early to find these jobs. After that, it repeats the request only once every 20 pings (100 minutes;
 // see ping_nodes.c).
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
 import { squeue } from '../commands.ts';
-import { pidOf, slurmctld, slurmd } from '../daemons/daemons.ts';
+import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { registrationDelayMs } from '../limits.ts';
+import { restoredAtS } from '../unsaved-jobs/guarded-start.ts';
 
 /** The request handled by `registerAgain`. */
 export const registerQuestion = 'register';
@@ -19,24 +20,20 @@ export async function registerAgain(host: Host): Promise<string> {
   return '';
 }
 
-/** Returns a function that asks the nodes with running jobs to register again. It does so once after each slurmctld start. */
+/** Returns a function that asks the nodes with running jobs to register again. It does so once after a crash or failover. */
 export function endedJobs(counterparts: Counterparts): (host: Host, view: ClusterView) => Promise<void> {
-  /** Process ID of the running slurmctld. */
-  let known: number | undefined;
-  /** When this agent first saw the running slurmctld. Undefined once the nodes have registered again. */
-  let seenAtMs: number | undefined;
+  /** The start of slurmctld after which the nodes have registered again. */
+  let doneAtS: number | undefined;
   return async (host, { nodes, self, wallMs }) => {
-    const pid = await pidOf(host, slurmctld);
-    if (pid !== known) seenAtMs = wallMs;
-    known = pid;
+    const atS = await restoredAtS(host);
     // Use the absolute difference, in case the clock has been set back.
-    if (seenAtMs === undefined || Math.abs(wallMs - seenAtMs) < registrationDelayMs) return;
+    if (atS === undefined || atS === doneAtS || Math.abs(wallMs - atS * 1000) < registrationDelayMs) return;
     const names = (await squeue(host, '--states', 'running', '--format', '%B')).split(/\s+/);
     await Promise.all(
       nodes
         .filter(({ name }) => names.includes(name))
         .map(node => (node.id === self.id ? registerAgain(host) : counterparts.ask(node, registerQuestion))),
     );
-    seenAtMs = undefined;
+    doneAtS = atS;
   };
 }

@@ -1,36 +1,43 @@
-// Runs slurmctld under a small supervisor. The supervisor kills slurmctld if the agent does not renew the controller's lease in time.
-// Without the supervisor, if an agent crashed or hung, slurmctld would keep running while another node took over. The two controllers would
-// then assign duplicate job IDs.
+// Runs slurmctld under a small supervisor, which pauses slurmctld whenever the controller's lease has run out. Without the supervisor, if an
+// agent crashed or hung, slurmctld would keep running while another node took over, and the two would assign duplicate job IDs. A pause
+// loses nothing: clients wait, and slurmctld continues when the lease is renewed (docs/decisions/0007).
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { SerialQueue } from '../../serial.ts';
-import { controllerSaveMs } from '../limits.ts';
+import { controllerAbandonedMs } from '../limits.ts';
 import { files, leaseEndText } from '../names.ts';
 
 /**
- * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the agent's process
- * ID. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
+ * The lease file contains one line with two numbers: the end of the lease, in hundredths of a second since boot, and the token of the role
+ * assignment. The /proc/uptime clock keeps running while a machine is suspended, so the lease can expire during a suspend (proc_uptime(5)).
  *
- * SIGTERM makes slurmctld save its state and exit. The supervisor sends this signal if the agent has exited, because slurmctld's state is
- * no longer being replicated. It also sends the signal if the lease is about to end, for example because the agent is hung. slurmctld holds
- * the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited. If `read` times
- * out instead, it returns a status above 128 (bash(1)).
+ * The supervisor kills slurmctld instead of pausing it in three cases:
+ * - The token has changed. Another controller may have served in between, so the state of this one is outdated.
+ * - The agent has not touched the lease for `controllerAbandonedMs`. A paused slurmctld accepts connections, so job steps would wait for it
+ *   instead of trying the next controller.
+ * - slurmctld has not written its PID file yet, so the agent does not know that it exists.
+ *
+ * slurmctld holds the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited. If
+ * `read` times out instead, it returns a status above 128 (bash(1)).
  */
 const supervisor = `lease=$1
 shift
+read -r _ own <"$lease" || exit
 exec 3< <(exec "$@")
 controller=$!
 trap 'kill -TERM "$controller"' TERM
-while read -r end agent <"$lease" && read -r now _ </proc/uptime && ((\${now/./} < end)); do
-  if [[ ! $asked ]] && { [[ ! -d /proc/$agent ]] || ((end - \${now/./} < ${controllerSaveMs / 10})); }; then
-    asked=yes
-    [[ -f ${files.controllerLog} ]] && echo 'error: ${leaseEndText}' >>${files.controllerLog}
-    kill -TERM "$controller"
+while read -r end token <"$lease" && [[ $token == "$own" ]] && read -r now _ </proc/uptime; do
+  if ((\${now/./} < end)); then
+    kill -CONT "$controller"
+  else
+    kill -STOP "$controller"
+    ((\${now/./} < end + ${controllerAbandonedMs / 10})) && read -r pid <${files.controllerPid} && [[ $pid == "$controller" ]] || break
   fi
   read -r -t 0.1 -u 3
   (($? == 1)) && exit
-done
-kill -KILL "$controller"`;
+done 2>/dev/null
+kill -KILL "$controller"
+[[ -f ${files.controllerLog} ]] && echo 'error: ${leaseEndText}' >>${files.controllerLog}`;
 
 /**
  * The command that runs slurmctld under the supervisor. If the supervisor is killed, the kernel kills slurmctld (prctl(2),
@@ -60,16 +67,18 @@ export class ControllerLease {
   readonly #mutex = new SerialQueue();
 
   /**
-   * Lets slurmctld run for another `leftMs()` milliseconds. Reads the clock before calling `leftMs`, so that a delay between the two calls
-   * can only shorten the lease.
+   * Lets the slurmctld of the assignment `token` run for another `leftMs()` milliseconds. With 0, slurmctld is paused but kept; with
+   * undefined, the lease is left as it is. Reads the clock before calling `leftMs`, so that a delay can only shorten the lease.
    * @throws Error when /proc/uptime cannot be read
    */
-  renew(host: Host, leftMs: () => number, agent = process.pid): Promise<void> {
+  renew(host: Host, token: number, leftMs: () => number | Promise<number | undefined>): Promise<void> {
     return this.#mutex.run(async () => {
       const uptime = /^(\d+)\.(\d\d) /.exec(await textOrEmpty(host, '/proc/uptime'));
       if (!uptime) throw new Error('/proc/uptime does not contain the time since boot');
-      const end = Number(`${uptime[1]}${uptime[2]}`) + Math.floor(leftMs() / 10);
-      await host.writeFile(files.controllerLease, `${end} ${agent}\n`, { mode: 0o600 });
+      const forMs = await leftMs();
+      if (forMs === undefined) return;
+      const end = Number(`${uptime[1]}${uptime[2]}`) + Math.floor(forMs / 10);
+      await host.writeFile(files.controllerLease, `${end} ${token}\n`, { mode: 0o600, isVolatile: true });
     });
   }
 }

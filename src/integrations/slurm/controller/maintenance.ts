@@ -7,7 +7,9 @@ import { slurmctld, slurmdbd } from '../daemons/daemons.ts';
 import { reopenRotatedLog } from '../daemons/folders.ts';
 import type { QueueUsers } from '../machine/user-check.ts';
 import { recordOf } from '../unsaved-jobs/job-records.ts';
+import { repeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
+import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedJobs } from './ended-jobs.ts';
 import { keepNodes } from './node-states.ts';
 
@@ -33,6 +35,7 @@ export function controllerMaintenance(parts: {
       },
     },
     { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
+    { problem: 'cannot check whether jobs ran twice', run: repeatedJobs(counterparts, record) },
     {
       problem: 'cannot check the user IDs',
       // Skip this check if an earlier step has set `detail`. A report can describe only one problem, and the earlier steps find more urgent
@@ -43,7 +46,9 @@ export function controllerMaintenance(parts: {
       problem: 'lost jobs have not been resubmitted yet',
       warns: true,
       async run(host, _view, { detail }) {
-        const problem = await offerUnrecorded(host, jobs => record(jobs.map(recordOf)));
+        const problem = await unrecordedMutex.run(() =>
+          offerUnrecorded(host, jobs => record(jobs.map(recordOf))),
+        );
         return { detail: [detail, problem].filter(each => each !== '').join('; ') };
       },
     },

@@ -6,12 +6,13 @@ import { isGenerated, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
-import { deathOf, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { deathOf, killDaemon, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
-import { errorFrom } from '../errors.ts';
 import {
   controllerAnswerTimeoutMs,
+  controllerStopTimeoutMs,
   logLineLengthMax,
+  pausedStopTimeoutMs,
   slurmdAnswerTimeoutMs,
   slurmQueryTimeoutMs,
   stateRoomBytesMin,
@@ -33,8 +34,10 @@ export interface Start {
   readonly copies: Copies;
   readonly refusal: ConfRefusal;
   readonly beginsInMs: () => number;
-  /** Renews slurmctld's lease. slurmctld is stopped if the lease is not renewed in time (lease.ts). */
+  /** Renews slurmctld's lease. slurmctld is paused if the lease is not renewed in time (lease.ts). */
   readonly renewLease: () => Promise<void>;
+  /** The current time, in milliseconds since the Unix epoch. */
+  readonly wallMs: () => number;
   readonly conf: string;
   /** The configuration to use if slurmctld rejects `conf`. Running with old settings is better than not running at all. */
   readonly fallback: string;
@@ -49,22 +52,19 @@ export async function startWithFallback(host: Host, start: Start): Promise<void>
   try {
     await startAnswering(host, start);
   } catch (error) {
-    // A lost lease does not mean that the configuration is wrong. Search everything logged since the start, because after SIGTERM,
-    // slurmctld may log many more lines, or even a fatal error.
+    // A lost lease does not mean that the configuration is wrong.
     const logged = (await textOrEmpty(host, files.controllerLog)).slice(logLength);
-    if (error instanceof ServiceError && error.reason !== 'lease-expired' && logged.includes(leaseEndText))
-      throw new ServiceError(
-        'lease-ended',
-        false,
-        errorFrom('starting slurmctld', leaseEndText).message,
-        true,
-      );
-    if (!(error instanceof ServiceError) || error.reason === 'lease-expired' || conf === fallback)
-      throw error;
+    if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
+    if (!(error instanceof ServiceError) || conf === fallback) throw error;
     await stopDaemon(host, slurmctld);
     await startAnswering(host, { ...start, conf: fallback, saved: false });
     Object.assign(refusal, { text: conf, why: error.message });
   }
+}
+
+function expired(): ServiceError {
+  const why = 'this node lost contact with a majority of the voters, so slurmctld must not run here';
+  return new ServiceError('lease-expired', false, why, true);
 }
 
 async function startAnswering(host: Host, start: Start): Promise<void> {
@@ -82,25 +82,18 @@ async function startAnswering(host: Host, start: Start): Promise<void> {
 /** @throws ServiceError `lease-expired` when this node is not (or is no longer) allowed to run slurmctld */
 async function startController(
   host: Host,
-  { copies, beginsInMs: begins, renewLease, conf, saved = false }: Start,
+  { copies, beginsInMs: begins, renewLease, wallMs, conf, saved = false }: Start,
 ): Promise<void> {
-  const why = 'this node cannot reach a majority of the voters, so slurmctld must not run here';
-  const expired = () => new ServiceError('lease-expired', false, why, true);
   if (begins() > 0) throw expired();
   await protectFolders(host);
   await copies.recover(folders.state);
   await host.ensureFolder(folders.state, { mode: 0o700, owner: 'slurm' });
   await ensureLog(host, slurmctld, 'slurm');
   await host.ensureFolder(dirname(files.controllerPid), { mode: 0o755, owner: 'slurm' });
-  await startKeeping(host, { conf, saved }, async () => {
+  await startKeeping(host, { conf, saved, wallMs: wallMs() }, async () => {
     await renewLease();
     await startDaemon(host, slurmctld, supervisedSlurmctld);
   });
-  // Check the role lease again: it may have expired during startup, before there was a slurmctld process for the agent to stop.
-  if (begins() > 0) {
-    await endController(host);
-    throw expired();
-  }
   await awaitController(host);
 }
 
@@ -134,15 +127,41 @@ export async function answers(host: Host): Promise<boolean> {
   return (await host.run('squeue', ['--noheader'], { timeoutMs: slurmQueryTimeoutMs })).exitCode === 0;
 }
 
-/** Whether a signal has suspended the process (proc(5): state T). A suspended process keeps its port open but does not respond. */
-export async function isSuspended(host: Host, pid: number): Promise<boolean> {
+/** Whether the process is paused (proc(5): state T). A paused process keeps its port open but does not respond. */
+async function isPaused(host: Host, pid: number): Promise<boolean> {
   return /^\d+ \(.*\) T /s.test(await textOrEmpty(host, `/proc/${pid}/stat`));
 }
 
-/** Kills slurmctld immediately if it is managed by ClusterOS. Resolves with true if slurmctld was running. */
-export async function endController(host: Host): Promise<boolean> {
+/**
+ * Pauses slurmctld if it is managed by ClusterOS, in case its supervisor is late. Only the supervisor lets it continue. Resolves with true
+ * if there is such a slurmctld.
+ */
+export async function pauseController(host: Host): Promise<boolean> {
   const pid = await ownController(host);
-  return pid !== undefined && host.signal(pid, 'SIGKILL');
+  return pid !== undefined && host.signal(pid, 'SIGSTOP');
+}
+
+/**
+ * Stops slurmctld, and waits for it while it is paused, because it saves its queue only when it runs.
+ * @param extendLease called repeatedly. If it resolves with false, a paused slurmctld will never continue, so it is killed
+ * @returns whether slurmctld was running and has saved its whole state
+ */
+export async function stopController(host: Host, extendLease = async () => true): Promise<boolean> {
+  const pid = await pidOf(host, slurmctld);
+  if (pid === undefined) return false;
+  await host.signal(pid, 'SIGTERM');
+  const hasEnded = async () => !(await host.isRunning(pid, slurmctld.program));
+  let ranMs = 0;
+  await waitUntil(host, { timeoutMs: pausedStopTimeoutMs, pollMs: stopPollMs }, async () => {
+    if (await hasEnded()) return true;
+    const mayContinue = await extendLease();
+    if (await isPaused(host, pid)) return !mayContinue;
+    ranMs += stopPollMs;
+    return ranMs >= controllerStopTimeoutMs;
+  });
+  if (await hasEnded()) return true;
+  await killDaemon(host, slurmctld, pid);
+  return false;
 }
 
 /** Process ID of a running slurmctld that ClusterOS has configured; undefined if there is none. */

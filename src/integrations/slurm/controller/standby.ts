@@ -2,19 +2,24 @@
 // stops slurmctld and reports that slurmctld has exited.
 import type { Assignment, ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
+import type { Counterparts } from '../../counterparts.ts';
 import type { Host } from '../../host.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { oneLine, serviceErrorFrom } from '../../service-error.ts';
 import { endAccounting, endRecording, writeLastAccounts } from '../accounting/accounting.ts';
 import { assignmentMark } from '../accounting/database.ts';
-import { slurmctld, stopDaemon } from '../daemons/daemons.ts';
 import { folders, service } from '../names.ts';
 import { controllerCandidates } from '../plan/candidates.ts';
+import { markFormer } from '../unsaved-jobs/former-state.ts';
 import { takenBy } from './controller.ts';
-import { diskProblem, ownController } from './slurmctld.ts';
+import { borrowLease } from './handover.ts';
+import type { ControllerLease } from './lease.ts';
+import { diskProblem, ownController, stopController } from './slurmctld.ts';
 
 export interface StandbySettings {
   readonly copies: Copies;
+  readonly counterparts: Counterparts;
+  readonly lease: ControllerLease;
   /** File that records which role assignment the state folder belongs to. */
   readonly takenFile: string;
   /** Runs tasks on the accounting database one at a time. */
@@ -34,12 +39,14 @@ export async function standBy(
   const report = { service, token, step: '', reason: '', detail: '' };
   const reports: ServiceReport[] = [];
   const wasHolder = former?.node === view.self.id;
+  const taken = await takenBy(host, settings.takenFile);
+  // Just after a restart, the view can be older than this machine's role.
+  if (taken > token && !view.isCurrent) return [];
   try {
-    const lost = await endServing(host, settings, assignmentMark(view.clusterId, former?.token ?? 0));
-    if (wasHolder) {
-      await keepOwn(host, settings, former.token);
-      reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost) });
-    }
+    const borrow = () => borrowLease(host, view, taken, settings);
+    const lost = await endServing(host, settings, assignmentMark(view.clusterId, taken), borrow);
+    await giveUpState(host, settings, taken, wasHolder && former.token === taken);
+    if (wasHolder) reports.push({ ...report, role: 'controller', state: 'released', detail: oneLine(lost) });
   } catch (error) {
     const { reason, message: detail } = serviceErrorFrom(error);
     return [{ ...report, role: 'controller', state: 'failing', step: 'release', reason, detail }];
@@ -60,16 +67,22 @@ export async function standBy(
 /**
  * Stops slurmctld and the accounting daemons, if ClusterOS has started them, and lets the standby nodes copy the final state.
  * @param mark identifies the role assignment under which slurmctld ran
+ * @param extendLease see `stopController`
  * @returns why accounting data may be lost; empty if the data is complete
  */
-export async function endServing(host: Host, settings: StandbySettings, mark: string): Promise<string> {
+export async function endServing(
+  host: Host,
+  settings: StandbySettings,
+  mark: string,
+  extendLease: () => Promise<boolean>,
+): Promise<string> {
   const { copies, accounting } = settings;
   if ((await ownController(host)) === undefined) return '';
   settings.isEnding = true;
   try {
     await endRecording(host);
     // slurmctld saves its whole state when it receives SIGTERM.
-    await stopDaemon(host, slurmctld);
+    await stopController(host, extendLease);
     const lost = await writeLastAccounts(host, accounting, mark);
     await copies.release();
     await accounting.run(() => endAccounting(host));
@@ -80,12 +93,19 @@ export async function endServing(host: Host, settings: StandbySettings, mark: st
 }
 
 /**
- * Makes this node's final state available to the next controller. The standby nodes might not have that state, because slurmctld may have
- * saved it while the agent was down.
+ * Ends this machine's claim on its state folder, which belonged to the assignment `token`.
+ * @param isLatest whether no other node has held the role since. If so, the final state is offered to the next controller. The standby
+ * nodes might not have that state, because slurmctld may have saved it while the agent was down
  */
-async function keepOwn(host: Host, { copies, takenFile }: StandbySettings, token: number): Promise<void> {
-  if ((await takenBy(host, takenFile)) !== token) return;
-  await copies.hold(token, folders.state);
+async function giveUpState(
+  host: Host,
+  { copies, takenFile }: StandbySettings,
+  token: number,
+  isLatest: boolean,
+): Promise<void> {
+  if (token === 0) return;
+  if (isLatest) await copies.hold(token, folders.state);
   await copies.release();
+  await markFormer(host, takenFile, token);
   await host.removeFile(takenFile);
 }

@@ -5,7 +5,7 @@ import type { Host } from '../../host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
 import { evictUsers } from '../../port-holders.ts';
 import { ServiceError } from '../../service-error.ts';
-import { hasSystemd } from '../../systemd.ts';
+import { agentUnit, controlPlane, hasSystemd } from '../../systemd.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { errorFrom } from '../errors.ts';
 import { logLineLengthMax, logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
@@ -60,9 +60,15 @@ export function asUser(user: 'slurm' | 'mysql', command: Command): Command {
 /**
  * Starts a daemon and waits for its PID file, so that the agent does not start a second instance.
  * @param command runs the daemon in the foreground
+ * @param isProtected whether the daemon gets priority over users. Must be false if jobs stay in the daemon's control group
  * @throws ServiceError with the reason, taken from new log lines or the daemon's output
  */
-export async function startDaemon(host: Host, daemon: Daemon, command: Command): Promise<void> {
+export async function startDaemon(
+  host: Host,
+  daemon: Daemon,
+  command: Command,
+  isProtected = true,
+): Promise<void> {
   const { program, log, ports = [] } = daemon;
   const isRunning = async () => (await pidOf(host, daemon)) !== undefined;
   if (await isRunning()) return;
@@ -72,7 +78,8 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
-  const [launcher, ...args] = unit === undefined ? inSession(errorFile, command) : inUnit(unit, command);
+  const [launcher, ...args] =
+    unit === undefined ? inSession(errorFile, command) : inUnit(unit, command, isProtected);
   await evictUsers(host, ports);
   const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
@@ -86,7 +93,7 @@ export async function startDaemon(host: Host, daemon: Daemon, command: Command):
  * The command that runs a daemon in its own systemd unit (systemd-run(1)), so that restarting the agent does not stop the daemon. A
  * separate unit also exempts jobs from the agent's resource limits, and lets slurmd create cgroups for job steps.
  */
-function inUnit(unit: string, command: Command): Command {
+function inUnit(unit: string, command: Command, isProtected: boolean): Command {
   const properties = [
     // Job steps must keep running when the unit stops, and slurmd must be able to create its own cgroups.
     'KillMode=process',
@@ -96,6 +103,9 @@ function inUnit(unit: string, command: Command): Command {
     'LimitNOFILE=131072',
     'LimitMEMLOCK=infinity',
     'LimitSTACK=infinity',
+    // At shutdown, the agent needs its daemons to hand over the controller role.
+    `Before=${agentUnit}`,
+    ...(isProtected ? controlPlane : []),
   ].map(each => `--property=${each}`);
   // systemd expands variables in arguments and replaces "$$" with "$" (systemd.service(5), COMMAND LINES).
   const verbatim = command.map(each => each.replaceAll('$', () => '$$'));
@@ -156,9 +166,15 @@ export async function stopDaemon(
   const times = { timeoutMs: limitMs, pollMs: stopPollMs };
   const hasEnded = async () => !(await host.isRunning(pid, program));
   if (await waitUntil(host, times, hasEnded)) return true;
+  await killDaemon(host, daemon, pid);
+  return false;
+}
+
+/** Kills a daemon and waits until it has exited. @throws ServiceError if it does not exit */
+export async function killDaemon(host: Host, { program }: Daemon, pid: number): Promise<void> {
   await host.signal(pid, 'SIGKILL');
-  // A killed process still needs a moment to exit.
-  if (await waitUntil(host, { ...times, timeoutMs: stopDaemonTimeoutMs }, hasEnded)) return false;
+  const times = { timeoutMs: stopDaemonTimeoutMs, pollMs: stopPollMs };
+  if (await waitUntil(host, times, async () => !(await host.isRunning(pid, program)))) return;
   const detail = `${program} (process ${pid}) did not stop after SIGKILL: check whether its disk is responding`;
   throw new ServiceError('daemon-does-not-stop', false, detail);
 }

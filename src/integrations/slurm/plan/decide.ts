@@ -3,14 +3,18 @@
 import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
+import { failoverSecondsDefault } from '../limits.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { controllerAssignment, controllerCandidates } from './candidates.ts';
 
-/** Returns the changes that the leader still needs to make to the cluster state, if any. */
-export function decideSlurm(view: ClusterView): Decision[] {
+/**
+ * Returns the changes that the leader still needs to make to the cluster state, if any.
+ * @param failoverMs how long the controller must be unreachable before its role moves
+ */
+export function decideSlurm(view: ClusterView, failoverMs = failoverSecondsDefault * 1000): Decision[] {
   const controller = controllerAssignment(view);
   const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
-  const successors = controller ? able.filter(node => canReplace(node, controller, view)) : able;
+  const successors = controller ? able.filter(node => canReplace(node, controller, view, failoverMs)) : able;
   // Prefer the leader's own machine. Otherwise, choose the first eligible node, so that the choice is deterministic.
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
   if (!controller && !next) return [];
@@ -32,14 +36,20 @@ export function decideSlurm(view: ClusterView): Decision[] {
 }
 
 /** Returns true if the current controller must be replaced and `node` has a copy of the controller's queue. */
-function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations }: ClusterView): boolean {
+function canReplace(
+  node: ViewNode,
+  assignment: Assignment,
+  { nodes, operations }: ClusterView,
+  failoverMs: number,
+): boolean {
   const { token, former } = assignment;
   const holder = nodes.find(({ id }) => id === assignment.node);
   const report = reportOf(nodes, assignment);
   const mustMove =
     !holder ||
-    holder.state === 'dead' ||
-    holder.state === 'left' ||
+    // Jobs do not need the controller, and only a move can lose anything, so wait for a silent holder.
+    holder.awayMs >= failoverMs ||
+    report?.state === 'released' ||
     holder.drain !== undefined ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
@@ -47,7 +57,9 @@ function canReplace(node: ViewNode, assignment: Assignment, { nodes, operations 
   if (!mustMove || node === holder) return false;
   // If the controller never became ready, it has not changed the state, so a copy from the previous controller is still current.
   const hasServed =
-    report?.state === 'ready' || operations.some(each => each.token === token && each.outcome === 'done');
+    report?.state === 'ready' ||
+    report?.state === 'released' ||
+    operations.some(each => each.token === token && each.outcome === 'done');
   const tokens = hasServed || !former ? [token] : [token, former.token];
   return node.reports.some(
     each =>

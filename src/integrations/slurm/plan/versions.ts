@@ -23,3 +23,8 @@ function monthOf(release: string): number {
   const [year = 0, month = 0] = release.split('.').map(Number);
   return year * 12 + month;
 }
+
+/** A comment for a daemon's configuration file. After an upgrade of SLURM, the next agent finds the file outdated and restarts the daemon. */
+export function versionComment(node: Pick<ViewNode, 'capabilities'> | undefined): string {
+  return `# For SLURM ${versionOf(node) ?? 'of an unknown version'}.\n`;
+}

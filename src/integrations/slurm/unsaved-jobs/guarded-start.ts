@@ -16,6 +16,7 @@ import { setAside } from './set-aside.ts';
  */
 const startMark = '# Of this start only.\n';
 const problemMark = '# Problem: ';
+const restoredMark = '# Restored after a crash or failover at: ';
 
 const notFound =
   'job_state is from an unknown SLURM release, so lost jobs cannot be found: users must check the jobs that they submitted just before the failover';
@@ -28,13 +29,14 @@ const notRecorded = `jobs lost in a failover will be listed but not resubmitted:
  */
 export async function startKeeping(
   host: Host,
-  { conf, saved }: { readonly conf: string; readonly saved: boolean },
+  { conf, saved, wallMs }: { readonly conf: string; readonly saved: boolean; readonly wallMs: number },
   start: () => Promise<void>,
 ): Promise<void> {
   const { firstJobId, isKnown } = await setAside(host);
   const begin = async (records: boolean) => {
     const lines = [
       ...(saved || firstJobId === undefined ? [] : [`FirstJobId=${firstJobId}`]),
+      ...(saved || firstJobId === undefined ? [] : [`${restoredMark}${Math.floor(wallMs / 1000)}`]),
       ...(isKnown ? [] : [`${problemMark}${notFound}`]),
       records ? 'JobSubmitPlugins=lua' : `${problemMark}${notRecorded}`,
     ];
@@ -64,4 +66,10 @@ export function withoutStartLines(text: string): string {
 export async function startProblem(host: Host): Promise<string> {
   const lines = (await textOrEmpty(host, files.controllerConf)).split('\n');
   return lines.find(line => line.startsWith(problemMark))?.slice(problemMark.length) ?? '';
+}
+
+/** When the running slurmctld started from a queue that may be outdated, in seconds since the Unix epoch; undefined if it did not. */
+export async function restoredAtS(host: Host): Promise<number | undefined> {
+  const lines = (await textOrEmpty(host, files.controllerConf)).split('\n');
+  return Number(lines.find(line => line.startsWith(restoredMark))?.slice(restoredMark.length)) || undefined;
 }

@@ -1,11 +1,12 @@
 // Converts recovered jobs to and from records in the cluster state, so that every member can list them.
 import { z } from 'zod';
 import type { ServiceRecord } from '../../cluster-view.ts';
+import { jobNameLengthMax } from '../limits.ts';
 
 /** A job that slurmctld acknowledged but then lost when the controller's machine failed. */
 export interface RecoveredJob {
   readonly formerId: number;
-  /** The new ID; 0 when the job was not resubmitted. */
+  /** The new ID; 0 when the job was not resubmitted, and `formerId` when SLURM itself started the job again. */
   readonly id: number;
   /** Empty when unknown. */
   readonly user: string;
@@ -25,6 +26,21 @@ export function recordOf({ formerId, id, user, name, note }: RecoveredJob): Serv
   };
 }
 
+/** The record of a job that `node` had already launched, and that is in the queue again. */
+export function repeatRecordOf(
+  { formerId, id, user, name }: Omit<RecoveredJob, 'note'>,
+  node: string,
+): ServiceRecord {
+  const note = `may have run twice: it had already started on ${node} before the controller failed`;
+  const shown = name.replace(/\p{Cc}/gu, ' ').slice(0, jobNameLengthMax);
+  return {
+    key: `again/${formerId}`,
+    event: 'job.repeated',
+    message: `slurm job ${formerId} (${shown}, user ${user}) ${note}`,
+    fields: { formerId, newId: id, user, name: shown, note },
+  };
+}
+
 const jobFields = z.object({
   formerId: z.int(),
   newId: z.int(),
@@ -37,10 +53,14 @@ const jobFields = z.object({
 export function recoveredJobsIn(
   records: readonly (ServiceRecord & { readonly atMs: number })[],
 ): (RecoveredJob & { readonly atMs: number })[] {
-  return records.flatMap(({ fields, atMs }) => {
+  const jobs = new Map<number, RecoveredJob & { readonly atMs: number }>();
+  for (const { fields, atMs } of records) {
     const { data } = jobFields.safeParse(fields);
-    if (!data) return [];
+    if (!data) continue;
     const { newId, ...job } = data;
-    return [{ ...job, id: newId, atMs }];
-  });
+    // A job has two records if it was resubmitted although it had started.
+    const note = [jobs.get(job.formerId)?.note, job.note].filter(Boolean).join('; ');
+    jobs.set(job.formerId, { ...job, id: newId, note, atMs });
+  }
+  return [...jobs.values()];
 }

@@ -1,8 +1,10 @@
 // Sets aside the files of jobs that the previous slurmctld acknowledged but did not save. Otherwise, the next slurmctld would delete these
 // files when it starts. The files stay in the state folder, so every later controller has them. No files are moved if job_state has an
 // unknown format.
+import { basename } from 'node:path';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
+import { SerialQueue } from '../../serial.ts';
 import { jobIdGap, jobIdMax } from '../limits.ts';
 import { folders } from '../names.ts';
 import { formerIdIn, type JobRequest, jobRequestFrom } from './job-request.ts';
@@ -19,6 +21,9 @@ export function unrecordedFile(
 ): string {
   return `${folders.unrecorded}/${id}.${part}`;
 }
+
+/** Keeps the controller from resubmitting a job while a former controller is still handing in its files. */
+export const unrecordedMutex = new SerialQueue();
 
 /** Old IDs of the jobs that were set aside, in ascending order. */
 export async function unrecordedIds(host: Host): Promise<readonly number[]> {
@@ -51,10 +56,10 @@ export async function setAside(
   await host.ensureFolder(folders.requests, { mode: 0o700, owner: 'slurm' });
   await host.ensureFolder(folders.unrecorded, { mode: 0o700, owner: 'slurm' });
   const next = await nextSavedId(host);
-  const jobs = await jobFolders(host);
+  const jobs = await jobFolders(host, folders.state);
   if (next !== undefined) {
     await forgetLostResults(host, next);
-    await moveAside(host, new Map([...jobs].filter(([id]) => id >= next)));
+    await moveAside(host, next);
   }
   const highest = [...jobs.keys()].reduce((max, id) => Math.max(max, id + 1), next ?? 0);
   const isUnused = next === 0 && jobs.size === 0;
@@ -64,10 +69,10 @@ export async function setAside(
 }
 
 /** Maps each job's ID to its folder. */
-async function jobFolders(host: Host): Promise<ReadonlyMap<number, string>> {
+async function jobFolders(host: Host, state: string): Promise<ReadonlyMap<number, string>> {
   const found = new Map<number, string>();
   for (let hash = 0; hash < 10; hash++) {
-    const folder = `${folders.state}/hash.${hash}`;
+    const folder = `${state}/hash.${hash}`;
     for (const name of await host.listFolder(folder))
       if (/^job\.\d+$/.test(name)) found.set(Number(name.slice('job.'.length)), `${folder}/${name}`);
   }
@@ -82,27 +87,48 @@ async function forgetLostResults(host: Host, next: number): Promise<void> {
   }
 }
 
-async function moveAside(host: Host, lost: ReadonlyMap<number, string>): Promise<void> {
-  if (lost.size === 0) return;
-  /** Maps each record's name to its path and content. The name is also in the job's environment. */
-  const records = new Map<string, readonly [path: string, request: JobRequest]>();
-  for (const name of await host.listFolder(folders.requests)) {
-    const path = `${folders.requests}/${name}`;
-    const request = jobRequestFrom(await textOrEmpty(host, path));
-    if (request) records.set(request.request, [path, request]);
+/** The paths of those files of a job that exist. */
+type JobPaths = Partial<Record<'request' | 'environment' | 'script', string>>;
+
+/** Finds the files of the jobs with an ID of at least `firstId` in the state folder `state`. */
+export async function lostJobs(
+  host: Host,
+  state: string,
+  firstId: number,
+): Promise<ReadonlyMap<number, JobPaths>> {
+  const lost = [...(await jobFolders(host, state))].filter(([id]) => id >= firstId);
+  const found = new Map<number, JobPaths>();
+  if (lost.length === 0) return found;
+  /** Maps each record's name to its path. The name is also in the job's environment. */
+  const records = new Map<string, string>();
+  const requests = `${state}/${basename(folders.requests)}`;
+  for (const name of await host.listFolder(requests)) {
+    const request = jobRequestFrom(await textOrEmpty(host, `${requests}/${name}`));
+    if (request) records.set(request.request, `${requests}/${name}`);
   }
   for (const [id, folder] of lost) {
     const environment = await host.readFile(`${folder}/environment`);
-    const record = environment && environmentFrom(environment)?.get(requestVariable);
-    const [path, request] = records.get(record ?? '') ?? [];
+    const request = records.get((environment && environmentFrom(environment)?.get(requestVariable)) ?? '');
+    found.set(id, {
+      ...(request !== undefined && { request }),
+      ...(environment && { environment: `${folder}/environment` }),
+      // The script comes last, so that an interrupted move is tried again.
+      ...((await host.listFolder(folder)).includes('script') && { script: `${folder}/script` }),
+    });
+  }
+  return found;
+}
+
+async function moveAside(host: Host, firstId: number): Promise<void> {
+  for (const [id, paths] of await lostJobs(host, folders.state, firstId)) {
+    const request =
+      paths.request === undefined ? undefined : jobRequestFrom(await textOrEmpty(host, paths.request));
     // If this job is itself the resubmission of a lost job, only resubmit the original. The owners must match, because users can forge the
     // comment that names the original job.
     const formerId = formerIdIn(request?.comment ?? '');
     const former = formerId === undefined ? undefined : await requestAside(host, formerId);
     if (former && former.userId === request?.userId) continue;
-    if (path !== undefined) await host.rename(path, unrecordedFile(id, 'request'));
-    // Move the script last, so that the next call tries again if this one is interrupted.
-    for (const part of ['environment', 'script'] as const)
-      await host.rename(`${folder}/${part}`, unrecordedFile(id, part));
+    for (const [part, path] of Object.entries(paths))
+      await host.rename(path, unrecordedFile(id, part as keyof JobPaths));
   }
 }

@@ -5,6 +5,7 @@ import { ServiceError } from '../../service-error.ts';
 import { action, type Step, waiting } from '../../step.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol } from '../commands.ts';
+import { registerAgain } from '../controller/ended-jobs.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';
 import { memoryToleranceShare, registrationPollMs, registrationTimeoutMs } from '../limits.ts';
 import { ownNode } from '../plan/candidates.ts';
@@ -65,6 +66,12 @@ export async function missingRegistrationStep(
   if (state === 'drain' && drains) return undefined;
   if (state === 'drain' && isOurDrain(node))
     return waiting('registered', `waiting for the controller to resume ${name}`);
+  // After a network gap, slurmctld would not ask again for a third of SlurmdTimeout.
+  if (state === 'not_responding')
+    return step(`tell the controller that ${name} responds again`, async () => {
+      await registerAgain(host);
+      await awaitRegistration(host, name);
+    });
   if (!usable.test(state)) return awaitUse;
   return drains ? waiting('registered', `waiting for the controller to drain ${name}`) : undefined;
 }

@@ -10,7 +10,7 @@ import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
 import { isOurs } from '../config/generated-files.ts';
-import { nodeConfText } from '../config/node-conf.ts';
+import { confines, nodeConfText } from '../config/node-conf.ts';
 import { featuresOf, jobMemoryMib, settingsIn } from '../config/node-resources.ts';
 import { pidOf, slurmctld, slurmd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { protectFolders } from '../daemons/folders.ts';
@@ -20,6 +20,7 @@ import { controllerPort, files, folders, mungeKey } from '../names.ts';
 import { controllerNode, isServing, ownNode } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
 import { gpuDevices, gresConfText, gresText } from './gpus.ts';
+import { giveUpJobs, hasRunSinceBoot, markRun } from './reboot.ts';
 import { missingRegistrationStep, type Resources } from './registration.ts';
 
 /**
@@ -48,6 +49,7 @@ export async function missingWorkerStep(
   if (first) return first;
   // Leave a running slurmd alone, because it may be running jobs.
   const isRunning = (await pidOf(host, slurmd)) !== undefined;
+  if (isRunning && !(await hasRunSinceBoot(host))) await markRun(host);
   const blocker = isRunning ? undefined : await startBlocker(host, view, controller);
   if (blocker) return blocker;
   const gpus = await gpuDevices(host);
@@ -67,7 +69,7 @@ export async function missingWorkerStep(
   };
   if (isRunning) return missingRegistrationStep(host, view, { ...resources, isGresOurs: isOurs(present) });
   return action('slurmd', `start slurmd with the controller at ${controller.ip}:${controllerPort}`, () =>
-    startWorker(host, view.self.name, resources),
+    startWorker(host, view, resources),
   );
 }
 
@@ -95,9 +97,12 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
 
 async function startWorker(
   host: Host,
-  name: string,
+  view: ClusterView,
   { memoryMib, features, gres }: Resources,
 ): Promise<void> {
+  const { name } = view.self;
+  if (!(await hasRunSinceBoot(host))) await giveUpJobs(host, name);
+  await markRun(host);
   await host.ensureFolder(folders.spool, { mode: 0o755 });
   await protectFolders(host);
   const shape = [
@@ -106,5 +111,6 @@ async function startWorker(
     ...(gres === '' ? [] : [`Gres=${gres}`]),
   ];
   const conf = shape.length === 0 ? [] : ['--conf', shape.join(' ')];
-  await startDaemon(host, slurmd, ['slurmd', '-D', '-Z', '-N', name, ...conf]);
+  // Only a slurmd that confines jobs moves them out of its own control group.
+  await startDaemon(host, slurmd, ['slurmd', '-D', '-Z', '-N', name, ...conf], confines(view));
 }

@@ -20,6 +20,7 @@ export interface Member {
   'tags'?: ({[key: string]: string});
   'capabilities'?: (string)[];
   'drain'?: (string);
+  'problems'?: (string)[];
 }
 
 export interface Member__Output {
@@ -39,4 +40,5 @@ export interface Member__Output {
   'tags': ({[key: string]: string});
   'capabilities': (string)[];
   'drain': (string);
+  'problems': (string)[];
 }

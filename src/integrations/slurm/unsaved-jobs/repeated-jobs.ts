@@ -1,0 +1,75 @@
+// Finds the jobs that run twice because of a crash or failover. The saved queue can be seconds old, so it may list a job as pending that has
+// started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
+import type { ClusterView, ServiceRecord } from '../../cluster-view.ts';
+import type { Counterparts } from '../../counterparts.ts';
+import { textOrEmpty } from '../../file-text.ts';
+import type { Host } from '../../host.ts';
+import { jobRecords } from '../commands.ts';
+import { launchesMax, repeatWatchMs } from '../limits.ts';
+import { files } from '../names.ts';
+import { restoredAtS } from './guarded-start.ts';
+import { repeatRecordOf } from './job-records.ts';
+import { formerIdIn } from './job-request.ts';
+
+/** Answers `launches-before SECONDS` with the IDs of the batch jobs that this node launched before then; undefined for any other question. */
+export async function launchesAnswer(host: Host, question: string): Promise<string | undefined> {
+  const beforeS = Number(/^launches-before (\d+)$/.exec(question)?.[1]);
+  if (Number.isNaN(beforeS)) return undefined;
+  // The log has local times, which is also how Date reads a time without a zone.
+  const lines = (await textOrEmpty(host, files.workerLog)).matchAll(
+    /^\[([\dT:.-]+)\] Launching batch job (\d+) /gm,
+  );
+  const launches = [...lines].filter(([, time = '']) => Date.parse(time) < beforeS * 1000);
+  return launches
+    .slice(-launchesMax)
+    .map(([, , id]) => id)
+    .join(' ');
+}
+
+/** Returns a maintenance step for the active controller, which records each job that had already been launched and starts again. */
+export function repeatedJobs(
+  counterparts: Counterparts,
+  record: (records: readonly ServiceRecord[]) => Promise<boolean>,
+): (host: Host, view: ClusterView) => Promise<void> {
+  let watch = watchOf(0);
+  return async (host, { nodes, self, wallMs }) => {
+    const atS = await restoredAtS(host);
+    if (atS === undefined || Math.abs(wallMs - atS * 1000) > repeatWatchMs) return;
+    if (watch.atS !== atS) watch = watchOf(atS);
+    const { answered, launchedOn, restarted } = watch;
+    const question = `launches-before ${atS}`;
+    for (const node of nodes.filter(({ id, state }) => state === 'alive' && !answered.has(id))) {
+      const ids = await (node.id === self.id
+        ? launchesAnswer(host, question)
+        : counterparts.ask(node, question));
+      if (ids !== undefined) answered.add(node.id);
+      for (const id of ids?.split(' ') ?? []) launchedOn.set(Number(id), node.name);
+    }
+    const { records } = await jobRecords(host, ['%A', '%u', '%T', '%V', '%S', '%k', '%j'], ['--states=all']);
+    for (const [id = '', user = '', state, submittedS, startedS, comment = '', ...name] of records) {
+      const formerId = formerIdIn(comment) ?? Number(id);
+      // Requeueing a job resets its submission time, so later jobs cannot be excluded until all nodes have answered.
+      const mayBeOld = launchedOn.has(formerId) || answered.size < nodes.length || Number(submittedS) < atS;
+      if (mayBeOld && (state === 'PENDING' || Number(startedS) >= atS) && restarted.size < launchesMax)
+        restarted.set(formerId, { id: Number(id), user, name: name.join(' ').trimEnd() });
+    }
+    await record(
+      [...restarted].flatMap(([formerId, job]) => {
+        const node = launchedOn.get(formerId);
+        return node === undefined ? [] : [repeatRecordOf({ ...job, formerId }, node)];
+      }),
+    );
+  };
+}
+
+function watchOf(atS: number) {
+  return {
+    atS,
+    /** IDs of the nodes that have reported their launches. */
+    answered: new Set<string>(),
+    /** Job ID → name of the node that launched the job before `atS`. */
+    launchedOn: new Map<number, string>(),
+    /** The jobs that were pending or have started since `atS`, keyed by their first ID. SLURM forgets a job five minutes after its end. */
+    restarted: new Map<number, { readonly id: number; readonly user: string; readonly name: string }>(),
+  };
+}

@@ -1,0 +1,74 @@
+// A cluster as a lab would have it: three machines with systemd, the built package, replicated homes, accounting and an ordinary user.
+import { readFileSync } from 'node:fs';
+import { done, untilHealthy } from '../image/agent-service.ts';
+import type { MemberRow } from '../lab/agent-host.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { installPackage } from '../lab/installed-package.ts';
+import { Lab } from '../lab/lab.ts';
+import { missingForSystemd } from '../lab/requirements.ts';
+import { compileShim, missingForShim } from '../lab/shim.ts';
+import { serves } from '../lab/slurm-controller.ts';
+import { control, untilBooted } from '../lab/systemd-cluster.ts';
+import { waitFor } from '../lab/wait-for.ts';
+import { missingForPackage } from '../package/requirements.ts';
+
+export const user = 'ada';
+
+export const missingForSoak = () => missingForSystemd() ?? missingForPackage() ?? missingForShim();
+
+export const shell = (host: Host, script: string) => done(host, ['bash', '-ec', script], 120_000);
+
+/** The command that runs a script as the user. */
+export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /tmp; ${script}`];
+
+export async function startCluster(): Promise<Lab> {
+  const lab = await Lab.start({ hosts: 3, tree: debianTree('trixie') });
+  try {
+    const [first] = lab.hosts as [Host];
+    const { shim, remove } = compileShim('slow-disk');
+    for (const host of lab.hosts) {
+      await untilBooted(host);
+      host.writeFile('/usr/lib/slow-disk.so', readFileSync(shim));
+      host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
+    }
+    remove();
+    await installPackage(lab.hosts);
+    for (const host of lab.hosts)
+      await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
+    await untilHealthy(first);
+    await control(first, 'home', 'set', 'replicated', '--yes');
+    await shell(first, "ssh-keygen -q -t ed25519 -N '' -f /root/key");
+    await control(first, 'user', 'add', user, '--ssh-key', '/root/key.pub');
+    await untilSettled(lab);
+    return lab;
+  } catch (error) {
+    await lab.stop();
+    throw error;
+  }
+}
+
+export async function untilSettled({ hosts }: Lab): Promise<void> {
+  for (const host of hosts) await untilHealthy(host);
+}
+
+/** Waits until `asked` knows a controller that is ready. After packet loss, its member may still count as degraded. */
+export async function controllerOf(lab: Lab, asked = lab.hosts[0] as Host): Promise<Host> {
+  const look = async () =>
+    (JSON.parse(await control(asked, 'members', '-o', 'json')) as MemberRow[]).find(
+      row => row.state !== 'dead' && row.state !== 'left' && serves({ ...row, state: 'alive' }, 'controller'),
+    );
+  return lab.host((await waitFor(look, { what: 'a controller', timeoutMs: 120_000 })).name);
+}
+
+/** Returns the lines of a file on all hosts. */
+export async function linesOf(hosts: readonly Host[], file: string): Promise<string[]> {
+  const texts = await Promise.all(hosts.map(async host => (await host.run(['cat', file])).stdout));
+  return texts.flatMap(text => text.split('\n').filter(Boolean));
+}
+
+/** How often slurmctld has started on any host, according to its own log. */
+export async function controllerStarts({ hosts }: Lab): Promise<number> {
+  const lines = await linesOf(hosts, '/var/log/slurm/slurmctld.log');
+  return lines.filter(line => /slurmctld version \S+ started/.test(line)).length;
+}
