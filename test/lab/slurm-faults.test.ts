@@ -328,7 +328,8 @@ test('a worker that restarts with a new address is still the same node', async (
   const before = await rowOf(name);
   const ip = host.ip.replace('100.64.0.', '100.64.1.');
   await cluster.agentOn(name).stop();
-  await shell(host, `ip address add ${ip}/10 dev eth0`);
+  // Also send from the new address, because the firewalls no longer know the old one.
+  await shell(host, `ip address add ${ip}/10 dev eth0; ip route replace 100.64.0.0/10 dev eth0 src ${ip}`);
   for (const other of cluster.lab.hosts.filter(each => each !== host))
     await shell(other, `ip neigh replace ${ip} lladdr ${host.port.mac} dev eth0 nud permanent`);
   await cluster.restart(name, { bind: `${ip}:7443` });

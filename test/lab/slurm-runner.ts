@@ -52,6 +52,7 @@ const reports = await slurm.pass(
   realHost(),
   {
     ...view,
+    serviceRecords: [],
     secretNames: Object.keys(secrets),
     secret,
     secretId: name => secrets[name]?.slice(0, 8) ?? '',

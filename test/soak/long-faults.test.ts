@@ -31,7 +31,7 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   // Three jobs need three CPUs on the worker.
   await shell(
     controller,
-    `echo '{partitions: [{name: main, default: true, options: {OverSubscribe: "FORCE:4"}}]}' | clusterctl service configure slurm --file - --yes`,
+    `echo '{accounting: {enabled: true}, partitions: [{name: main, default: true, options: {OverSubscribe: "FORCE:4"}}]}' | clusterctl service configure slurm --file - --yes`,
   );
   await untilSettled(lab);
   const task = (name: string) =>

@@ -54,6 +54,16 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   const down = ['update', `nodename=${name}`, 'state=down', `reason=${drainMark}removed`];
   await host.run('scontrol', down, { timeoutMs: slurmQueryTimeoutMs });
   const times = { timeoutMs: stepsEndTimeoutMs, pollMs: stepsEndPollMs };
-  await waitUntil(host, times, async () => (await steps()).length === 0);
-  return steps();
+  if (await waitUntil(host, times, async () => (await steps()).length === 0)) return [];
+  // The members' firewalls no longer admit this machine, so a step that has ended would try for ever to report its end.
+  const left = await steps();
+  const options = { timeoutMs: slurmQueryTimeoutMs };
+  const { stdout } = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], options);
+  let isBusy = false;
+  for (const stepd of stdout.match(/\d+/g) ?? []) {
+    const hasTasks = (await host.run('pgrep', ['--parent', stepd], options)).exitCode === 0;
+    if (hasTasks) isBusy = true;
+    else await host.signal(Number(stepd), 'SIGKILL');
+  }
+  return isBusy ? left : [];
 }
