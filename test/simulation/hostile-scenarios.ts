@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { decodeFrame, encodeMessage, FrameError } from '../../src/agent/peers/codec.ts';
 import type { PeerMessage, TransportEvent } from '../../src/agent/runtime/environment.ts';
 import { v1 } from '../../src/api/proto.ts';
-import { admissionBurst } from '../../src/election/limits.ts';
+import { admissionBurst, replaceVoterAfterMs } from '../../src/election/limits.ts';
 import type { ElectionMessage, MessageOf } from '../../src/election/messages.ts';
 import { carried, claimOf } from '../membership/records.ts';
 import { variantsOf } from '../variants.ts';
@@ -99,7 +99,11 @@ inCluster('S72: two machines catch up after all others were reinstalled', 5, 5, 
   for (const each of away) {
     each.crash();
     const isReplaced = () => world.leader()?.voters.includes(each.id) === false;
-    await world.runUntil(isReplaced, 200_000, `another node replaces ${each.name} as a voter`);
+    await world.runUntil(
+      isReplaced,
+      replaceVoterAfterMs + 140_000,
+      `another node replaces ${each.name} as a voter`,
+    );
   }
   for (const index of [0, 1, 2]) {
     // Let all voters receive the latest entries before one of them loses its disk.
