@@ -245,7 +245,12 @@ test('a user cannot bind a port of the cluster in a login or in a job, and canno
   const standby = members.find(each => each !== target) ?? a;
   const attempts = `for port in 6817 6819; do timeout 2 ${listen} $port 2>&1 | tail -n 1; done`;
   const denied = 'PermissionError: [Errno 1] Operation not permitted\n'.repeat(2);
-  assert.equal(await login('eve', standby, attempts), denied);
+  await shell(standby, 'systemctl daemon-reload; systemctl daemon-reload');
+  await until(
+    standby,
+    { what: 'the ports to be denied' },
+    async () => (await login('eve', standby, attempts)) === denied,
+  );
   assert.equal(
     await login('eve', standby, `srun --quiet --mem=10 -w ${standby.name} sh -c '${attempts}'`),
     denied,

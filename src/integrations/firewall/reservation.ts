@@ -17,15 +17,22 @@ const userUnits = [
   `${slurmdUnits}*`,
 ];
 
+/** The time of systemd's last reload when the ports were last reserved on a host. */
+const reservedAfter = new WeakMap<Host, string>();
+
 /** Denies `ports` in every unit that does not deny them yet. The settings last until the next boot. @throws ServiceError */
 export async function reservePorts(host: Host, ports: readonly Port[]): Promise<void> {
+  if (!(await hasSystemd(host))) return;
+  // A reload makes systemd 257 detach the BPF programs, although it still shows the setting. Setting it again attaches them.
+  const reload = await systemctl(host, 'show', '--property=UnitsLoadTimestampMonotonic');
+  const isStale = reservedAfter.get(host) !== reload;
   for (const { unit, denied } of await unitsOn(host)) {
-    const missing = ports.filter(
-      ({ number }) => !denied.includes(number) && !(number === workerPort && unit.startsWith(slurmdUnits)),
-    );
-    const settings = missing.map(({ protocol, number }) => `SocketBindDeny=${protocol}:${number}`);
-    if (settings.length > 0) await systemctl(host, 'set-property', '--runtime', unit, ...settings);
+    const wanted = ports.filter(({ number }) => !(number === workerPort && unit.startsWith(slurmdUnits)));
+    if (!isStale && wanted.every(({ number }) => denied.includes(number))) continue;
+    const settings = wanted.map(({ protocol, number }) => `SocketBindDeny=${protocol}:${number}`);
+    await systemctl(host, 'set-property', '--runtime', unit, 'SocketBindDeny=', ...settings);
   }
+  reservedAfter.set(host, reload);
 }
 
 /** Lets users bind all ports again. @throws ServiceError */
