@@ -255,7 +255,7 @@ async function missingStateStep(
  */
 async function takeOver(
   view: ClusterView,
-  { token }: Assignment,
+  assignment: Assignment,
   previous: ViewNode | undefined,
   copies: Copies,
 ): Promise<number | undefined> {
@@ -264,8 +264,15 @@ async function takeOver(
   const present = [...peers].filter(
     ({ id, state }) => id !== view.self.id && (state === 'alive' || state === 'degraded'),
   );
+  // Nobody has a newer state than a controller that has released it, so do not wait for a standby on a slow link.
+  if (previous && present.includes(previous) && view.roleLease.hasReleased(assignment)) {
+    const last = await copies.newestFrom([previous], takeOverTimeoutMs);
+    const isFinal =
+      last.missed.length + last.silent.length === 0 && last.copy?.token === assignment.former?.token;
+    if (isFinal) return last.copy?.token;
+  }
   const { copy, missed, silent } = await copies.newestFrom(present, takeOverTimeoutMs);
-  const mayHaveNewer = silent.length > 0 && view.roleLease.knownForMs(token) < silentCopyTimeoutMs;
+  const mayHaveNewer = silent.length > 0 && view.roleLease.knownForMs(assignment.token) < silentCopyTimeoutMs;
   if (missed.length > 0 || mayHaveNewer) throw new ServiceError('newer-copy', false, newerCopyText, true);
   if (!copy && previous) throw new ServiceError('no-copy', false, noCopyText, true);
   return copy?.token;
