@@ -158,7 +158,17 @@ test('a removed member ends only its own job steps, even if it had another name 
   const { node, host } = await machine();
   host.put(`/proc/${host.pidOf('slurmd')}/cmdline`, 'slurmd\0-D\0-Z\0-N\0atlas\0');
   for (const socket of ['ares_3.batch', 'atlas_17.batch']) host.put(`/var/spool/slurmd/${socket}`, '');
+  const [busy, finished] = ['busy', 'finished'].map(name => host.startProcess('slurmstepd', `/run/${name}`));
+  host.programs.set('pgrep', ([option, parent]) =>
+    option === '--parent'
+      ? { exitCode: Number(parent) === busy ? 0 : 1 }
+      : { stdout: `${busy}\n${finished}\n` },
+  );
   const left = await node.slurm.withdraw(host);
+  assert.deepEqual(
+    [busy, finished].map(pid => host.processes.has(pid ?? 0)),
+    [true, false],
+  );
   const updates = host.commands.filter(command => command.includes('state=down'));
   assert.deepEqual(updates, ['scontrol update nodename=atlas state=down reason=ClusterOS: removed']);
   assert.equal(left, 'some job steps are still running: atlas_17.batch');
