@@ -34,11 +34,11 @@ for (const [condition, change, detail] of [
   ['healthy', { status: undefined }, 'request timed out'],
 ] as const)
   test(`wait --for ${condition} exits with 7 and prints the last state (${detail})`, async () => {
-    const args = `wait --for leader --for ${condition} --timeout 100ms`;
+    const args = `wait --for leader --for ${condition} --timeout 1s`;
     const { code, stdout, stderr } = await clusterctlWith({ ...healthy(), ...change }, args);
     assert.deepEqual([code, stdout], [7, '']);
     const state = `waiting for leader and ${condition}: ${detail}`;
-    assert.match(stderr, new RegExp(`^${state}\nerror: timed out after 100ms ${state}\nhint: .*\n$`));
+    assert.match(stderr, new RegExp(`^${state}\nerror: timed out after 1s ${state}\nhint: .*\n$`));
   });
 
 test('wait returns when a change meets the condition', async () => {
