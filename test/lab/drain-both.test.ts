@@ -36,7 +36,10 @@ const podNames = async () =>
 /** Returns the worker's states in SLURM and Kubernetes, such as `slurm:drained`. */
 async function fares(): Promise<readonly string[]> {
   const own = (await membersOn(cluster.first)).find(({ name }) => name === worker.name)?.services ?? [];
-  return own.map(({ service, state }) => `${service}:${state}`).sort();
+  return own
+    .filter(({ service }) => service === 'slurm' || service === 'k3s')
+    .map(({ service, state }) => `${service}:${state}`)
+    .sort();
 }
 
 test('five machines run SLURM and Kubernetes at the same time', async () => {
