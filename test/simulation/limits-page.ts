@@ -1,8 +1,10 @@
-// `make limits` writes docs/limits.md, which contains measurements of large simulated clusters and every limit in the source.
+// `make limits` writes docs/limits.md, which contains the timings of the protocols and measurements of large simulated clusters.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { limitsText } from '../tidy/limits-text.ts';
+import * as election from '../../src/election/limits.ts';
+import * as integrations from '../../src/integrations/limits.ts';
+import * as membership from '../../src/membership/limits.ts';
 import { type Costs, costsOf, median } from './large.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -12,11 +14,11 @@ const sizes = [3, 16, 48, 100, 300, 1000];
 const largestWithAllSeeds = 300;
 
 const { values } = parseArgs({
-  options: { seeds: { type: 'string', default: '3' }, 'only-limits': { type: 'boolean', default: false } },
+  options: { seeds: { type: 'string', default: '3' }, 'only-timings': { type: 'boolean', default: false } },
 });
 const seeds = Number(values.seeds);
 if (!Number.isSafeInteger(seeds) || seeds < 1) {
-  console.error('usage: node test/simulation/limits-page.ts [--seeds N] [--only-limits]');
+  console.error('usage: node test/simulation/limits-page.ts [--seeds N] [--only-timings]');
   process.exit(2);
 }
 
@@ -86,15 +88,27 @@ const kept = former.includes(begin)
   ? former.slice(former.indexOf(begin) + begin.length, former.indexOf(end)).trim()
   : '';
 const table =
-  values['only-limits'] && kept !== ''
+  values['only-timings'] && kept !== ''
     ? kept
     : `${simulated()}\n\nSeeds 100 to ${99 + seeds}. For clusters of more than ${largestWithAllSeeds} members, the simulation used only the first seed and skipped the network partition.`;
+
+const timings = [
+  ['interval between probes of a neighbour, at least', membership.probeIntervalMinMs],
+  ['time for a suspect to refute, if its port is closed', membership.goneHoldMs],
+  ['time for a suspect to refute, if its machine is silent', membership.silentHoldMs],
+  ['time for a suspect to refute, if its process is stalled', membership.stalledHoldMs],
+  ['Raft heartbeat', election.heartbeatMs],
+  ['Raft election timeout, at least', election.electionTimeoutMinMs],
+  ['Raft election timeout, at most, on fast disks', election.electionTimeoutMaxMs],
+  ['lease of an exclusive role', integrations.roleLeaseMs],
+  ['absence after which a voter is replaced', election.replaceVoterAfterMs],
+] as const;
 
 writeFileSync(
   page,
   `# Limits
 
-\`make limits\` writes this page. A test compares the list of limits with the source.
+\`make limits\` writes this page.
 
 ## Large clusters, simulated
 
@@ -107,7 +121,12 @@ ${begin}
 ${table}
 ${end}
 
-## Every limit
+## Timings of the protocols
 
-${limitsText(root)}`,
+| timing | seconds |
+| --- | --- |
+${timings.map(([what, ms]) => `| ${what} | ${ms / 1000} |`).join('\n')}
+
+All other limits are in the source, each with its reason.
+`,
 );
