@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-soak test-k3s test-tailnet test-image test-package test-disk test-pods soak check package image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-k3s test-tailnet test-image test-package test-disk test-pods soak check package image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -37,6 +37,10 @@ test-k3s: node_modules/.installed
 # Run jobs through faults that last for minutes, such as a three-minute network gap. Takes 8 minutes. Needs root.
 test-soak: node_modules/.installed
 	@$(NODE) test/run.ts --tier soak
+
+# Kill daemons, fill disks and reboot members, and check that the cluster says so and repairs itself. Takes 25 minutes. Needs root.
+test-health: node_modules/.installed
+	@$(NODE) test/run.ts --tier health
 
 # Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
@@ -87,7 +91,7 @@ check: node_modules/.installed
 cluster-key: node_modules/.installed
 	@$(NODE) src/cli/main.ts key create --out "$${KEY:-cluster.key}"
 
-# Write docs/limits.md: simulates up to 1000 members (about 15 minutes) and lists every limit of the source.
+# Write docs/limits.md: simulates up to 1000 members (about 15 minutes).
 limits: node_modules/.installed
 	@$(NODE) test/simulation/limits-page.ts
 

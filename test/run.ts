@@ -26,6 +26,7 @@ const tiers = {
   package: 'test/package/**/*.test.ts',
   lab: 'test/lab/!(k3s*).test.ts',
   soak: 'test/soak/*.test.ts',
+  health: 'test/health/*.test.ts',
   tailnet: 'test/tailnet/**/*.test.ts',
   image: 'test/image/**/*.test.ts',
   disk: 'test/disk/**/*.test.ts',

@@ -50,6 +50,7 @@ export function imagePackages({
     'libatomic1',
     'slurm-wlm',
     'munge',
+    'logrotate',
     // Accounting, shared home folders, containers and MPI.
     'slurmdbd',
     'mariadb-server',

@@ -68,7 +68,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       // Libraries that the executable needs (libatomic1 is not an essential package), then programs that the agent runs.
       Depends:
         'libatomic1, libc6 (>= 2.28), libgcc-s1 (>= 4.2), libstdc++6 (>= 5.2), init-system-helpers (>= 1.54), iproute2, nftables, systemd (>= 247)',
-      Recommends: 'munge, slurm-wlm, libpmix-dev, chrony | time-daemon',
+      Recommends: 'munge, slurm-wlm, libpmix-dev, logrotate, chrony | time-daemon',
       Suggests:
         'clusteros-machine, crun, glusterfs-server, iw, mariadb-server, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
     },
@@ -98,6 +98,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       },
       // This folder contains keys. Its mode must match ConfigurationDirectoryMode= in the agent's unit.
       { path: '/etc/clusteros', folderMode: 0o750 },
+      { path: '/etc/clusteros/checks.d', folderMode: 0o755 },
       { path: '/etc/clusteros/node.yaml', text: file('node.yaml'), isSetting: true },
       ...documents(options, parts.notices),
       ...completions.map(([shell, path]) => ({

@@ -147,9 +147,9 @@ export const httpConnectionsMax = 32;
 /** If this node receives no direct response from a monitored member for this long, that member is shown as silent, even if other members can still reach it. The value covers the longest probe interval (4 s), with a margin for a late response. */
 export const directSilenceMs = 6000;
 /** How long the holder of an exclusive role waits for the service's state to change before telling a standby that nothing has changed. */
-export const stateLongPollMs = 1000;
+export const stateLongPollMs = 3000;
 /** Idle timeout for the connection between a standby and the role holder. Without this timeout, a connection to a crashed machine would stay open. */
-export const stateSilenceMs = 4000;
+export const stateSilenceMs = 6000;
 /** Initial delay before a standby reconnects to the role holder. The delay doubles with each attempt. */
 export const stateRetryMs = 100;
 /** Maximum delay before a standby reconnects to the role holder. The delay is short so that the standby finds a restarted holder quickly. */

@@ -7,7 +7,7 @@ import type { ServiceReport__Output } from './gen/clusteros/v1/ServiceReport.ts'
 import type { StatusReply__Output } from './gen/clusteros/v1/StatusReply.ts';
 import { namesShownMax } from './limits.ts';
 import { operationText, standingFailures } from './operations.ts';
-import { ageText, countText, spanText } from './text.ts';
+import { ageText, countText, listed, spanText } from './text.ts';
 
 export interface Check {
   readonly name: string;
@@ -89,34 +89,46 @@ function leaderCheck(
   return check('leader', 'ok', `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`);
 }
 
-/** Ignores members that left the cluster gracefully. */
 function membersCheck(members: readonly Member__Output[]): Check {
-  const here = members.filter(({ admitted, state }) => admitted && state !== 'left');
-  if (here.length === 0) return check('members', 'none', 'no nodes have been admitted yet');
-  const worst = ['dead', 'suspect', 'degraded'].find(state => here.some(member => member.state === state));
+  const admitted = members.filter(each => each.admitted);
+  if (admitted.length === 0) return check('members', 'none', 'no nodes have been admitted yet');
+  const worst = ['dead', 'suspect', 'left', 'degraded'].find(state =>
+    admitted.some(each => each.state === state),
+  );
   if (worst !== undefined) {
-    const missing = here.filter(({ state }) => state !== 'alive');
+    const missing = admitted.filter(({ state }) => state !== 'alive');
     const name = missing.find(({ state }) => state === worst)?.name;
+    const remove = `If it is permanently lost, run "clusterctl member remove ${name}".`;
     const fix = {
-      dead: `If ${name} is off, switch it on. If it is on, run "node-agent doctor" there. If it is permanently lost, run "clusterctl member remove ${name}".`,
+      dead: `If ${name} is off, switch it on. If it is on, run "node-agent doctor" there. ${remove}`,
+      left: `If ${name} is off, switch it on. If it is on, run "systemctl start node-agent" there. ${remove}`,
       suspect: 'Check the machine and its network.',
       degraded: `Run "clusterctl member show ${name}".`,
     }[worst];
     return check('members', worst, someOf(missing.map(silenceOf)), fix);
   }
-  const drained = here.filter(({ drain }) => drain !== '');
-  const fix = `After maintenance, run "clusterctl member resume ${drained[0]?.name}".`;
-  if (drained.length > 0)
-    return check(
-      'members',
-      'drained',
-      someOf(drained.map(({ name, drain }) => `${name} is drained: ${drain}`)),
-      fix,
-    );
-  return check('members', 'ok', `${here.length} alive`);
+  const drained = admitted.filter(({ drain }) => drain !== '');
+  const [first] = drained;
+  if (!first) return check('members', 'ok', `${admitted.length} alive`);
+  const phaseOf = ({ drainPhase }: Member__Output) => drainPhase || 'draining';
+  const texts = [...Map.groupBy(drained, each => `${phaseOf(each)}: ${each.drain}`)].map(
+    ([text, all]) => `${listed(all.map(({ name }) => name))} ${all.length === 1 ? 'is' : 'are'} ${text}`,
+  );
+  return check('members', phaseOf(first), someOf(texts), drainFix(first));
+}
+
+function drainFix({ name, drainReasons: { operator, reboot, health, slurm } }: Member__Output): string {
+  const resume = `run "clusterctl member resume ${name}"`;
+  if (operator === undefined) {
+    if (reboot) return '';
+    if (health) return `${name} resumes when its checks pass. To use it before then, ${resume}.`;
+    if (slurm) return `To use ${name} again now, ${resume}.`;
+  }
+  return `After maintenance, ${resume}.`;
 }
 
 function silenceOf({ name, state, seenMs }: Member__Output): string {
+  if (state === 'left') return `${name} was shut down`;
   if (state === 'degraded') return `${name} has high message loss`;
   return `${name} has not responded ${seenMs > 0 ? `for ${ageText(seenMs)}` : 'since this agent started'}`;
 }
@@ -183,12 +195,12 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
       const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
       return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);
     }
-    const texts = all
-      .filter(each => levelOf(each) === worst)
-      .map(({ member, detail, reason, state, step }) => {
-        const what = detail || reason || state;
-        return `${member}: ${step === '' ? what : `${what} (step ${step})`}`;
-      });
+    // Report a cause that several members share only once.
+    const byText = Map.groupBy(
+      all.filter(each => levelOf(each) === worst),
+      ({ detail, reason, state, step }) => `${detail || reason || state}${step && ` (step ${step})`}`,
+    );
+    const texts = [...byText].map(([text, same]) => `${listed(same.map(each => each.member))}: ${text}`);
     return check(
       name,
       worst,

@@ -11,6 +11,7 @@ export function operationText(operation: Operation__Output): string {
     join: `${service} ${role} setup on ${member}`,
     leave: `${service} ${role} removal from ${member}`,
     recover: `${service} recovery from ${member}`,
+    reboot: `the reboot of ${member}`,
   };
   const subject = subjects[kind] ?? `${service} ${kind} on ${member}`;
   const text = `${subject} ${outcome === 'failed' ? 'failed' : 'is'} at ${stepPhrase(operation)}`;
@@ -53,5 +54,8 @@ export function standingFailures<
   const latest = new Map<string, Operation>();
   for (const operation of operations.toSorted((a, b) => a.id - b.id))
     latest.set(`${operation.service}/${operation.role}/${memberOf(operation)}`, operation);
-  return [...latest.values()].filter(({ outcome, reason }) => outcome === 'failed' && !noProblem.has(reason));
+  // After a failed reboot, the member's own state shows whether the problem lasts.
+  return [...latest.values()].filter(
+    ({ role, outcome, reason }) => outcome === 'failed' && role !== 'reboot' && !noProblem.has(reason),
+  );
 }

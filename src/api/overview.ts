@@ -9,7 +9,7 @@ import { operationText } from './operations.ts';
 
 export interface OverviewMember {
   readonly name: string;
-  /** The state of the member. During a drain, a reachable member shows `draining` until its workloads have finished, then `drained`. */
+  /** The state of the member. During a drain, a reachable member shows the phase: `draining` or `drained`. */
   readonly state: string;
   /** Whether the member is responding. */
   readonly isUp: boolean;
@@ -85,10 +85,9 @@ export function overviewOf(
       const { name, state, role, address, version, drain, seenMs } = member;
       const use = uses.get(name);
       const isHere = state === 'alive' || state === 'degraded';
-      const isDraining = member.services.some(each => each.state === 'draining');
       return {
         name,
-        state: isHere && drain !== '' ? (isDraining ? 'draining' : 'drained') : state,
+        state: (isHere && member.drainPhase) || state,
         isUp: isHere,
         role,
         address,

@@ -4,6 +4,7 @@
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
 import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
+import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
 import { endedOperationsMax, nodeNameLengthMax, serviceRecordsMax } from './limits.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
@@ -46,15 +47,12 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return admitNode(state, command, index);
     case 'remove':
       return removeNode(state, command.node, index, command.atMs);
-    case 'drain': {
-      const { node, reason, requeueAtMs } = command;
-      if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-      return { drains: { ...state.drains, [node]: { reason, requeueAtMs } } };
-    }
-    case 'resume': {
-      const { [command.node]: drain, ...drains } = state.drains;
-      return drain ? { drains } : 'not-drained';
-    }
+    case 'drain':
+      return addReason(state, command, index);
+    case 'resume':
+      return resumeNode(state, command);
+    case 'advance-drain':
+      return advanceDrain(state, command);
     case 'override-voter':
       return overrideVoter(state, command);
     case 'want-voters':
@@ -166,6 +164,15 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   };
 }
 
+function resumeNode(state: ClusterState, command: CommandOf<'resume'>): Change {
+  const lifted = liftReasons(state, command);
+  const isReboot = ({ kind, node, outcome }: Operation) =>
+    kind === 'reboot' && node === command.node && outcome === 'running';
+  if (command.owner !== undefined || !state.operations.some(isReboot)) return lifted;
+  const operations = endOperations(state, isReboot, 'cancelled', command.atMs ?? 0);
+  return { ...(typeof lifted !== 'string' && lifted), operations };
+}
+
 function overrideVoter(state: ClusterState, { node, override }: CommandOf<'override-voter'>): Change {
   if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
   const { [node]: _former, ...others } = state.voting.overrides;
@@ -272,7 +279,7 @@ function openOperation(state: ClusterState, command: CommandOf<'open-operation'>
     each.token === token &&
     each.node === node &&
     each.role === role &&
-    each.argument === argument;
+    (kind === 'reboot' || each.argument === argument);
   if (state.operations.some(isSame)) return 'already-running';
   const operation: Operation = {
     ...subject,

@@ -5,6 +5,8 @@ import { votersWanted } from './limits.ts';
 import type { Sessions } from './sessions.ts';
 import {
   count,
+  drainPhase,
+  operationKind,
   outcome,
   recordedEvent,
   serviceRecord,
@@ -57,10 +59,15 @@ export interface Operation {
 
 /** Details of a drained node, which does not accept new work. */
 export interface Drain {
-  /** For display only. */
+  /** All reasons in one line. For display only. */
   readonly reason: string;
   /** Wall-clock time at which the remaining work is moved to other nodes, where possible. If 0, the work is never moved. */
   readonly requeueAtMs: number;
+  /** Log index of the entry that began the drain. This field and the next two are absent before cluster version 3 (drains.ts). */
+  readonly id?: number;
+  /** The reasons, keyed by their owner, such as `operator` or `health`. */
+  readonly reasons?: Readonly<Record<string, string>>;
+  readonly phase?: 'draining' | 'drained';
 }
 
 /** An operator's settings for a service. */
@@ -171,7 +178,7 @@ export interface ClusterState {
 }
 
 /** The highest cluster version that this agent supports. */
-export const clusterVersionMax = 2;
+export const clusterVersionMax = 3;
 
 export const emptyState: ClusterState = {
   clusterVersion: 1,
@@ -204,9 +211,16 @@ const assignment = z.object({
   exclusive: z.literal(true).exactOptional(),
   former: z.object({ node: text, token: count }).exactOptional(),
 });
+const drain = z.object({
+  reason: text,
+  requeueAtMs: count,
+  id: count.exactOptional(),
+  reasons: table(text).exactOptional(),
+  phase: drainPhase.exactOptional(),
+});
 const operation = z.object({
   id: count,
-  kind: z.enum(['join', 'leave', 'recover']),
+  kind: operationKind,
   service: text,
   role: text,
   node: text,
@@ -232,7 +246,7 @@ const stateShape = z.object({
   voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),
   assignments: z.array(assignment),
   vacant: z.array(assignment),
-  drains: table(z.object({ reason: text, requeueAtMs: count })),
+  drains: table(drain),
   settings: table(z.object({ version: count, settings })),
   forgotten: table(count),
   secrets: table(text),

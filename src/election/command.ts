@@ -5,7 +5,9 @@ import type { Configuration } from './quorum.ts';
 import type { Session } from './sessions.ts';
 import {
   count,
+  drainPhase,
   isTooDeep,
+  operationKind,
   outcome,
   recordedEvent,
   serviceRecord,
@@ -19,6 +21,7 @@ import {
 const voterCount = count.refine(value => [1, 3, 5].includes(value));
 /** A single line that is safe to pass as a command-line argument. */
 const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
+const drainOwner = text.regex(/^[a-z][a-z0-9]{0,31}$/);
 
 export type OperationOutcome = z.infer<typeof outcome>;
 export type OperationStep = z.infer<typeof step>;
@@ -39,12 +42,14 @@ const commands = {
   /** An operator removes a node permanently. The leader never admits a node with this ID again. */
   remove: z.object({ node: text, atMs: count }),
   /**
-   * An operator drains a node so that it stops accepting new work. Its remaining work is moved to other nodes at the wall-clock time
-   * `requeueAtMs`. If that time is 0, the work is never moved.
+   * Sets one owner's reason for a node to accept no new work. The owner is an operator by default. The node's remaining work is moved to
+   * other nodes at the wall-clock time `requeueAtMs`. If that time is 0, the work is never moved.
    */
-  drain: z.object({ node: text, reason: drainReason, requeueAtMs: count }),
-  /** An operator ends a drain. */
-  resume: z.object({ node: text }),
+  drain: z.object({ node: text, owner: drainOwner.optional(), reason: drainReason, requeueAtMs: count }),
+  /** Lifts the reason of `owner`. Without an owner, an operator lifts all reasons and cancels the node's reboot. */
+  resume: z.object({ node: text, owner: drainOwner.optional(), atMs: count.optional() }),
+  /** The leader records whether any work is left in the drain `id`. Needs cluster version 3. */
+  'advance-drain': z.object({ node: text, id: count, phase: drainPhase }),
   /**
    * An operator restores settings (by service name), secrets and the voter configuration from a backup. Membership and role assignments do
    * not change.
@@ -103,11 +108,7 @@ const commands = {
   move: z.object({ service: text, role: text, node: text, from: count }),
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
-    /**
-     * `join`: assigns a role to a node. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps.
-     * `recover`: rebuilds a service from a snapshot or from one node's data. All other nodes that hold the role start from scratch.
-     */
-    operation: z.enum(['join', 'leave', 'recover']),
+    operation: operationKind,
     argument: text.optional(),
     service: text,
     role: text,
@@ -166,8 +167,8 @@ export function operatorCommandFrom(bytes: Uint8Array): OperatorCommand | undefi
   const payload = payloadFrom({ kind: 'command', command });
   if ('refused' in payload || payload.kind !== 'command') return undefined;
   const { command: given } = payload;
-  // Accept only `recover` operations. The leader opens all other operations itself.
-  if (given.kind === 'open-operation' && given.operation !== 'recover') return undefined;
+  // Accept only `recover` and `reboot` operations. The leader opens all other operations itself.
+  if (given.kind === 'open-operation' && !['recover', 'reboot'].includes(given.operation)) return undefined;
   return operatorCommandKinds.some(kind => kind === given.kind) ? (given as OperatorCommand) : undefined;
 }
 

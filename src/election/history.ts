@@ -67,6 +67,7 @@ function actionText(command: Command, member: string): string {
     case 'forget-service':
       return `discarded all ${command.service} data`;
     case 'open-operation':
+      if (command.operation === 'reboot') return `requested a reboot of ${member}`;
       return `started recovering ${command.service} from ${member}`;
     case 'restore':
       return 'restored a backup';

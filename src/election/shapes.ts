@@ -26,6 +26,12 @@ export function isTooDeep(value: unknown, levels = nestingMax): boolean {
 }
 
 export const settings = table(z.unknown());
+export const drainPhase = z.enum(['draining', 'drained']);
+/**
+ * `join`: assigns a role to a node. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps. `recover`:
+ * rebuilds a service from a snapshot or from one node's data. `reboot`: drains and reboots a node; needs cluster version 3.
+ */
+export const operationKind = z.enum(['join', 'leave', 'recover', 'reboot']);
 export const outcome = z.enum(['running', 'done', 'failed']);
 export const step = z.object({
   name: text,

@@ -11,7 +11,7 @@ export interface ServiceReport {
   /** Fencing token (log index) of the role assignment being reported on. */
   readonly token: number;
   /**
-   * `draining`: an operator is draining the node, and some work is still running. `drained`: no work is left. `released`: this node has
+   * `draining`: the node accepts no new work, and some work is still running. `drained`: no work is left. `released`: this node has
    * stopped all work for the role, because the assignment with this `token` moved the role away, or because its agent stops. `absent`: the software for the role
    * is not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
    */
@@ -31,6 +31,8 @@ export interface ServiceReport {
   readonly settingsVersion?: number;
   /** Machine-readable facts, such as `ca=...`, that this node reports for the leader to use in its decisions. */
   readonly evidence?: readonly string[];
+  /** The drain of this node that was in force when the node made the observation; absent if there was none. */
+  readonly drainId?: number;
 }
 
 /** An admitted node, with its current membership state. */
@@ -54,11 +56,24 @@ export interface ViewNode {
   /** Labels set by an operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];
-  /**
-   * Set while an operator is draining the node. A draining node accepts no new work. Work that is still running at the wall-clock time
-   * `requeueAtMs` moves to other nodes. If `requeueAtMs` is 0, there is no deadline.
-   */
-  readonly drain?: { readonly reason: string; readonly requeueAtMs: number };
+  /** Set while the node accepts no new work. */
+  readonly drain?: Drain;
+}
+
+/** Why a node accepts no new work, and how far it has come (availability/README.md). */
+export interface Drain {
+  /** Identifies the drain; absent before cluster version 3. */
+  readonly id?: number;
+  /** All reasons in one line. */
+  readonly reason: string;
+  /** The reasons, keyed by owner: `operator`, `reboot`, or the name of an integration. Absent if only an operator has a reason. */
+  readonly reasons?: Readonly<Record<string, string>>;
+  /** Set if the node is not going to stop. It then keeps its pods and its exclusive roles. */
+  readonly isCordonOnly?: true;
+  /** Wall-clock time at which work that is still running moves to other nodes; 0 for never. */
+  readonly requeueAtMs: number;
+  /** As committed by the leader; absent before cluster version 3. */
+  readonly phase?: 'draining' | 'drained';
 }
 
 /** A committed assignment of a service role to a node. */
@@ -93,7 +108,7 @@ export interface RoleLeaseView {
 export interface OperationView {
   /** Log index of the entry that opened the operation. */
   readonly id: number;
-  readonly kind: 'join' | 'leave' | 'recover';
+  readonly kind: 'join' | 'leave' | 'recover' | 'reboot';
   readonly service: string;
   readonly role: string;
   readonly node: string;
@@ -164,6 +179,21 @@ export type Decision =
       readonly kind: 'configure';
       readonly service: string;
       readonly settings: Readonly<Record<string, unknown>>;
+    }
+  /** Sets or lifts one owner's reason for a node to accept no new work. */
+  | {
+      readonly kind: 'drain';
+      readonly node: string;
+      readonly owner: string;
+      readonly reason: string;
+      readonly requeueAtMs: number;
+    }
+  | { readonly kind: 'resume'; readonly node: string; readonly owner: string }
+  | {
+      readonly kind: 'advance-drain';
+      readonly node: string;
+      readonly id: number;
+      readonly phase: 'draining' | 'drained';
     }
   | { readonly kind: 'assign'; readonly service: string; readonly role: string; readonly node: string }
   /** Removes a role assignment, if it still has this token. */

@@ -12,6 +12,19 @@ export async function textOrEmpty(host: Host, path: string): Promise<string> {
   return (await textOf(host, path)) ?? '';
 }
 
+/** Enough for the last lines of any log. */
+const logEndBytes = 256 * 1024;
+
+/** Returns the last lines of a log, but nothing before the offset `from`. A log can be larger than the longest possible string. */
+export async function logEnd(host: Host, path: string, from = 0): Promise<string> {
+  return (await host.readEnd(path, logEndBytes, from)).text;
+}
+
+/** Returns the size of a file in bytes; 0 if it does not exist. */
+export async function sizeOf(host: Host, path: string): Promise<number> {
+  return (await host.readEnd(path, 0)).size;
+}
+
 /**
  * The first line of every generated file. If a file does not begin with this line, ClusterOS neither changes the file nor stops the daemon
  * that reads it. Never change this text: agents use it to recognise files written by older versions.

@@ -2,7 +2,19 @@
 // test/contract/host.suite.ts checks that the fake behaves like the real host.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:fs';
-import { access, chmod, chown, mkdir, open, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
+import {
+  access,
+  chmod,
+  chown,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  statfs,
+  truncate,
+} from 'node:fs/promises';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -41,6 +53,13 @@ export interface Host {
   which(program: string): Promise<string | undefined>;
   /** Content of a file; undefined if it does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;
+  /**
+   * Reads at most `bytesMax` bytes from the end of a file that may be huge, such as a log, but nothing before the offset `from`. Also
+   * returns the size of the file. A missing file counts as empty.
+   */
+  readEnd(path: string, bytesMax: number, from?: number): Promise<{ text: string; size: number }>;
+  /** Cuts a file to the length 0 without replacing it, so that a daemon can keep appending to it. */
+  emptyFile(path: string): Promise<void>;
   /** Names of a folder's entries, sorted; empty if the folder does not exist. */
   listFolder(path: string): Promise<readonly string[]>;
   /** Creates or replaces a file atomically. The permissions are set before the file appears. The folder must exist. */
@@ -56,6 +75,8 @@ export interface Host {
    * undefined if the amount is unknown, for example because the folder does not exist.
    */
   roomIn(folder: string): Promise<number | undefined>;
+  /** The size of the file system that contains a folder, and the share of its inodes that are free; undefined if unknown. */
+  sizeOf(folder: string): Promise<{ readonly bytes: number; readonly freeInodeShare: number } | undefined>;
   /**
    * Returns the process ID from a PID file. Returns undefined if the process no longer exists, or if another program has reused its PID.
    */
@@ -97,6 +118,11 @@ export function realHost(): Host {
       const content = await (file && ifExists(file.readFile()));
       return content && new Uint8Array(content);
     },
+    readEnd,
+    async emptyFile(path) {
+      await using file = await ifExists(openFile(path));
+      if (file) await truncate(`/proc/self/fd/${file.fd}`);
+    },
     listFolder: async path => ((await ifExists(inFolder(path, at => readdir(at)))) ?? []).sort(),
     writeFile: (path, content, ownership) => atEntry(path, entry => replaceFile(entry, content, ownership)),
     rename: (from, to) => ifExists(atEntry(from, source => atEntry(to, target => rename(source, target)))),
@@ -121,6 +147,14 @@ export function realHost(): Host {
       // Some file systems always report 0 free and 0 total inodes, even when they are not full.
       return size.ffree === 0 && size.files > 0 ? 0 : size.bavail * size.bsize;
     },
+    async sizeOf(folder) {
+      const size = await statfs(folder).catch(() => undefined);
+      if (size === undefined) return undefined;
+      return {
+        bytes: size.blocks * size.bsize,
+        freeInodeShare: size.files > 0 ? size.ffree / size.files : 1,
+      };
+    },
     runningPid,
     isRunning,
     interfaceWith,
@@ -141,6 +175,16 @@ export function realHost(): Host {
     },
     pause: durationMs => sleep(durationMs),
   };
+}
+
+async function readEnd(path: string, bytesMax: number, from = 0) {
+  await using file = await ifExists(openFile(path));
+  if (!file) return { text: '', size: 0 };
+  const { size } = await file.stat();
+  // If the file is shorter than before, it has been rotated.
+  const start = Math.max(size - bytesMax, from > size ? 0 : from);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(size - start), 0, size - start, start);
+  return { text: buffer.toString('utf8', 0, bytesRead), size };
 }
 
 async function replaceFile(

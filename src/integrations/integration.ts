@@ -1,5 +1,5 @@
 // The interface between the agent and a service that it runs.
-import type { ClusterView, Decision, ServiceReport } from './cluster-view.ts';
+import type { ClusterView, Decision, ServiceReport, ViewNode } from './cluster-view.ts';
 import type { Host } from './host.ts';
 import type { ServiceCommands } from './service-commands.ts';
 
@@ -8,6 +8,13 @@ export interface RoleGroup {
   readonly name: string;
   /** True if the group needs another pass soon, even if it reports no problem. */
   isRestless?(): boolean;
+  /**
+   * Milliseconds until the next pass while all is well, for a group whose passes are expensive. Such a group also gets a pass whenever
+   * another member's reports for the service change.
+   */
+  restMs?(): number;
+  /** Returns a text that changes when a pass is needed, such as the PIDs of the group's daemons. Runs often, so it must not start a program. */
+  watch?(host: Host): Promise<string>;
   /**
    * Runs one pass over the group's roles on this node. Resolves with a report for each role. `onReport` receives reports while the pass is
    * still running.
@@ -56,6 +63,23 @@ export interface Judgement {
   readonly harms: readonly string[];
 }
 
+/** Work that keeps a node from being drained. */
+export interface Work {
+  readonly text: string;
+  /** False if the service cannot tell at the moment whether there is any work. */
+  readonly isKnown: boolean;
+}
+
+/** Something that would break if a node stopped now. */
+export interface Harm {
+  readonly text: string;
+  /** True if waiting does not help, for example because the node has the only copy. */
+  readonly isPermanent: boolean;
+}
+
+/** The request that asks an integration on a member to give up its reason for a drain, because an operator has resumed the member. */
+export const resumeQuestion = 'resume';
+
 /** A service that the agent can run, such as SLURM or k3s. */
 export interface Integration {
   readonly name: string;
@@ -101,6 +125,10 @@ export interface Integration {
    * effects.
    */
   removalHarm?(view: ClusterView, node: string): string;
+  /** Returns the service's work on a node. Empty only if the node is known to have none, and to accept none. Has no side effects. */
+  workLeft?(view: ClusterView, node: ViewNode): readonly Work[];
+  /** Returns what would break in the service if a reachable node stopped now. Has no side effects. */
+  stopHarms?(view: ClusterView, node: ViewNode): readonly Harm[];
   /** The groups are reconciled in parallel, so a role that is waiting delays only its own group. */
   readonly roleGroups: readonly RoleGroup[];
 }

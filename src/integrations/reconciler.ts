@@ -7,19 +7,7 @@ import { attemptsMax, attemptWaitMs, stepsPerPassMax } from './limits.ts';
 import { messageOf, oneLine, ServiceError, serviceErrorFrom } from './service-error.ts';
 import type { MaintenanceStep, Step } from './step.ts';
 
-export interface Reconciler<Desired, Observed> {
-  readonly service: string;
-  readonly role: string;
-  /** The stages that a node goes through to join the service in this role, in order. Each step belongs to one of them (`Step.part`). */
-  readonly parts: readonly string[];
-  /** Returns the desired state, or `Waiting` if it is not known yet. */
-  desired(view: ClusterView, assignment: Assignment): Desired | Waiting;
-  observe(host: Host, desired: Desired): Promise<Observed>;
-  /** Returns the steps from the observed state to the desired state; empty if none are needed. Has no side effects. */
-  plan(desired: Desired, observed: Observed): readonly Step[];
-}
-
-/** Signals that the role must wait for other nodes. This is not a failure. Returned by `desired` and thrown by steps. */
+/** Signals that the role must wait for other nodes. This is not a failure. Thrown by steps, and while choosing one. */
 export class Waiting extends Error {
   override readonly name = 'Waiting';
   readonly part: string;
@@ -47,24 +35,29 @@ export const retryWithBackoff: Retry = (attempt, again) =>
     shouldRetry: ({ error }) => again(error),
   });
 
+/** Observes the machine, and returns the next step towards the desired state; undefined if none is needed. */
+export type NextStep = () => Promise<Step | undefined>;
+
 /**
  * Runs one pass for a role that is assigned to this node. If the service has a problem, the promise still resolves, and the report
- * describes the problem. `before` is the report from the previous pass, used to detect persistent problems.
+ * describes the problem.
  */
-export async function reconcile<Desired, Observed>(
-  reconciler: Reconciler<Desired, Observed>,
+export async function reconcile(
+  nextStep: NextStep,
   context: {
     readonly host: Host;
-    readonly view: ClusterView;
     readonly assignment: Assignment;
+    /** The stages of the role's join, in order. Each step belongs to one of them (`Step.part`). */
+    readonly parts: readonly string[];
     readonly fence: Fence;
     readonly retry: Retry;
+    /** The report from the previous pass, used to detect persistent problems. */
     readonly before: ServiceReport | undefined;
     readonly onReport: (report: ServiceReport) => void;
   },
 ): Promise<ServiceReport> {
-  const { host, view, assignment, fence, retry, before, onReport } = context;
-  const { service, role } = reconciler;
+  const { host, assignment, parts, fence, retry, before, onReport } = context;
+  const { service, role } = assignment;
   const report = (change: Partial<ServiceReport>): ServiceReport => ({
     service,
     role,
@@ -75,14 +68,12 @@ export async function reconcile<Desired, Observed>(
     detail: '',
     ...change,
   });
-  const [first = ''] = reconciler.parts;
+  const [first = ''] = parts;
   let part = '';
   try {
     await fence.admit(host, assignment);
-    const desired = reconciler.desired(view, assignment);
-    if (desired instanceof Waiting) return report({ step: desired.part, detail: oneLine(desired.detail) });
     for (let taken = 0; taken < stepsPerPassMax; taken++) {
-      const [step] = reconciler.plan(desired, await reconciler.observe(host, desired));
+      const step = await nextStep();
       if (!step) return report({ state: 'ready' });
       if (step.waits) return report({ step: step.part, detail: oneLine(step.summary) });
       // If a step keeps failing or waiting, do not report it as newly started, because each report would add a log entry.

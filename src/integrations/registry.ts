@@ -15,6 +15,10 @@ export const definitions: readonly Definition[] = [
         (await import('./wanted-homes.ts')).wantedHomes,
       ),
   },
+  {
+    name: 'health',
+    create: async context => (await import('./health/health.ts')).healthIntegration(context),
+  },
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',

@@ -13,12 +13,12 @@ export interface ServiceCommands {
     argument: string,
   ): { readonly nodes: readonly string[]; readonly question: string } | undefined;
   /** Returns the assignment and steps for recovering the service from the data on `node`; undefined if recovery is not possible. */
-  recoverable(
+  recoverable?(
     view: ClusterView,
     node: string,
   ): { readonly assignment: Assignment; readonly steps: readonly string[] } | undefined;
   /** Explains why the service's data must not be discarded now; empty if it is safe to discard. */
-  forgetHarm(view: ClusterView): string;
+  forgetHarm?(view: ClusterView): string;
   /** Explains why no member has a role in the service and how to fix that; empty if any member has a role. */
   idleReason(view: ClusterView): string;
 }

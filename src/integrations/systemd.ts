@@ -1,5 +1,6 @@
 // Detects systemd, and runs systemctl.
-import { textOf } from './file-text.ts';
+import { randomUUID } from 'node:crypto';
+import { logEnd, textOf } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { ServiceError } from './service-error.ts';
@@ -47,6 +48,41 @@ export async function runAsUser(
     '--',
   ];
   return host.run('systemd-run', [...scope, 'setpriv', ...command], options);
+}
+
+/**
+ * Runs a command outside the agent's sandbox, where it can mount file systems or read the kernel's log. Resolves with the end of its output
+ * if it fails or times out, and with undefined if it succeeds.
+ */
+export async function failureUnconfined(
+  host: Host,
+  command: readonly string[],
+  timeoutS: number,
+): Promise<string | undefined> {
+  const limited = ['--verbose', '--kill-after=2', String(timeoutS), ...command];
+  const options = { timeoutMs: (timeoutS + 5) * 1000 };
+  if (!(await hasSystemd(host))) {
+    const { exitCode, stdout, stderr } = await host.run('timeout', limited, options);
+    return exitCode === 0 ? undefined : `${stdout}${stderr}`.trim();
+  }
+  // --wait and --pipe need D-Bus, which a server may not have. Without them, systemd-run still waits for a oneshot service.
+  const output = `/run/clusteros-${randomUUID()}.out`;
+  await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
+  const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err'].map(each => `--property=${each}`);
+  const unit = ['--quiet', '--collect', '--service-type=oneshot', ...properties];
+  try {
+    const { exitCode } = await host.run('systemd-run', [...unit, '--', 'timeout', ...limited], options);
+    return exitCode === 0 ? undefined : (await logEnd(host, output)).trim();
+  } finally {
+    await host.removeFile(output);
+  }
+}
+
+/** Like {@link failureUnconfined}. @throws ServiceError */
+export async function runUnconfined(host: Host, command: readonly string[]): Promise<void> {
+  const output = await failureUnconfined(host, command, systemdReloadTimeoutMs / 1000);
+  if (output !== undefined)
+    throw new ServiceError('unexpected', false, `"${command.join(' ')}" failed: ${output}`, true);
 }
 
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */

@@ -1,12 +1,13 @@
 // Lists the folders that other services need in the shared home folders. Pure.
 import type { ClusterView } from './cluster-view.ts';
 import type { Home } from './home/entries.ts';
-import { squashedId, volumesFolder } from './home/names.ts';
+import { probeFolder, squashedId, volumesFolder } from './home/names.ts';
 import { service as k3s, roles } from './k3s/names.ts';
 import { settingsOf } from './users/settings.ts';
 
 export function wantedHomes({ settings, assignments }: ClusterView): readonly Home[] {
   const { users = [] } = settingsOf(settings.users) ?? {};
   const hasKubernetes = assignments.some(({ service, role }) => service === k3s && role === roles.server);
-  return [...users, ...(hasKubernetes ? [{ home: volumesFolder, uid: squashedId }] : [])];
+  const shared = [probeFolder, ...(hasKubernetes ? [volumesFolder] : [])];
+  return [...users, ...shared.map(home => ({ home, uid: squashedId }))];
 }

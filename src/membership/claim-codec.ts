@@ -57,6 +57,7 @@ const report = z.object({
   keyId: text.exactOptional(),
   settingsVersion: count.exactOptional(),
   evidence: z.array(text).max(evidenceMax).exactOptional(),
+  drainId: count.exactOptional(),
 });
 
 /** The order here determines the order of the fields in the signed text. Older agents do not send the fields that have defaults. */

@@ -34,6 +34,8 @@ export interface ServiceReport {
   readonly settingsVersion?: number;
   /** Machine-readable details for the leader, such as `ca=...`. */
   readonly evidence?: readonly string[];
+  /** The drain of this node that was in force when the node made the observation; absent if there was none. */
+  readonly drainId?: number;
 }
 
 /** The description that a member publishes. Each change requires a higher incarnation number. */

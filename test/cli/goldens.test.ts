@@ -150,23 +150,28 @@ const removal = {
 };
 const died = { ...withMembers(member('borea', { state: 'dead' })), ...removal };
 const drain = { drainMember: {} };
-const draining = report('slurm', 'worker', 'draining', 'job 17 (games) is still running');
+const noLeader = 'the cluster would have no leader: a quorum needs 2 of 3 voters, and atlas is drained';
 const drained = withMembers(
-  member('atlas', {
-    services: [
-      report('slurm', 'worker', 'drained'),
-      report('slurm', 'standby'),
-      report('users', 'accounts'),
-      report('home', 'mount'),
-    ],
+  member('atlas', { drainPhase: 'drained' }),
+  member('borea', { drainPhase: 'draining', workLeft: ['SLURM job 17 (games) is still running'] }),
+  member('ceres', { drainPhase: 'drained', stopHarms: [noLeader] }),
+);
+const unknownWork = withMembers(
+  member('borea', {
+    state: 'dead',
+    drainPhase: 'draining',
+    workLeft: ['SLURM may still have work on borea, whose agent is not responding'],
   }),
-  member('borea', { services: [draining] }),
-  member('ceres', { services: [report('slurm', 'controller', 'released')] }),
 );
-const controllerStays = withMembers(
-  member('atlas', { services: [report('slurm', 'standby')] }),
-  member('borea', { services: [report('slurm', 'worker', 'drained'), report('slurm', 'controller')] }),
-);
+const rebooted = (outcome: string, state: string, detail: string) => ({
+  ...drained,
+  rebootMember: { operation: 7 },
+  operations: {
+    operations: [
+      { id: 7, kind: 'reboot', member: 'atlas', outcome, steps: [{ name: 'reboot', state, detail }] },
+    ],
+  },
+});
 
 /** Returns a Kubernetes cluster in which some service commands have other answers. */
 function kubernetesWith(answers: Readonly<Record<string, unknown>>, more: Replies = {}): Replies {
@@ -248,10 +253,14 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['member drain borea --deadline 2h --requeue --dry-run', drained],
     ['member drain atlas --reason fans', { ...drained, ...drain }],
     ['member drain borea --deadline 10ms', { ...drained, ...drain }],
-    ['member drain ceres --deadline 10ms', { ...drained, ...drain }],
-    ['member drain borea --deadline 10ms', { ...controllerStays, ...drain }],
+    ['member drain ceres', { ...drained, ...drain }],
+    ['member drain ceres --dry-run', drained],
     ['member drain borea --no-wait', { ...drained, ...drain }],
-    ['member drain borea', { ...died, ...drain }],
+    ['member drain borea --deadline 10ms', { ...unknownWork, ...drain }],
+    ['member reboot ceres --dry-run', drained],
+    ['member reboot atlas', drained],
+    ['member reboot atlas --yes', rebooted('done', 'done', '')],
+    ['member reboot atlas --yes', rebooted('failed', 'failed', 'atlas has not come back: check the machine')],
     ['member resume atlas', { resumeMember: { name: 'atlas' } }],
     [
       'member resume borea',

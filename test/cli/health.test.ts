@@ -48,7 +48,7 @@ const cases: readonly (readonly [
   ],
   [
     'a drained member needs attention',
-    members(member('atlas'), member('borea', { drain: 'new fans' })),
+    members(member('atlas'), member('borea', { drain: 'new fans', drainPhase: 'drained' })),
     'DEGRADED',
     'members       drained    borea is drained: new fans',
   ],
@@ -103,9 +103,25 @@ const cases: readonly (readonly [
     'HEALTHY',
   ],
   [
-    'members that have left or are not admitted yet are healthy',
-    members(member('atlas'), member('borea', { state: 'left' }), member('ceres', { admitted: false })),
+    'machines that are not admitted yet are no problem',
+    members(member('atlas'), member('ceres', { admitted: false })),
     'HEALTHY',
+  ],
+  [
+    'a member that has shut down needs attention',
+    members(member('atlas'), member('borea', { state: 'left' })),
+    'DEGRADED',
+    'members       left       borea was shut down',
+  ],
+  [
+    'a reason that several members share is named once',
+    members(
+      ...(['atlas', 'borea'] as const).map(name =>
+        member(name, { drain: 'no disk', drainPhase: 'draining' }),
+      ),
+    ),
+    'DEGRADED',
+    'members       draining   atlas and borea are draining: no disk',
   ],
   [
     'the worst state of a member counts',
@@ -175,7 +191,7 @@ test('a drained node does not count as ready', async () => {
 
 test('top does not pass control characters from other members to the terminal', async () => {
   const cluster = healthy();
-  members(member('atlas', { drain: 'new fans\u001b[2J' }))(cluster);
+  members(member('atlas', { drain: 'new fans\u001b[2J', drainPhase: 'drained' }))(cluster);
   const { stdout } = await clusterctlWith(cluster, 'top');
   assert.match(stdout, /atlas is drained: new fans\?\[2J/);
   assert.ok(!stdout.includes('\u001b'));

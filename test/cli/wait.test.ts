@@ -27,7 +27,7 @@ for (const [condition, change, detail] of [
   [
     'healthy',
     { members: ailing().members },
-    'members: ceres has not responded for 9s; slurm: borea: slurmd exited.*',
+    'members: ceres has not responded for 9s; dione was shut down; slurm: borea: slurmd exited.*',
   ],
   ['operations', { status: { operationsRunning: 2 } }, '2 running, 0 about to start'],
   ['operations', { status: { decisionsDue: 1 } }, '0 running, 1 about to start'],

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultSettings } from '../../src/integrations/slurm/config/settings.ts';
 import { accountsBytesMax, accountsWriteMs } from '../../src/integrations/slurm/limits.ts';
-import { accountsOf, giveAccounting, record } from './memory-accounting.ts';
+import { accountsOf, giveAccounting, record, unregisteredFile } from './memory-accounting.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './slurm-bench.ts';
 
 const dump = '/var/lib/slurm/slurmctld/accounting.sql.gz';
@@ -84,7 +84,28 @@ test('slurmctld uses accounting only if it has accounting state or slurmdbd answ
   assert.match(report().detail, /apt-get install slurmdbd/);
   a.host.put('/var/lib/slurm/slurmctld/last_tres', 'as of earlier');
   await bench.settle(a);
+  assert.match(a.host.text(controllerConf), /accounting_storage\/none/, 'every slurmctld writes last_tres');
+  a.host.put('/var/lib/slurm/slurmctld/accounting.sql.gz', 'gzip ');
+  await bench.settle(a);
   assert.match(a.host.text(controllerConf), /accounting_storage\/slurmdbd/);
+});
+
+test('a slurmctld that does not register with slurmdbd is restarted with backoff, and is reported meanwhile', async () => {
+  const { bench, a, report } = await accountingCluster(({ host }) => host.put(unregisteredFile, ''));
+  const pidAfter = async (waitMs: number) => {
+    bench.wallMs += waitMs;
+    await bench.settle(a);
+    return a.host.pidOf('slurmctld');
+  };
+  const first = await pidAfter(0);
+  assert.deepEqual([report().state, report().step], ['starting', 'registered']);
+  const second = await pidAfter(20_000);
+  assert.notEqual(second, first);
+  assert.equal(await pidAfter(20_000), second);
+  assert.equal(report().reason, 'not-recording');
+  a.host.files.delete(unregisteredFile);
+  await pidAfter(0);
+  assert.equal(report().state, 'ready');
 });
 
 test('a planned move of the controller includes all accounting data, and stops slurmdbd on the previous machine', async () => {

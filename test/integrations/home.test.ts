@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import type { ServiceReport } from '../../src/integrations/cluster-view.ts';
 import type { Volume } from '../../src/integrations/home/gluster.ts';
 import { homeIntegration } from '../../src/integrations/home/home.ts';
-import { storageReconciler } from '../../src/integrations/home/storage.ts';
-import { type Retry, Waiting } from '../../src/integrations/reconciler.ts';
+import { desiredIn, planVolume } from '../../src/integrations/home/storage.ts';
+import type { Retry } from '../../src/integrations/reconciler.ts';
 import type { MemberState } from '../../src/membership/member.ts';
 import { clusterView, viewNode } from './views.ts';
 
@@ -43,18 +43,13 @@ function stepsOfA({
   readonly silent?: readonly string[];
 }): readonly string[] {
   const view = viewOf('a', states, Object.fromEntries(copies.map(id => [id, { evidence: ['copy'] }])));
-  const desired = storageReconciler.desired(view, { ...role, node: 'a', token: 0 });
-  assert.ok(!(desired instanceof Waiting));
   const observed = {
-    hasCertificate: true,
-    isRunning: true,
     volume,
     peers: peers.map(ipOf),
-    hasFolder: true,
     silent: silent.map(ipOf),
     reachable: peers.filter(id => !silent.includes(id)).map(ipOf),
   };
-  return storageReconciler.plan(desired, observed).map(({ summary }) => summary);
+  return planVolume(desiredIn(view), observed).map(({ summary }) => summary);
 }
 
 test('the volume is created once all members that are alive have joined the pool', () => {

@@ -2,6 +2,8 @@
 import type { MemoryHost, Program } from './memory-host.ts';
 
 const content = '/var/lib/slurm/accounting/data/content';
+/** While this file exists, the database does not know the cluster. */
+export const unregisteredFile = '/run/unregistered';
 const failed = (stderr: string) => ({ exitCode: 1, stderr });
 /** Wraps a function that returns nothing. */
 const done =
@@ -48,6 +50,7 @@ export function giveAccounting(host: MemoryHost): void {
       for (const path of host.files.keys()) if (path.startsWith(`${args.at(-1)}/`)) host.files.delete(path);
     }),
     slurmdbd: done(() => {}),
+    sacctmgr: () => ({ stdout: host.files.has(unregisteredFile) ? '' : 'lab|9728\n' }),
     env: (args, on, input) => {
       if (!args.includes('slurmdbd')) return env?.(args, on, input) ?? {};
       if (!host.runs('mariadbd'))

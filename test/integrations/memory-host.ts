@@ -58,6 +58,18 @@ export class MemoryHost implements Host {
     return this.files.get(path)?.content;
   }
 
+  async readEnd(path: string, bytesMax: number, from = 0) {
+    const content = this.files.get(path)?.content ?? new Uint8Array();
+    const size = content.length;
+    const start = Math.max(size - bytesMax, from > size ? 0 : from);
+    return { text: new TextDecoder().decode(content.subarray(start)), size };
+  }
+
+  async emptyFile(path: string): Promise<void> {
+    const file = this.files.get(path);
+    if (file) this.files.set(path, { ...file, content: new Uint8Array() });
+  }
+
   async listFolder(path: string): Promise<readonly string[]> {
     const inside = `${path}/`;
     const names = [...this.files.keys(), ...this.folders.keys()]
@@ -101,6 +113,10 @@ export class MemoryHost implements Host {
 
   async roomIn(folder: string): Promise<number | undefined> {
     return this.folders.has(folder) ? this.freeBytes : undefined;
+  }
+
+  async sizeOf(folder: string) {
+    return this.folders.has(folder) ? { bytes: 100 * 2 ** 30, freeInodeShare: 0.9 } : undefined;
   }
 
   async runningPid(pidFile: string, program: string): Promise<number | undefined> {

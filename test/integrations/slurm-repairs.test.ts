@@ -154,8 +154,9 @@ test('a node that an operator has drained in SLURM is not resumed, and the repor
   const node = '/var/lib/slurm/slurmctld/nodes/atlas';
   host.put(node, `${host.text(node)}\nReason=bad disk [root@2026-11-23T12:00:00]`);
   await pass();
-  assert.deepEqual([worker().state, worker().reason], ['failing', 'node-not-usable']);
-  assert.match(worker().detail, /reports atlas as drain: .*"scontrol update nodename=atlas state=resume"/);
+  assert.deepEqual([worker().state, worker().reason], ['ready', 'drained-in-slurm']);
+  assert.match(worker().detail, /drained in SLURM \(bad disk\): .*"clusterctl member resume atlas"/);
+  await pass();
   assert.ok(!host.commands.some(command => command.startsWith('scontrol update')));
 });
 

@@ -254,24 +254,20 @@ test('known errors of SLURM get a reason code, and unknown errors count as tempo
 });
 
 test('a pass ends after a limited number of steps', async () => {
-  const { bench, a } = await readyCluster();
+  const { a } = await readyCluster();
   let applied = 0;
   const again = action('p', 'again', async () => {
     applied += 1;
   });
-  const role = { service: 's', role: 'r', parts: ['p'], desired: () => ({}), observe: async () => ({}) };
-  const report = await reconcile(
-    { ...role, plan: () => [again] },
-    {
-      host: a.host,
-      view: bench.view(a),
-      assignment: { service: 's', role: 'r', node: a.id, token: 1 },
-      fence: { admit: async () => {} },
-      retry: attempt => attempt(),
-      before: undefined,
-      onReport: () => {},
-    },
-  );
+  const report = await reconcile(async () => again, {
+    host: a.host,
+    parts: ['p'],
+    assignment: { service: 's', role: 'r', node: a.id, token: 1 },
+    fence: { admit: async () => {} },
+    retry: attempt => attempt(),
+    before: undefined,
+    onReport: () => {},
+  });
   assert.deepEqual([report.state, applied], ['starting', 20]);
 });
 

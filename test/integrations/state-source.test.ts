@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdir, rename, rm, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { statePollMs, stateScanMs } from '../../src/integrations/limits.ts';
 import { type Disk, realDisk } from '../../src/integrations/state-copy/disk.ts';
 import type { Manifest } from '../../src/integrations/state-copy/manifest.ts';
 import { StateSource } from '../../src/integrations/state-copy/source.ts';
@@ -142,31 +141,32 @@ test('new and deleted folders are noticed, and excluded files create no generati
 
 test('a file is noticed at once, even if its new folder was still empty when it was read', async t => {
   let whenListed = async () => {};
-  let [polls, listedAtPoll] = [0, 0];
-  const changesIn: Disk['changesIn'] = path => {
-    polls += 1;
-    return realDisk.changesIn(path);
+  let waits = 0;
+  /** The number of waits when the new folder was first listed, and when its file was. */
+  let [emptyAtWait, filledAtWait] = [-1, -1];
+  const untilChange: Disk['untilChange'] = (...args) => {
+    waits += 1;
+    return realDisk.untilChange(...args);
   };
   const files: Disk['files'] = async path => {
-    listedAtPoll = polls;
     const listed = await realDisk.files(path);
+    if (filledAtWait < 0 && listed.some(each => each.path.endsWith('script'))) filledAtWait = waits;
     await whenListed();
     return listed;
   };
-  const { folder, source, shows } = await begin(t, { ...realDisk, changesIn, files });
+  const { folder, source, shows } = await begin(t, { ...realDisk, files, untilChange });
   await mkdir(join(folder, 'hash.1'));
   await dance(folder, 'job_state', 'one');
   await source.start();
-  await waitFor(() => polls >= listedAtPoll + 2, { what: 'a poll that does not read the folder' });
-  const idleAtPoll = polls;
+  await waitFor(() => waits > 0, { what: 'the source to wait for a change' });
   whenListed = async () => {
+    emptyAtWait = waits;
     whenListed = async () => {};
     await writeFile(join(folder, 'hash.1/job.1/script'), 'sleep');
   };
   await mkdir(join(folder, 'hash.1/job.1'));
   await shows('hash.1/job.1/script', 'sleep');
-  const needed = polls - idleAtPoll;
-  assert.ok(needed < stateScanMs / statePollMs / 2, `the file was noticed only after ${needed} polls`);
+  assert.equal(filledAtWait, emptyAtWait, 'the file was noticed only by a later scan');
 });
 
 test('folders that are deleted while the state folder is listed cause no error', async t => {

@@ -162,6 +162,7 @@ test('a new user can log in only once a storage member has created the home fold
   const waiting = await pass(host, ...shared);
   assert.deepEqual([waiting.state, waiting.step], ['starting', 'home']);
   host.put('/proc/self/mounts', '100.64.0.1:/home /home fuse.glusterfs rw 0 0\n');
+  host.programs.set('systemctl', () => ({}));
   assert.equal((await pass(host, ...shared)).state, 'starting');
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
   host.folders.set('/home/ada', { mode: 0o710, owner: '20000' });

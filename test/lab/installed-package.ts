@@ -7,8 +7,8 @@ import { done } from '../image/agent-service.ts';
 import { buildPackages } from '../package/packages.ts';
 import type { Host } from './host.ts';
 
-/** Configures the hosts as one cluster with accounting, but does not start their agents. */
-export async function installPackage(members: readonly Host[]): Promise<void> {
+/** Configures the hosts as one cluster, but does not start their agents. */
+export async function installPackage(members: readonly Host[], accounting = true): Promise<void> {
   const out = mkdtempSync(join(tmpdir(), 'clusteros-security-'));
   if (!process.env.CLUSTEROS_TEST_PACKAGE) buildPackages({ OUT: out });
   const [deb = ''] = globSync(process.env.CLUSTEROS_TEST_PACKAGE ?? `${out}/clusteros_*.deb`);
@@ -16,7 +16,7 @@ export async function installPackage(members: readonly Host[]): Promise<void> {
   for (const host of members) {
     copyFileSync(deb, host.outside('/root/clusteros.deb'));
     await done(host, ['dpkg', '-i', '/root/clusteros.deb'], 120_000);
-    const integrations = '{ tailscale: { enabled: false }, slurm: { accounting: true } }';
+    const integrations = `{ tailscale: { enabled: false }, slurm: { accounting: ${accounting} } }`;
     const peers = members.map(({ ip }) => `${ip}:7443`).join(', ');
     host.writeFile(
       host.paths.config,

@@ -58,7 +58,7 @@ test('draining a member waits for its jobs and lists them, --requeue moves them,
   const tied = await submit(other, 'true', '-w', worker.name);
   const status = await other.run([clusterctlProgram, 'status']);
   assert.equal(status.exitCode, 6);
-  assert.match(status.stdout, new RegExp(`^members +drained +${worker.name} is drained: new fans$`, 'm'));
+  assert.match(status.stdout, new RegExp(`^members +draining +${worker.name} is draining: new fans$`, 'm'));
   // The job requests this machine by name. Remove the request, so that the job can run on another machine.
   await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
   const done = await other.run([...drain, '--requeue'], { timeoutMs: 90_000 });

@@ -22,8 +22,19 @@ export const shell = (host: Host, script: string) => done(host, ['bash', '-ec', 
 /** The command that runs a script as the user. */
 export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /tmp; ${script}`];
 
-export async function startCluster(): Promise<Lab> {
-  const lab = await Lab.start({ hosts: 3, tree: debianTree('trixie') });
+export interface ClusterOptions {
+  /** Number of additional machines, which get the package but do not start their agents. */
+  readonly spares?: number;
+  readonly accounting?: boolean;
+  /** Additional Debian packages. */
+  readonly packages?: readonly string[];
+  /** Runs on each machine before its agent starts. */
+  readonly prepare?: (host: Host) => Promise<unknown>;
+}
+
+export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
+  const { spares = 0, accounting = true, packages = [], prepare } = options;
+  const lab = await Lab.start({ hosts: 3 + spares, tree: debianTree('trixie', packages) });
   try {
     const [first] = lab.hosts as [Host];
     const { shim, remove } = compileShim('slow-disk');
@@ -33,8 +44,9 @@ export async function startCluster(): Promise<Lab> {
       host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
     }
     remove();
-    await installPackage(lab.hosts);
-    for (const host of lab.hosts)
+    await installPackage(lab.hosts, accounting);
+    for (const host of lab.hosts) await prepare?.(host);
+    for (const host of lab.hosts.slice(0, 3))
       await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
     await untilHealthy(first);
     await control(first, 'home', 'set', 'replicated', '--yes');
@@ -48,8 +60,9 @@ export async function startCluster(): Promise<Lab> {
   }
 }
 
+/** Waits until the first three machines are healthy. */
 export async function untilSettled({ hosts }: Lab): Promise<void> {
-  for (const host of hosts) await untilHealthy(host);
+  for (const host of hosts.slice(0, 3)) await untilHealthy(host);
 }
 
 /** Waits until `asked` knows a controller that is ready. After packet loss, its member may still count as degraded. */

@@ -71,6 +71,9 @@ export const runBy = {
     'Recover from a lost majority',
     'Remove a machine',
   ],
+  'health/machines.test.ts': ['Add a health check'],
+  'health/reboots.test.ts': ['Reboot a machine'],
+  'health/space.test.ts': ['clusterctl home usage', 'clusterctl home use-disk atlas /dev/sdb'],
   'lab/k3s.test.ts': ['Use kubectl'],
   'lab/k3s-operations.test.ts': [
     'Add Kubernetes',

@@ -51,6 +51,6 @@ export const serviceSettings = [
 ] as const;
 assert.deepEqual(
   serviceSettings.map(([name]) => name),
-  definitions.map(({ name }) => name),
+  definitions.map(({ name }) => name).filter(name => name !== 'health'),
   'add the settings of each integration to test/tidy/service-settings.ts',
 );

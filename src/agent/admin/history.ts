@@ -26,6 +26,8 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'node.admitted',
   'node.unapproved',
   'node.replaced',
+  'node.drained',
+  'node.resumed',
   'service.assigned',
   'service.ready',
   'service.warned',

@@ -3,13 +3,12 @@ import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
 import { isApproved } from '../../election/admission.ts';
-import { drainReasonLengthMax } from '../../election/limits.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
-import { checked, decide, memberNamed, refusalTexts } from './decide.ts';
+import { decide, memberNamed, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
-import { invalid, Refusal, rejected, unavailable } from './refusal.ts';
+import { invalid, rejected, unavailable } from './refusal.ts';
 import { memberOf } from './replies.ts';
 
 /**
@@ -109,32 +108,6 @@ async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> 
     `${agent.nameOf(id)} is the only voter, and no other member can replace it: start or add another member and try again`,
   );
 }
-
-/**
- * Prevents services from starting new work on a member. With `requeue`, any work that is still running after `requeueAfterMs` is restarted
- * on other members.
- */
-export const drainMember: Handler<'DrainMember'> = async (
-  admin,
-  { member, reason, requeue, requeueAfterMs },
-) => {
-  const { agent } = admin;
-  const { id } = memberNamed(admin, member);
-  const requeueAtMs = requeue ? Math.max(1, Math.round(agent.wallMs + requeueAfterMs)) : 0;
-  const rule = `the reason must be one line of 1 to ${drainReasonLengthMax} characters without quotes`;
-  await decide(admin, checked({ kind: 'drain', node: id, reason, requeueAtMs }, rule));
-  return { id, name: agent.nameOf(id) };
-};
-
-export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) => {
-  const { agent } = admin;
-  const { id } = memberNamed(admin, member);
-  await decide(admin, { kind: 'resume', node: id }).catch((error: Error) => {
-    // If the member is not drained, there is nothing to do.
-    if (!(error instanceof Refusal && error.reason === 'not-drained')) throw error;
-  });
-  return { id, name: agent.nameOf(id) };
-};
 
 /** Turns approval on or off (`mode`), approves a machine (`member`), or both. */
 export const changeApproval: Handler<'Approval'> = async (admin, { mode, member }) => {

@@ -5,6 +5,9 @@ import type { OperationsReply } from '../../api/gen/clusteros/v1/OperationsReply
 import type { StatusReply } from '../../api/gen/clusteros/v1/StatusReply.ts';
 import { standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
+import { reasonsOf } from '../../integrations/availability/drains.ts';
+import { phaseOf, stopHarms, workLeft } from '../../integrations/availability/phases.ts';
+import type { ClusterView } from '../../integrations/cluster-view.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
@@ -51,7 +54,7 @@ export function statusOf(agent: Agent): StatusReply {
   };
 }
 
-export function memberOf(agent: Agent, record: MemberRecord): Member {
+export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()): Member {
   const { id } = record;
   const { rttMs, loss, heardAgoMs } = agent.contact(id);
   const own = id === agent.options.id;
@@ -73,15 +76,30 @@ export function memberOf(agent: Agent, record: MemberRecord): Member {
     // If this agent has never heard from the member, report the time since the agent started.
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
     admitted: agent.isAdmitted(id),
-    drain: agent.state.drains[id]?.reason ?? '',
+    ...availabilityOf(agent, view, id),
+  };
+}
+
+function availabilityOf({ options: { integrations } }: Agent, view: ClusterView, id: string): Member {
+  const node = view.nodes.find(each => each.id === id);
+  if (!node) return { drain: '' };
+  // Before cluster version 3, the leader cannot commit the phase.
+  const drainPhase = node.drain?.phase ?? phaseOf(view, integrations, node) ?? '';
+  return {
+    drain: node.drain?.reason ?? '',
+    drainReasons: reasonsOf(node),
+    drainPhase,
+    workLeft: drainPhase === 'drained' ? [] : workLeft(view, integrations, node).map(({ text }) => text),
+    stopHarms: stopHarms(view, integrations, node).map(({ text }) => text),
   };
 }
 
 export function membersOf(agent: Agent): MembersReply {
   const { leader, term } = agent.leadership;
+  const view = agent.view();
   const members = agent
     .records()
-    .map(record => memberOf(agent, record))
+    .map(record => memberOf(agent, record, view))
     .sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
   return { members, leader: leader === '' ? '' : agent.nameOf(leader), term, ...votersOf(agent) };
 }

@@ -9,13 +9,14 @@ import {
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
 import { sendAll } from '../send-all.ts';
+import { drainMember, rebootMember, resumeMember } from './availability.ts';
 import { backup, restore } from './backup.ts';
 import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
-import { changeApproval, drainMember, removeMember, resumeMember, showMember, tagMember } from './members.ts';
+import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 import { configure, showSettings } from './service-settings.ts';
@@ -63,6 +64,7 @@ export const requests: {
   TagMember: ['operator', tagMember],
   DrainMember: ['operator', drainMember],
   ResumeMember: ['operator', resumeMember],
+  RebootMember: ['operator', rebootMember],
   TransferLeader: ['operator', transferLeader],
   MoveService: ['operator', moveService],
   ChangeVoting: ['administrator', changeVoting],

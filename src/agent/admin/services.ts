@@ -194,7 +194,7 @@ export const callService: Handler<'CallService'> = async (admin, { service, verb
 export const recoverService: Handler<'RecoverService'> = async (admin, { service, member, argument }) => {
   const { agent } = admin;
   const { id: node } = memberNamed(admin, member);
-  const found = integrationNamed(agent, service).commands?.recoverable(agent.view(), node);
+  const found = integrationNamed(agent, service).commands?.recoverable?.(agent.view(), node);
   if (!found)
     throw rejected(
       'no-server',
@@ -223,7 +223,7 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
 export const forgetService: Handler<'ForgetService'> = async (admin, { service }) => {
   const { agent } = admin;
   const harm =
-    integrationNamed(agent, service).commands?.forgetHarm(agent.view()) ??
+    integrationNamed(agent, service).commands?.forgetHarm?.(agent.view()) ??
     `${service} has no stored state to discard`;
   if (harm !== '') throw rejected('needed', harm);
   await decide(admin, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });

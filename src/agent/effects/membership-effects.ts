@@ -123,9 +123,11 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     if (
       isDead !== wasDead ||
       before?.address !== after.address ||
+      JSON.stringify(before.tags) !== JSON.stringify(after.tags) ||
       this.#hasHolderReportChanged(before, after)
     )
       this.#reconciler.poke();
+    else if (after.id !== options.id) this.#reconciler.hear(before?.services ?? [], after.services);
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
     // For the local node, report only service changes.
     else if (before)

@@ -31,7 +31,7 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
     ['node_up', '1 if the node is reachable, 0 otherwise.', each(isUp)],
     [
       'node_drained',
-      '1 if an operator has drained the node, 0 otherwise.',
+      '1 if the node accepts no new work, 0 otherwise.',
       each(({ drain }) => Number(drain !== '')),
     ],
     ['exclusive_role_token', 'Fencing token of an exclusive role. It increases with each failover.', tokens],

@@ -8,8 +8,15 @@ export interface Caller {
   getPeer(): string;
 }
 
+/** Maps recent certificates to their IDs. Parsing a certificate costs more than most requests do. */
+const known = new Map<string, string>();
+const knownMax = 256;
+
 /** Returns the id of the calling node, or an empty string if it has no valid certificate. */
 export function callerOf(call: Caller): string {
   const { sslPeerCertificate } = call.getAuthContext();
-  return sslPeerCertificate ? idIn(new X509Certificate(sslPeerCertificate.raw)) : '';
+  if (!sslPeerCertificate) return '';
+  const { raw } = sslPeerCertificate;
+  if (known.size >= knownMax) known.clear();
+  return known.getOrInsertComputed(raw.toString('base64'), () => idIn(new X509Certificate(raw)));
 }

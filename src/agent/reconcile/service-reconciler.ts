@@ -3,6 +3,8 @@
 // left off.
 import type { ClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
+import { decidePhases } from '../../integrations/availability/phases.ts';
+import { decideReboots } from '../../integrations/availability/reboots.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
@@ -10,7 +12,7 @@ import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.t
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import { Absences } from './absences.ts';
-import { type Executor, executorOf } from './executor.ts';
+import { Executor } from './executor.ts';
 import { openRoleLease, type RoleLease } from './role-lease.ts';
 
 export class ServiceReconciler {
@@ -49,13 +51,15 @@ export class ServiceReconciler {
     const { assignments, nodes } = consensus.state;
     this.#roleLease.decided(assignments, isAlone(nodes));
     this.#executors = options.integrations.flatMap(({ name, roleGroups }) =>
-      roleGroups.map(group =>
-        executorOf(
-          group,
-          context,
-          () => this.view(),
-          reports => this.#report(`${name} ${group.name}`, reports),
-        ),
+      roleGroups.map(
+        group =>
+          new Executor(
+            name,
+            group,
+            context,
+            () => this.view(),
+            reports => this.#report(`${name} ${group.name}`, reports),
+          ),
       ),
     );
     changes.listen(() => this.#drive());
@@ -93,11 +97,27 @@ export class ServiceReconciler {
       for (const executor of this.#executors) executor.poke();
   }
 
+  /** Notifies the role groups that another member's reports have changed. */
+  hear(before: readonly ServiceReport[], after: readonly ServiceReport[]): void {
+    if (this.#context.consensus.state.clusterId === '') return;
+    for (const { name } of this.#context.options.integrations) {
+      const [was, is] = [before, after].map(all => JSON.stringify(all.filter(each => each.service === name)));
+      if (was !== is) for (const executor of this.#executors) executor.hear(name);
+    }
+  }
+
   due(): number {
-    const { options, consensus } = this.#context;
-    if (consensus.state.clusterId === '') return 0;
+    return this.#context.consensus.state.clusterId === '' ? 0 : this.#pending().length;
+  }
+
+  #pending(): readonly Decision[] {
+    const { integrations } = this.#context.options;
     const view = this.view();
-    return options.integrations.reduce((sum, integration) => sum + integration.decide(view).length, 0);
+    return [
+      ...integrations.flatMap(integration => integration.decide(view)),
+      ...decidePhases(view, integrations),
+      ...decideReboots(view, integrations),
+    ];
   }
 
   /** Stops all cluster services on this machine and removes their keys and settings. */
@@ -190,18 +210,16 @@ export class ServiceReconciler {
   }
 
   async #decide(): Promise<void> {
-    const { options, log, consensus } = this.#context;
+    const { log, consensus } = this.#context;
     this.#isDecisionDue = false;
     if (!consensus.leads || this.#isClosed) return;
-    const view = this.view();
-    for (const integration of options.integrations)
-      for (const decision of integration.decide(view)) {
-        const command = this.#commandFrom(decision);
-        const reason = await consensus.decide(command);
-        if (reason === undefined) continue;
-        const message = `the cluster rejected the command "${command.kind}": ${reason}`;
-        log.report('decision.refused', message, { fields: { reason } });
-      }
+    for (const decision of this.#pending()) {
+      const command = this.#commandFrom(decision);
+      const reason = await consensus.decide(command);
+      if (reason === undefined) continue;
+      const message = `the cluster rejected the command "${command.kind}": ${reason}`;
+      log.report('decision.refused', message, { fields: { reason } });
+    }
   }
 
   #commandFrom(decision: Decision): Command {
@@ -215,6 +233,9 @@ export class ServiceReconciler {
         return seal(decision.name, new TextEncoder().encode(decision.text));
       case 'configure':
         return { ...decision, from: 0 };
+      case 'drain':
+      case 'resume':
+      case 'advance-drain':
       case 'assign':
       case 'revoke':
       case 'move':

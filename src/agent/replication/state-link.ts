@@ -20,7 +20,7 @@ export class StateLink {
     this.#setTimer = setTimer;
   }
 
-  /** Returns the peer's manifest as soon as it is newer than `held`. Returns undefined if nothing changes within about a second. */
+  /** Returns the peer's manifest as soon as it is newer than `held`. Returns undefined if nothing changes within a few seconds. */
   newerThan(held: Manifest | undefined): Promise<Manifest | undefined> {
     const { token = 0, generation = 0 } = held ?? {};
     const parts = this.#read<ManifestPart__Output>(

@@ -155,6 +155,7 @@ function reportOperation(
     join: `set up ${service} ${role} on ${member}`,
     leave: `remove ${service} ${role} from ${member}`,
     recover: `recover ${service} from ${member}`,
+    reboot: `reboot ${member}`,
   }[after.kind];
   const fields = { operation, service, role, token };
   if (!before) log.report('operation.started', `operation started: ${action}`, { member, fields });
@@ -169,7 +170,7 @@ function reportOperation(
   } else if (outcome === 'done') {
     log.report('operation.done', `operation completed: ${action}`, { member, fields });
   } else if (outcome === 'failed') {
-    const detail = steps.find(({ state }) => state === 'failed')?.detail ?? '';
+    const detail = steps.find(({ state }) => state === 'failed')?.detail ?? reason;
     log.report('operation.failed', `could not ${action}: ${detail}`, {
       member,
       fields: { ...fields, reason },

@@ -1,6 +1,7 @@
 // Combines the members and the cluster state into the view that integrations use.
 import { createHash } from 'node:crypto';
 import type { ClusterState } from '../../election/cluster-state.ts';
+import { evacuates, reasonsOf } from '../../election/drains.ts';
 import { type Configuration, isVoter } from '../../election/quorum.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../integrations/cluster-view.ts';
 import type { MemberRecord } from '../../membership/member.ts';
@@ -56,7 +57,7 @@ export function clusterViewFrom(
       capabilities: record?.capabilities ?? [],
       tags: record?.tags ?? {},
       reports: record?.services ?? [],
-      ...(drain ? { drain } : {}),
+      ...(drain && { drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true } }),
     };
   });
   return {

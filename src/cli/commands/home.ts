@@ -1,20 +1,27 @@
-// `clusterctl home`: chooses where the home folders of all members are stored.
+// `clusterctl home`: chooses where the home folders of all members are stored, and shows how full they are.
+import { CliError, exitCode, usageError } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
-import { detailFormats } from '../output.ts';
+import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
+import { untilDone, withProgress } from '../progress.ts';
 import { changeSettings } from '../settings.ts';
-import type { Verb } from '../verb.ts';
+import { confirm, note, plain } from '../shell.ts';
+import type { Session, Verb } from '../verb.ts';
+import { memberNamed } from './members.ts';
 
 const examples = `Examples:
   clusterctl home set replicated          # keep copies on three members
   clusterctl home set fs1:/export/home    # use an NFS server
   clusterctl service show home            # show the copies and the free space
+  clusterctl home usage                   # show who uses the space
+  clusterctl home use-disk atlas /dev/sdb # give the copy on atlas a disk of its own
 `;
 
 export function addHome(program: Verb): void {
-  program
+  const home = program
     .command('home')
     .description('Share home folders across all members.')
-    .addHelpText('before', examples)
+    .addHelpText('before', examples);
+  home
     .verb(
       'set',
       'Choose where the home folders are stored. All members mount them at /home, hiding any existing files there.',
@@ -30,4 +37,99 @@ export function addHome(program: Verb): void {
     .run((session, { dryRun, yes }, storage: string) =>
       changeSettings(session, 'home', () => ({ storage }), { dryRun, yes }),
     );
+  home
+    .verb(
+      'usage',
+      'Show the size of the replicated home folders, and who uses the most space.',
+      formats,
+      homeTimeoutMsDefault,
+    )
+    .run(usage);
+  home
+    .verb(
+      'use-disk',
+      "Format an empty disk, and move a member's copy of the home folders there.",
+      detailFormats,
+      homeTimeoutMsDefault,
+    )
+    .argument('<NAME>', 'name or ID of the member')
+    .argument('<DISK>', 'the disk on that member, such as /dev/sdb')
+    .option('--force', 'move the copy even if the cluster cannot spare it meanwhile', false)
+    .option('--dry-run', 'show what would change, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(useDisk);
+}
+
+interface Folder {
+  readonly name: string;
+  readonly bytes: number;
+}
+
+const sizeText = (bytes: number) =>
+  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+
+async function usage(session: Session): Promise<void> {
+  const asked = session.client.callService({ service: 'home', verb: 'usage' });
+  const { answer } = await withProgress(session, asked, async () => 'measuring the home folders');
+  const result = JSON.parse(answer) as { usedBytes: number; freeBytes: number; folders: readonly Folder[] };
+  const { usedBytes, freeBytes } = result;
+  const sizeBytes = usedBytes + freeBytes;
+  const share = (bytes: number) => `${Math.round((100 * bytes) / Math.max(1, sizeBytes))} %`;
+  const folders = result.folders.filter(({ name }) => name !== '.health');
+  const noun: Noun<Folder> = {
+    columns: [
+      { title: 'FOLDER', widthMin: 12, cell: ({ name }) => name },
+      { title: 'SIZE', widthMin: 10, cell: ({ bytes }) => sizeText(bytes) },
+      { title: 'SHARE', cell: ({ bytes }) => share(bytes) },
+    ],
+  };
+  await printList(session, noun, folders, { sizeBytes, usedBytes, freeBytes, folders });
+  if (isTable(session))
+    note(
+      session.shell,
+      `${sizeText(usedBytes)} of ${sizeText(sizeBytes)} used (${share(usedBytes)}), ${sizeText(freeBytes)} free.`,
+    );
+}
+
+async function useDisk(
+  session: Session,
+  { force, dryRun, yes }: { readonly force: boolean; readonly dryRun: boolean; readonly yes: boolean },
+  wanted: string,
+  path: string,
+): Promise<void> {
+  const { client, shell } = session;
+  const { id, name } = memberNamed((await client.members()).members, wanted);
+  const ask = async <Answer>(verb: string) => {
+    const call = { service: 'home', verb, member: id, argument: path };
+    return JSON.parse((await client.callService(call)).answer) as Answer;
+  };
+  const checked = ask<{ disk: string; hasCopy: boolean; harm: string }>('check-disk');
+  const { disk, hasCopy, harm } = await withProgress(
+    session,
+    checked,
+    async () => 'measuring the home folders',
+  );
+  const then = hasCopy
+    ? 'and move its copy of the home folders there. The copy is offline while the last changes are moved'
+    : `for the home folders. ${name} has no copy now, and will use the disk if it gets one`;
+  const what = plain(`This will format ${disk} on ${name} ${then}.${harm && ` Meanwhile, ${harm}.`}`);
+  if (dryRun) {
+    shell.stdout.write(`${what}\n`);
+    return note(shell, 'Nothing was changed.');
+  }
+  if (harm && !force)
+    throw usageError(`while the copy on ${name} is offline, ${harm}`, 'to move it anyway, add --force');
+  await confirm(shell, what, name, yes);
+  await ask('use-disk');
+  await untilDone(session, Number.POSITIVE_INFINITY, async () => {
+    const { state, text } = await ask<{ state: string; text: string }>('disk-status');
+    if (state === 'failed')
+      throw new CliError(
+        exitCode.failed,
+        plain(`cannot move the copy: ${text}`),
+        `see /run/clusteros/home-disk.log on ${name}`,
+      );
+    return state === 'done' ? undefined : plain(text);
+  });
+  await print(session, { id, name, disk }, `${name} now keeps the home folders on ${path}.\n`);
 }

@@ -14,6 +14,9 @@ const examples = `Examples:
   clusterctl member drain atlas --deadline 2h --requeue   # after 2h, move the remaining work
 `;
 
+/** How long to wait for the drain of a member that is offline. This is enough for the leader to commit the phase. */
+const offlineWaitMs = 5000;
+
 interface Flags {
   readonly reason: string;
   readonly deadline?: string;
@@ -45,17 +48,28 @@ export function addDrain(member: Verb): void {
     .addHelpText('before', examples)
     .run(drain);
   member
-    .verb('resume', 'Let a drained member accept new work again.', detailFormats)
+    .verb(
+      'resume',
+      'Let a drained member accept new work again, whatever the reason for the drain was. Also cancels a reboot.',
+      detailFormats,
+    )
     .argument('<NAME>', 'name or ID of the member')
-    .run(async (session, _flags, name: string) => {
-      const { drain } = memberNamed((await session.client.members()).members, name);
-      const reply = await session.client.resumeMember({ member: name });
-      const text =
-        drain === ''
-          ? 'is not drained, so there is nothing to resume'
-          : 'is no longer drained, and will accept new work shortly';
+    .run(async (session, _flags, wanted: string) => {
+      const { client } = session;
+      const { drain, name } = memberNamed((await client.members()).members, wanted);
+      const isQueued = (await client.operations()).operations.some(
+        each => each.kind === 'reboot' && each.member === name && each.outcome === 'running',
+      );
+      const reply = await client.resumeMember({ member: wanted });
+      const idle = isQueued ? 'will not be rebooted' : 'is not drained, so there is nothing to resume';
+      const text = drain === '' ? idle : 'is no longer drained, and will accept new work shortly';
       await print(session, reply, `${reply.name} ${text}.\n`);
     });
+}
+
+/** Says what would break if the member stopped now; empty if nothing would. */
+export function harmText({ name, stopHarms }: Member__Output): string {
+  return stopHarms.length === 0 ? '' : plain(`If ${name} stops now, ${stopHarms.join('; ')}.`);
 }
 
 async function drain(
@@ -65,93 +79,51 @@ async function drain(
 ): Promise<void> {
   const { client, shell } = session;
   const deadlineMs = deadline === undefined ? undefined : durationFrom('--deadline', deadline);
-  const { members } = await client.members();
-  const member = memberNamed(members, wanted);
+  let member = memberNamed((await client.members()).members, wanted);
   const { id, name } = member;
+  const harm = harmText(member);
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
-    const work = plain(workOn(member, members));
+    const work = plain(member.workLeft.join('; '));
     shell.stdout.write(
-      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}\n`,
+      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${harm && ` ${harm}`}\n`,
     );
     return note(shell, 'Nothing was changed.');
   }
   await client.drainMember({ member: id, reason, requeue, requeueAfterMs: deadlineMs ?? 0 });
+  const cancel = `To cancel the drain, run "clusterctl member resume ${name}"`;
+  const remaining = async () => {
+    const now = (await client.members()).members.find(each => each.id === id);
+    if (!now)
+      throw new CliError(exitCode.notFound, `${name} is no longer a member`, 'run "clusterctl members"');
+    if (now.drainPhase === '')
+      throw new CliError(
+        exitCode.failed,
+        `${name} is not draining any more`,
+        'run "clusterctl events" to see why',
+      );
+    member = now;
+    return now.drainPhase === 'drained' ? undefined : now.workLeft.join('; ') || 'waiting for the leader';
+  };
   if (wait) {
-    const limitMs = requeue || deadlineMs === undefined ? Number.POSITIVE_INFINITY : deadlineMs;
-    const work = await untilDone(session, limitMs, () => remaining(session, member));
+    // Nothing can be learnt about a member that is already offline, so do not wait for it without a limit.
+    const isOffline = member.state === 'dead' || member.state === 'left';
+    const noLimitMs = isOffline ? offlineWaitMs : Number.POSITIVE_INFINITY;
+    const limitMs = requeue || deadlineMs === undefined ? noLimitMs : deadlineMs;
+    const work = await untilDone(session, limitMs, remaining);
     if (work !== undefined)
       throw new CliError(
         exitCode.timedOut,
         `${name} did not finish draining within ${spanText(limitMs)}: ${work}`,
-        `to restart the work on other members, run "clusterctl member drain ${name} --requeue". To cancel the drain, run "clusterctl member resume ${name}"`,
+        isOffline
+          ? `${name} gets no new work. To finish the drain, start its agent. ${cancel}`
+          : `to restart the work on other members, run "clusterctl member drain ${name} --requeue". ${cancel}`,
       );
   }
   const state = wait ? 'is drained' : 'is no longer accepting new work';
   const undo = `To undo this, run "clusterctl member resume ${name}".`;
-  await print(session, { id, name }, `${name} ${state}. ${undo}\n`);
-}
-
-/**
- * Describes the work that is still running on a member or is being moved to another member. Returns undefined once the drain is complete.
- */
-async function remaining(
-  { client, shell }: Session,
-  { id, name }: Member__Output,
-): Promise<string | undefined> {
-  const { members } = await client.members();
-  const now = members.find(each => each.id === id);
-  if (!now)
-    throw new CliError(exitCode.notFound, `${name} is no longer a member`, 'run "clusterctl members"');
-  if (now.state === 'dead' || now.state === 'left') {
-    note(
-      shell,
-      `${name} is offline, so it cannot report whether any jobs or pods are still running. It will stay drained until you resume it.`,
-    );
-    return undefined;
-  }
-  const isReady = (service: string, role: string) =>
-    members.some(
-      each =>
-        each.id !== id &&
-        each.services.some(
-          report => report.service === service && report.role === role && report.state === 'ready',
-        ),
-    );
-  const moving = now.services
-    .filter(({ state, service, role }) => state === 'released' && !isReady(service, role))
-    .map(({ service, role }) => `the ${titleOf(service)} ${role} is not ready on another member yet`);
-  return workOn(now, members) || moving.join('; ') || undefined;
-}
-
-/**
- * The services that a drain affects. `workers` lists the roles that run jobs or pods. All other roles are moved to a member that holds the
- * role named in `successor`. Services not listed here, such as users and home folders, keep running on a drained member.
- */
-const workServices: Readonly<Record<string, { workers: readonly string[]; successor: string }>> = {
-  slurm: { workers: ['worker'], successor: 'standby' },
-  k3s: { workers: ['server', 'agent'], successor: 'server' },
-};
-
-const titleOf = (service: string) => (service === 'slurm' ? 'SLURM' : service);
-
-/** Describes the work running on a member. Returns an empty string if there is none. Ignores roles that no other member can take over. */
-function workOn({ id, services }: Member__Output, members: readonly Member__Output[]): string {
-  const available = members
-    .filter(each => each.id !== id && each.state === 'alive' && each.drain === '')
-    .flatMap(each => each.services);
-  return services
-    .filter(({ state, role }) => !['drained', 'released', 'absent'].includes(state) && role !== 'standby')
-    .flatMap(({ service, role, state, detail }) => {
-      const roles = workServices[service];
-      if (!roles) return [];
-      if (state === 'draining') return `${titleOf(service)} ${detail}`;
-      if (roles.workers.includes(role)) return `${titleOf(service)} has not stopped accepting new work yet`;
-      const canMove = available.some(
-        each => each.service === service && [roles.successor, role].includes(each.role),
-      );
-      return canMove ? `the ${titleOf(service)} ${role} has not moved to another member yet` : [];
-    })
-    .join('; ');
+  const { stopHarms } = member;
+  const warning = stopHarms.length === 0 ? '' : `Warning: ${harmText(member)}\n`;
+  await print(session, { id, name, stopHarms }, `${name} ${state}. ${undo}\n${warning}`);
 }

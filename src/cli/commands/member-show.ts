@@ -74,7 +74,11 @@ function sheetOf(member: Member__Output, accusers: readonly string[]): string {
     tags: tagsText(member.tags),
     capabilities: member.capabilities.join(', '),
     services: services.join(', '),
-    drained: member.drain,
+    drained:
+      member.drainPhase === 'draining'
+        ? `${member.drain} (not yet: ${member.workLeft.join('; ')})`
+        : member.drain,
+    'if it stops': member.stopHarms.join('; '),
     'suspected by': accusers.join(', '),
   };
   return Object.entries(lines)

@@ -2,6 +2,7 @@
 import type { Verb } from '../verb.ts';
 import { addApprove } from './approval.ts';
 import { addDrain } from './member-drain.ts';
+import { addReboot } from './member-reboot.ts';
 import { addRemove } from './member-remove.ts';
 import { addShow } from './member-show.ts';
 import { addTag } from './member-tag.ts';
@@ -17,7 +18,7 @@ const examples = `Examples:
 export function addMember(program: Verb): void {
   const member = program
     .command('member')
-    .description('Show, tag, drain or remove a member, or choose whether it votes.')
+    .description('Show, tag, drain, reboot or remove a member, or choose whether it votes.')
     .addHelpText('before', examples);
   addMembers(member, 'list');
   addShow(member);
@@ -26,4 +27,5 @@ export function addMember(program: Verb): void {
   addApprove(member);
   addRemove(member);
   addDrain(member);
+  addReboot(member);
 }

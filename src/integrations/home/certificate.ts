@@ -6,6 +6,7 @@ import { X509CertificateGenerator } from '@peculiar/x509';
 import type { ClusterView } from '../cluster-view.ts';
 import { textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
+import { keepOriginal, restoreOriginal } from '../originals.ts';
 import { Waiting } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { systemctl } from '../systemd.ts';
@@ -23,12 +24,15 @@ export function ensureCertificate(host: Host, view: ClusterView): Promise<void> 
     if (await hasCertificate(host, view)) return;
     const { key, certificate } = await credentialsIn(view);
     await host.ensureFolder('/var/lib/glusterd', { mode: 0o755 });
+    // Another program may have a certificate for GlusterFS here. An interrupted attempt has already left our key.
+    if ((await textOf(host, files.key)) !== key)
+      for (const path of certificateFiles) await keepOriginal(host, path);
     await host.writeFile(files.secureAccess, '', { mode: 0o600 });
     await host.writeFile(files.key, key, { mode: 0o600 });
     await host.writeFile(files.certificate, certificate, { mode: 0o644 });
     // Write this file last, because it marks the setup as complete. This ensures that an interrupted setup is retried.
     await host.writeFile(files.authority, certificate, { mode: 0o644 });
-    // glusterd reads its certificate only when it starts. The processes that serve files keep running during the restart.
+    // glusterd reads its certificate only when it starts.
     await systemctl(host, 'try-restart', 'glusterd');
   });
 }
@@ -36,6 +40,13 @@ export function ensureCertificate(host: Host, view: ClusterView): Promise<void> 
 /** @throws Waiting until the leader has created the key */
 export async function hasCertificate(host: Host, view: ClusterView): Promise<boolean> {
   return (await textOf(host, files.authority)) === (await credentialsIn(view)).certificate;
+}
+
+const certificateFiles = [files.authority, files.certificate, files.key];
+
+/** Puts back the certificate that the machine had before it joined, if it had one. */
+export async function restoreCertificate(host: Host): Promise<void> {
+  for (const path of certificateFiles) await restoreOriginal(host, path);
 }
 
 async function credentialsIn({ secret }: ClusterView) {

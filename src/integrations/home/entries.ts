@@ -6,7 +6,7 @@ import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { firstUserId } from '../limits.ts';
 import { takenHomesMax } from './limits.ts';
-import { squashedId, volumesFolder } from './names.ts';
+import { squashedId } from './names.ts';
 import { type Entry, entriesAt } from './owners.ts';
 import { storageMembers } from './placement.ts';
 import { type Change, changeAsRoot, installRepairMount } from './repair-mount.ts';
@@ -20,7 +20,7 @@ export interface Home {
 /** Evidence that a member's agent can make the changes. Older agents cannot. */
 const ableMark = 'keeps-entries';
 /** Evidence such as `taken=20001:/home/admin`: a home on the reporting member belongs to another account there. */
-const takenPattern = /^taken=(\d+):(\/home\/\w[\w.@-]*|\/home\/\.kubernetes)$/;
+const takenPattern = /^taken=(\d+):(\/home\/\w[\w.@-]*|\/home\/\.(?:kubernetes|health))$/;
 
 /**
  * Checks /home, which must be mounted, and corrects it if this member is the one that makes the changes.
@@ -130,7 +130,7 @@ function changesFor(
           `create ${each.home}`,
           create,
           ...argumentsOf(each),
-          each.home === volumesFolder ? '' : '/etc/skel',
+          each.uid === squashedId ? '' : '/etc/skel',
         ],
       ),
   ];

@@ -52,13 +52,14 @@ export async function peersOn(host: Host): Promise<readonly Peer[]> {
     .filter(({ ip }) => ip !== '' && ip !== 'localhost');
 }
 
-/** Number of files that are not yet in sync across all copies. */
-export async function filesToHeal(host: Host): Promise<number> {
+/** Returns the number of files that are not yet in sync across all copies, and the addresses of the copies that do not respond. */
+export async function healStatus(host: Host): Promise<{ files: number; offline: readonly string[] }> {
   const text = await gluster(host, `volume heal ${volumeName} info summary`);
-  return [...text.matchAll(/^Total Number of entries: (\d+)$/gm)].reduce(
-    (sum, [, count]) => sum + Number(count),
-    0,
-  );
+  const counts = [...text.matchAll(/^Total Number of entries: (\d+)$/gm)];
+  return {
+    files: counts.reduce((sum, [, count]) => sum + Number(count), 0),
+    offline: [...text.matchAll(/^Brick (\S+):\/\S+\nStatus: (?!Connected)/gm)].map(([, ip = '']) => ip),
+  };
 }
 
 /** The GlusterFS brick name for the copy on the machine at `ip`. */
@@ -72,7 +73,9 @@ export async function gluster(host: Host, command: string): Promise<string> {
 }
 
 const run = (host: Host, command: string) =>
-  host.run('gluster', ['--mode=script', ...command.split(' ')], { timeoutMs: glusterTimeoutMs });
+  host.run('gluster', ['--mode=script', '--log-level=WARNING', ...command.split(' ')], {
+    timeoutMs: glusterTimeoutMs,
+  });
 
 /** GlusterFS allows one change at a time, so an error often just means that another change is still running. The next pass retries. */
 function failed(command: string, why: string): ServiceError {

@@ -1,29 +1,42 @@
 // The home integration: gives all members the same home folders, either stored on an NFS server or replicated across three members.
+import { isEvacuating, isHere } from '../availability/drains.ts';
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
-import type { Integration, SettingsChecker } from '../integration.ts';
+import type { Integration, RoleGroup, SettingsChecker } from '../integration.ts';
 import { reconcile } from '../reconciler.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
 import { systemctl } from '../systemd.ts';
+import { restoreCertificate } from './certificate.ts';
 import type { Home } from './entries.ts';
-import { filesToHeal } from './gluster.ts';
+import { healStatus } from './gluster.ts';
 import { homeCopies } from './limits.ts';
-import { mountHome, unmountHome } from './mount.ts';
-import { certificateKey, files } from './names.ts';
-import { decideHome, storageMembers, storageReport } from './placement.ts';
+import { mountGroup, unmountHome } from './mount.ts';
+import { certificateKey, files, storageParts } from './names.ts';
+import { commands, operatorAnswer } from './operator-requests.ts';
+import { decideHome, hasMark, homeHarms, marks, storageMembers, storageReport } from './placement.ts';
+import { brickPid, Processes, storagePids } from './processes.ts';
 import { noStorage, service, settingsFrom, settingsIn } from './settings.ts';
-import { evidenceOn, hideCopy, storageReconciler } from './storage.ts';
+import { spaceEvidence } from './space.ts';
+import { evidenceOn, hideCopy, missingStorageStep } from './storage.ts';
+
+/** Interval between passes of the storage role while all is well. A pass runs three gluster commands, which cost 0.7 s of CPU time. */
+const storageRestMs = 600_000;
+/** The same while files are being copied, or while a member is about to stop. */
+const storageBusyMs = 10_000;
+/** How long the members need to connect to a copy that has started. GlusterFS tries every three seconds. */
+const reconnectMs = 8000;
+
+type Parts = Pick<Context, 'dataDir' | 'retry'>;
 
 /** @param homesIn returns the folders that other services need */
 export function homeIntegration(
-  { dataDir, retry }: Pick<Context, 'dataDir' | 'retry'>,
+  parts: Parts,
   homesIn: (view: ClusterView) => readonly Home[] = () => [],
 ): Integration {
-  const fence = fenceIn(`${dataDir}/fencing-home.json`);
-  let last: ServiceReport | undefined;
+  let lastView: ClusterView | undefined;
   return {
     name: service,
     keys: [],
@@ -32,87 +45,110 @@ export function homeIntegration(
     capabilities,
     decide: decideHome,
     removalHarm,
+    stopHarms: homeHarms,
+    commands,
+    answer: (host, question) => operatorAnswer(host, lastView, question),
     async withdraw(host) {
       try {
         await unmountHome(host);
         await endStorage(host);
+        await restoreCertificate(host);
         return '';
       } catch (error) {
         return serviceErrorFrom(error).message;
       }
     },
     roleGroups: [
-      { name: 'mount', pass: (host, view) => mountHome(host, view, homesIn(view)) },
-      {
-        name: 'storage',
-        async pass(host, view, onReport) {
-          const assignment = view.assignments.find(
-            each => each.service === service && each.role === 'storage' && each.node === view.self.id,
-          );
-          const problem = await hideCopy(host).then(() => '', messageOf);
-          if (problem !== '') {
-            const detail = oneLine(`cannot close ${files.private} to users: ${problem}`);
-            return [
-              {
-                service,
-                role: 'storage',
-                token: assignment?.token ?? 0,
-                state: 'failing',
-                step: 'volume',
-                reason: 'home-unsafe',
-                detail,
-              },
-            ];
-          }
-          if (!assignment) return [];
-          const { token } = assignment;
-          const evidence = await evidenceOn(host);
-          const missing = missingCopies(view);
-          if (missing !== '' && evidence.length > 0) {
-            last = {
-              service,
-              role: 'storage',
-              token,
-              state: 'ready',
-              step: '',
-              reason: 'copies-missing',
-              detail: missing,
-              evidence,
-            };
-            return [last];
-          }
-          last = await reconcile(storageReconciler, {
-            host,
-            view,
-            assignment,
-            fence,
-            retry,
-            before: last,
-            onReport: report => onReport({ ...report, evidence }),
-          });
-          last = await withCopying(host, { ...last, evidence: await evidenceOn(host) });
-          return [last];
-        },
-      },
+      mountGroup(view => {
+        lastView = view;
+        return homesIn(view);
+      }),
+      storageGroup(parts),
     ],
+  };
+}
+
+function storageGroup({ dataDir, retry }: Parts): RoleGroup {
+  const fence = fenceIn(`${dataDir}/fencing-home.json`);
+  const processes = new Processes();
+  let last: ServiceReport | undefined;
+  let brick = { pid: undefined as number | undefined, sinceMs: 0 };
+  let isBusy = false;
+  return {
+    name: 'storage',
+    restMs: () => (isBusy ? storageBusyMs : storageRestMs),
+    watch: async host => (last ? `${await storagePids(host)} ${await spaceEvidence(host)}` : ''),
+    async pass(host, view, onReport) {
+      const assignment = view.assignments.find(
+        each => each.service === service && each.role === 'storage' && each.node === view.self.id,
+      );
+      const base = { service, role: 'storage', token: assignment?.token ?? 0 };
+      const problem = await hideCopy(host).then(() => '', messageOf);
+      if (problem !== '') {
+        const detail = oneLine(`cannot close ${files.private} to users: ${problem}`);
+        return [
+          {
+            ...base,
+            state: 'failing',
+            step: 'volume',
+            reason: 'home-unsafe',
+            detail,
+            evidence: last?.evidence ?? [],
+          },
+        ];
+      }
+      if (!assignment) return [];
+      const evidence = await evidenceOn(host);
+      const missing = missingCopies(view);
+      isBusy = true;
+      if (missing !== '' && evidence.includes(marks.copy)) {
+        last = { ...base, state: 'ready', step: '', reason: 'copies-missing', detail: missing, evidence };
+        return [last];
+      }
+      last = await reconcile(() => missingStorageStep(host, view, processes), {
+        host,
+        assignment,
+        parts: storageParts,
+        fence,
+        retry,
+        before: last,
+        onReport: report => onReport({ ...report, evidence }),
+      });
+      const pid = await brickPid(host);
+      if (pid !== brick.pid) brick = { pid, sinceMs: view.wallMs };
+      const young = Math.abs(view.wallMs - brick.sinceMs) < reconnectMs ? [marks.young] : [];
+      last = await withCopying(host, view, { ...last, evidence: [...(await evidenceOn(host)), ...young] });
+      const isCopying = last.evidence?.includes(marks.incomplete) === true;
+      isBusy = isCopying || young.length > 0 || storageMembers(view).some(isEvacuating);
+      return [last];
+    },
   };
 }
 
 /** Returns the `home-storage` capability and the free space, or an empty list if this machine cannot store home folders. */
 async function capabilities(host: Host): Promise<string[]> {
   if ((await host.which('glusterd')) === undefined) return [];
-  const bytes = (await host.roomIn('/srv')) ?? 0;
+  const bytes = (await host.roomIn(files.private)) ?? (await host.roomIn('/srv')) ?? 0;
   return ['home-storage', `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
 }
 
-/** Marks the report as incomplete if files are still being copied, or if the copy status is unknown. */
-async function withCopying(host: Host, report: ServiceReport): Promise<ServiceReport> {
+/** Asks all copies whether they are up to date. This is also the proof that this member's copy responds. */
+async function withCopying(host: Host, view: ClusterView, report: ServiceReport): Promise<ServiceReport> {
   if (report.state !== 'ready') return report;
-  const count = await filesToHeal(host).catch(() => undefined);
-  if (count === 0) return report;
-  const detail =
-    count === undefined ? report.detail : 'copying changed files to the members that are missing them';
-  return { ...report, detail, evidence: [...(report.evidence ?? []), incompleteMark] };
+  const incomplete = { ...report, evidence: [...(report.evidence ?? []), marks.incomplete] };
+  // The query would wait for the missing member, whose copy is certain to fall behind.
+  if (!storageMembers(view).every(isHere)) return incomplete;
+  // GlusterFS rejects the query if the volume has only one copy.
+  if (storageMembers(view).length === 1) return report;
+  const status = await healStatus(host).catch(() => undefined);
+  if (status?.offline.includes(view.self.ip) && !report.evidence?.includes(marks.young)) {
+    const detail =
+      'the copy of the home folders does not respond: check its disk, then run "systemctl restart glusterd"';
+    return { ...incomplete, state: 'failing', step: 'copy', reason: 'copy-offline', detail };
+  }
+  if (status?.files)
+    return { ...incomplete, detail: 'copying changed files to the members that are missing them' };
+  return status?.offline.length === 0 ? report : incomplete;
 }
 
 /**
@@ -159,9 +195,6 @@ const settings: SettingsChecker = {
   },
 };
 
-/** Indicates that a copy is missing some files, or that the copy status is unknown. */
-const incompleteMark = 'incomplete';
-
 /**
  * Explains why removing this member would put the home folders at risk. Returns an empty string if removal is safe. Two other members must
  * have a copy, because GlusterFS rejects writes when only one of the three copies is available.
@@ -178,7 +211,7 @@ function removalHarm(view: ClusterView, node: string): string {
   );
   if (others.length < 2)
     return `${own.name} has one of the last two copies of the home folders: wait until a third member has a copy`;
-  const isCopying = isOn && others.every(each => storageReport(each)?.evidence?.includes(incompleteMark));
+  const isCopying = isOn && others.every(each => hasMark(each, marks.incomplete));
   return isCopying
     ? `${own.name} may have the only copy of some files: wait until "clusterctl service show home" shows that copying has finished`
     : '';
@@ -188,6 +221,7 @@ function removalHarm(view: ClusterView, node: string): string {
 async function endStorage(host: Host): Promise<void> {
   if ((await host.which('glusterd')) === undefined) return;
   await systemctl(host, 'disable', '--now', 'glusterd');
+  await host.removeFile(files.glusterdDropIn);
   // Stopping glusterd does not stop the processes that serve files, so stop them separately.
   await host.run('pkill', ['--exact', 'glusterfsd'], { timeoutMs: 10_000 });
 }

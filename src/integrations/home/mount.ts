@@ -1,29 +1,68 @@
 // Mounts the shared home folders on every member. Uses a systemd unit so that they are also mounted at boot.
-import type { ClusterView, ServiceReport } from '../cluster-view.ts';
+import { dirname } from 'node:path';
+import { Backoff } from '../backoff.ts';
+import type { ClusterView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { confMark, isGenerated, textOf, textOrEmpty } from '../file-text.ts';
-import type { Host, Outcome } from '../host.ts';
+import type { Host } from '../host.ts';
+import type { RoleGroup } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { Waiting } from '../reconciler.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
-import { controlPlane, systemctl } from '../systemd.ts';
+import { controlPlane, isActive, runUnconfined, systemctl } from '../systemd.ts';
 import { ensureCertificate } from './certificate.ts';
 import { type Home, keepEntries } from './entries.ts';
-import { homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
-import { files, volumeName, volumesFolder } from './names.ts';
-import { storageMembers, storageReport } from './placement.ts';
+import { glusterPortTimeoutMs, homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
+import { clientPattern, files, glusterdPort, volumeName, volumesFolder } from './names.ts';
+import { hasMark, marks, storageMembers, storageReport } from './placement.ts';
 import { removeRepairMount } from './repair-mount.ts';
 import { homeFolder, service, settingsIn } from './settings.ts';
 
 const unit = 'home.mount';
+/** Interval between passes while all is well, and while there is a warning. */
+const mountRestMs = 60_000;
+const warningRestMs = 10_000;
+/** `clusterctl status` warns when the home folders are this full. */
+const warnPercent = 90;
+
+/** What the passes of the mount remember. */
+interface Memory {
+  /** PID of the GlusterFS client when it was last seen. */
+  client: number | undefined;
+  readonly attempts: Backoff;
+  /** Why the last attempt to mount failed. */
+  failure: unknown;
+}
+
+export function mountGroup(homesIn: (view: ClusterView) => readonly Home[]): RoleGroup {
+  const memory: Memory = { client: undefined, attempts: new Backoff(2000, 30_000), failure: undefined };
+  let hasWarning = false;
+  return {
+    name: 'mount',
+    restMs: () => (hasWarning ? warningRestMs : mountRestMs),
+    async watch(host) {
+      const { client } = memory;
+      // The copy's disk tells how full the home folders are, and cannot hang as they can.
+      const [size, room = 0] = [await host.sizeOf(files.copy), await host.roomIn(files.copy)];
+      const fill = size ? Math.round((50 * room) / size.bytes) : 0;
+      return `${fill} ${(await presentMount(host))?.type} ${client === undefined || (await host.isRunning(client, 'glusterfs'))}`;
+    },
+    async pass(host, view) {
+      const reports = await mountHome(host, view, homesIn(view), memory);
+      hasWarning = reports.some(({ reason }) => reason !== '');
+      return reports;
+    },
+  };
+}
 
 /**
  * Mounts or unmounts the home folders according to the settings. Resolves with a report, or with an empty list if the settings have never
  * been changed.
  */
-export async function mountHome(
+async function mountHome(
   host: Host,
   view: ClusterView,
   homes: readonly Home[],
+  memory: Memory,
 ): Promise<readonly ServiceReport[]> {
   const settings = settingsIn(view);
   // This version of ClusterOS cannot read the settings, so change nothing.
@@ -35,18 +74,11 @@ export async function mountHome(
       await unmountHome(host);
       return version === 0 ? [] : [{ ...report, state: 'released', settingsVersion: version }];
     }
-    await mount(host, await unitText(host, view, settings.storage));
-    const detail = await freeSpace(host);
+    await mount(host, view, settings.storage, memory);
+    const space = spaceReport(view, await spaceInHome(host));
     const entries = await keepEntries(host, view, settings.storage === 'replicated', homes);
-    return [
-      {
-        ...report,
-        state: 'ready',
-        settingsVersion: version,
-        ...entries,
-        detail: oneLine(entries.detail ?? detail),
-      },
-    ];
+    const detail = oneLine(entries.detail ?? space.detail);
+    return [{ ...report, state: 'ready', settingsVersion: version, ...space, ...entries, detail }];
   } catch (error) {
     if (error instanceof Waiting)
       return [{ ...report, state: 'starting', step: 'mount', detail: error.message }];
@@ -66,10 +98,10 @@ export async function unmountHome(host: Host): Promise<void> {
   await host.removeFile(files.mountUnit);
 }
 
-/** True if /home is the shared file system rather than a local disk. */
+/** True if /home is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
-  return type === 'fuse.glusterfs' || /^nfs4?$/.test(type);
+  return (type === 'fuse.glusterfs' && (await isActive(host, unit))) || /^nfs4?$/.test(type);
 }
 
 /**
@@ -84,20 +116,33 @@ async function presentMount(host: Host): Promise<Present | undefined> {
 
 type Present = { readonly source: string; readonly type: string };
 
-/** Returns the text of the mount unit. @throws Waiting while no member stores the home folders */
-async function unitText(host: Host, view: ClusterView, storage: string): Promise<string> {
+/**
+ * Returns the addresses from which to fetch the volume, in order. The client waits for each in turn, and a machine that is off never
+ * refuses the connection, so the members that respond come first.
+ * @throws Waiting while no member stores the home folders
+ */
+async function serversFor(host: Host, view: ClusterView, isUp: boolean): Promise<readonly string[]> {
+  const members = storageMembers(view);
+  // Mounted folders stay available while the volume changes.
+  if (members.length === 0 || (!isUp && !members.some(each => storageReport(each)?.state === 'ready')))
+    throw new Waiting('mount', 'waiting for a member that stores the home folders');
+  const isOwn = ({ id }: ViewNode) => id === view.self.id;
+  const ips = members.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a))).map(({ ip }) => ip);
+  if (isUp) return ips;
+  const accepting = await Promise.all(ips.map(ip => host.accepts(ip, glusterdPort, glusterPortTimeoutMs)));
+  if (!accepting.includes(true))
+    throw new Waiting('mount', 'waiting for a member that stores the home folders');
+  return [...ips.filter((_, at) => accepting[at]), ...ips.filter((_, at) => !accepting[at])];
+}
+
+/** Returns the text of the mount unit. @throws Waiting, ServiceError */
+async function unitText(host: Host, view: ClusterView, storage: string, isUp: boolean): Promise<string> {
   if (storage !== 'replicated') {
     await need(host, 'mount.nfs', 'nfs-common');
     return unitFor(storage, 'nfs', ['vers=4.2', 'hard']);
   }
   await need(host, 'mount.glusterfs', 'glusterfs-client');
-  const members = storageMembers(view);
-  const isReady = members.some(each => storageReport(each)?.state === 'ready');
-  const [first, ...others] = members.map(({ ip }) => ip);
-  // Wait for a storage member to become ready only if the folders are not mounted yet. Mounted folders stay available while the volume
-  // changes.
-  if ((!isReady && !(await isMounted(host))) || first === undefined)
-    throw new Waiting('mount', 'waiting for a member that stores the home folders');
+  const [first, ...others] = await serversFor(host, view, isUp);
   await ensureCertificate(host, view);
   const more = others.length === 0 ? [] : [`backup-volfile-servers=${others.join(':')}`];
   return unitFor(`${first}:/${volumeName}`, 'glusterfs', more);
@@ -107,6 +152,8 @@ function unitFor(what: string, type: string, options: readonly string[]): string
   return `${confMark}
 [Unit]
 Description=Home folders of the cluster
+After=glusterd.service tailscaled.service
+StartLimitIntervalSec=0
 
 [Mount]
 What=${what}
@@ -121,8 +168,8 @@ WantedBy=remote-fs.target
 `;
 }
 
-/** Writes the unit and mounts the folders if necessary. @throws ServiceError */
-async function mount(host: Host, text: string): Promise<void> {
+/** Writes the unit and mounts the folders if necessary. @throws Waiting, ServiceError */
+async function mount(host: Host, view: ClusterView, storage: string, memory: Memory): Promise<void> {
   const former = await textOf(host, files.mountUnit);
   const present = await presentMount(host);
   if (!former?.startsWith(confMark) && (present !== undefined || former !== undefined)) {
@@ -133,34 +180,69 @@ async function mount(host: Host, text: string): Promise<void> {
       `${homeFolder} is a separate file system on this machine: ${fix}`,
     );
   }
+  const { isLoaded, state } = await unitState(host);
+  const isGluster = present?.type === 'fuse.glusterfs';
+  // A client that is only cut off reconnects automatically, whereas a new mount would fail and expose the local disk.
+  const hasDied = isGluster && !(await findClient(host, memory));
+  const isUp = present !== undefined && !hasDied && state !== 'activating';
+  const text = await unitText(host, view, storage, isUp);
   if (former !== text) await host.writeFile(files.mountUnit, text, { mode: 0o644 });
   // Enabling the unit also makes systemd reload the unit file.
-  if (former !== text || !(await isEnabled(host))) await systemctl(host, 'enable', unit);
-  if (!present) {
-    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the
-    // file.
-    const hint = 'The shared home folders are not mounted.\n';
-    await host.writeFile(volumesFolder, hint, { mode: 0o600 });
-    await systemctl(host, 'start', unit);
+  if (former !== text || !isLoaded) await systemctl(host, 'enable', unit);
+  if (present && isUp) {
+    await host.removeFile(files.mounting);
+    // If the folders are in use, the restart fails and the next pass retries it.
+    if (!isWanted(present, text)) await systemctl(host, 'restart', unit);
     return;
   }
-  // If the GlusterFS client process has exited (ENOTCONN), the folders must be remounted. A client that is only cut off gives the same
-  // error, but reconnects automatically, whereas a new mount would fail and expose the local disk.
-  const isBroken = (await statHome(host)).stderr.includes('not connected') && !(await hasClient(host));
-  // If the folders are in use, the restart fails and the next pass retries it.
-  if (isBroken || !isWanted(present, text)) await systemctl(host, 'restart', unit);
+  if (!memory.attempts.tryNow(view.wallMs))
+    throw memory.failure ?? new Waiting('mount', 'mounting the home folders again');
+  try {
+    // The attempt at boot knows nothing about the members, so it may be waiting for one that is off.
+    await startMount(host, hasDied || (isGluster && former !== text));
+    await findClient(host, memory);
+    memory.failure = undefined;
+  } catch (error) {
+    memory.failure = error;
+    throw error;
+  }
 }
 
-async function hasClient(host: Host): Promise<boolean> {
-  const args = ['--uid', '0', '--full', `^\\S*/glusterfs .* ${homeFolder}$`];
-  return (await host.run('pgrep', args, { timeoutMs: commandTimeoutMs })).exitCode === 0;
+async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
+  await host.ensureFolder(dirname(files.mounting), { mode: 0o755 });
+  await host.writeFile(files.mounting, '', { mode: 0o644, isVolatile: true });
+  if (isInTheWay) {
+    // Programs may have their working directory in the dead mount, so only a lazy unmount succeeds.
+    await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', homeFolder]);
+    await systemctl(host, 'stop', unit);
+  }
+  // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.
+  if (!(await presentMount(host)))
+    await host.writeFile(volumesFolder, 'The shared home folders are not mounted.\n', { mode: 0o600 });
+  await systemctl(host, 'start', unit);
+  await host.removeFile(files.mounting);
 }
 
-/** Whether the unit is enabled and systemd has loaded the current unit file. A pass can be interrupted before either step. */
-async function isEnabled(host: Host): Promise<boolean> {
-  const properties = '--property=UnitFileState,NeedDaemonReload';
+/** Returns whether the GlusterFS client is running, and remembers its PID. */
+async function findClient(host: Host, memory: Memory): Promise<boolean> {
+  if (memory.client !== undefined && (await host.isRunning(memory.client, 'glusterfs'))) return true;
+  const args = ['--uid', '0', '--newest', '--full', clientPattern];
+  const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
+  // Only exit code 1 means that there is no such process. A working mount must not be detached after any other failure.
+  if (exitCode !== 0 && exitCode !== 1)
+    throw new ServiceError('unexpected', false, `pgrep failed: ${stderr}`);
+  memory.client = exitCode === 0 ? Number(stdout) : undefined;
+  return exitCode === 0;
+}
+
+/** `isLoaded`: the unit is enabled, and systemd has loaded the current unit file. A pass can be interrupted before either step. */
+async function unitState(host: Host): Promise<{ readonly isLoaded: boolean; readonly state: string }> {
+  const properties = '--property=UnitFileState,NeedDaemonReload,ActiveState';
   const { stdout } = await host.run('systemctl', ['show', properties, unit], { timeoutMs: commandTimeoutMs });
-  return /^UnitFileState=enabled$/m.test(stdout) && /^NeedDaemonReload=no$/m.test(stdout);
+  return {
+    isLoaded: /^UnitFileState=enabled$/m.test(stdout) && /^NeedDaemonReload=no$/m.test(stdout),
+    state: /^ActiveState=(.*)$/m.exec(stdout)?.[1] ?? '',
+  };
 }
 
 /**
@@ -172,25 +254,37 @@ function isWanted({ source, type }: Present, text: string): boolean {
   return text.replace(/^What=(.+)\/$/m, 'What=$1').includes(`\nWhat=${source.replace(/(.)\/$/, '$1')}\n`);
 }
 
-/** Queries the size of the mounted file system. Fails if the storage is not responding. */
-function statHome(host: Host): Promise<Outcome> {
-  // Use the C locale so that the error message is not translated.
-  const command = ['LC_ALL=C', 'stat', '--file-system', '--format', '%a %b %S', homeFolder];
-  return host.run('env', command, { timeoutMs: homeAnswerTimeoutMs });
+interface Space {
+  readonly freeBytes: number;
+  /** Includes GlusterFS's reserve, and whatever else is on the disk. */
+  readonly usedBytes: number;
 }
 
-/** Returns the free space as text, rounded so that the report rarely changes. @throws ServiceError if the storage is not responding */
-async function freeSpace(host: Host): Promise<string> {
-  const { exitCode, stdout } = await statHome(host);
+/** Queries the mounted file system. @throws ServiceError if the storage is not responding */
+export async function spaceInHome(host: Host): Promise<Space> {
+  const args = ['--file-system', '--format', '%a %f %b %S', homeFolder];
+  const { exitCode, stdout } = await host.run('stat', args, { timeoutMs: homeAnswerTimeoutMs });
   if (exitCode !== 0)
     throw new ServiceError(
       'home-unavailable',
       false,
       `${homeFolder} is not responding, so programs that use it will hang: check the machines that store the home folders`,
     );
-  const [free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
-  const gib = (blocks: number) => Number(((blocks * blockBytes) / 2 ** 30).toPrecision(2));
-  return `${gib(free)} of ${gib(all)} GiB free`;
+  const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
+  return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
+}
+
+/** Describes the free space, rounded so that the report rarely changes. */
+function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): { reason: string; detail: string } {
+  const gib = (bytes: number) => Number((bytes / 2 ** 30).toPrecision(2));
+  const percent = Math.floor((100 * usedBytes) / (usedBytes + freeBytes));
+  if (!(percent >= warnPercent))
+    return { reason: '', detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
+  const hasFewInodes = storageMembers(view).some(each => hasMark(each, marks.fewInodes));
+  const what = hasFewInodes ? 'has too many files' : `is ${percent} % full`;
+  const fix =
+    settingsIn(view)?.storage === 'replicated' ? ' ("clusterctl home usage" shows who has the most)' : '';
+  return { reason: 'home-full', detail: `${homeFolder} ${what}: delete files${fix}` };
 }
 
 /** @throws ServiceError if the program is not installed */

@@ -4,12 +4,16 @@ import type { SecretKey } from '../integration.ts';
 /** Seed for the key that signs all members' GlusterFS certificates. An Ed25519 key is 32 bytes long (RFC 8032). */
 export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };
 /** Join steps for the `storage` role, in order. */
-export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume'];
+export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume', 'copy'];
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */
 export const glusterdPort = 24_007;
 /** The folder for Kubernetes volumes, within the shared home folders. */
 export const volumesFolder = '/home/.kubernetes';
+/** The folder in which each member tests that it can write. */
+export const probeFolder = '/home/.health';
+/** Matches the command line of the GlusterFS client that serves /home (pgrep(1)). */
+export const clientPattern = '^[^ ]*/glusterfs .* /home$';
 /** The shared storage maps root on a member to this user and group, `nobody`. */
 export const squashedId = 65_534;
 export const files = {
@@ -25,5 +29,8 @@ export const files = {
   /** If this file exists, glusterd also encrypts the connections between the storage members, and accepts only peers with a certificate. */
   secureAccess: '/var/lib/glusterd/secure-access',
   repairUnit: '/etc/systemd/system/srv-clusteros-repair.mount',
+  /** Exists while the agent mounts /home. The kernel lists a GlusterFS mount before the client has reached any server. */
+  mounting: '/run/clusteros/mounting-home',
+  glusterdDropIn: '/etc/systemd/system/glusterd.service.d/70-clusteros.conf',
   mountUnit: '/etc/systemd/system/home.mount',
 } as const;

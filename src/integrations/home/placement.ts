@@ -1,5 +1,7 @@
 // Decides which members store the home folders. Pure.
+import { isEvacuating, isHere, quorumHarms } from '../availability/drains.ts';
 import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
+import type { Harm } from '../integration.ts';
 import { joinsOf } from '../joins.ts';
 import { homeCopies } from './limits.ts';
 import { certificateKey, storageParts } from './names.ts';
@@ -18,6 +20,42 @@ export function storageReport({ reports }: ViewNode): ServiceReport | undefined 
   return reports.find(each => each.service === service && each.role === 'storage');
 }
 
+/** The evidence in a storage report. */
+export const marks = {
+  /** The member has a copy on its disk, even if GlusterFS is not working at the moment. */
+  copy: 'copy',
+  /** A copy is missing some files, or it is unknown whether one does. */
+  incomplete: 'incomplete',
+  /** The copy has just started, so some members may not have connected to it yet. */
+  young: 'young',
+  /** Followed by the size of the system disk in MiB, if the copy is on that disk. */
+  sharedDisk: 'shared-disk-mib=',
+  /** The copy has a disk of its own. */
+  ownDisk: 'own-disk',
+  /** The system disk is running out of inodes. */
+  fewInodes: 'few-inodes',
+} as const;
+
+export const hasMark = (node: ViewNode, mark: string): boolean =>
+  storageReport(node)?.evidence?.includes(mark) === true;
+
+export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+  if (settingsIn(view)?.storage !== 'replicated') return [];
+  const members = storageMembers(view);
+  const isWorking = (each: ViewNode) => storageReport(each)?.state === 'ready' && !hasMark(each, marks.young);
+  const loss = 'programs could not use /home';
+  const quorum = quorumHarms(node, { members, noun: 'storage member', loss, isWorking });
+  const isCopying = members.some(each => isHere(each) && hasMark(each, marks.incomplete));
+  if (quorum.length > 0 || !members.includes(node) || storageReport(node)?.state !== 'ready' || !isCopying)
+    return quorum;
+  return [
+    {
+      text: 'some files in /home would have only one good copy: they are still being copied',
+      isPermanent: false,
+    },
+  ];
+}
+
 export function decideHome(view: ClusterView): Decision[] {
   if (settingsIn(view)?.storage !== 'replicated') return [];
   const secret: Decision[] = view.secretNames.includes(certificateKey.name)
@@ -25,11 +63,11 @@ export function decideHome(view: ClusterView): Decision[] {
     : [{ kind: 'secret', ...certificateKey }];
   const present = storageMembers(view);
   const able = view.nodes.filter(
-    ({ id, state, drain, capabilities }) =>
-      state === 'alive' &&
-      !drain &&
-      capabilities.includes('home-storage') &&
-      !present.some(each => each.id === id),
+    node =>
+      node.state === 'alive' &&
+      !isEvacuating(node) &&
+      node.capabilities.includes('home-storage') &&
+      !present.includes(node),
   );
   // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
   // up to date.

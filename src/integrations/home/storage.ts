@@ -3,21 +3,21 @@
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
-import { evictUsers, processesWith } from '../port-holders.ts';
-import type { Reconciler } from '../reconciler.ts';
+import { processesWith } from '../port-holders.ts';
 import { action, type Step, waiting } from '../step.ts';
-import { isActive, systemctl } from '../systemd.ts';
+import { isActive, runUnconfined } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
+import { isDiskMissing, isMovingCopy } from './disk.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
-import { files, glusterdPort, storageParts, volumeName } from './names.ts';
+import { files, glusterdPort, volumeName } from './names.ts';
 import { entriesAt } from './owners.ts';
-import { decideHome, storageMembers, storageReport } from './placement.ts';
-import { service } from './settings.ts';
+import { decideHome, hasMark, marks, storageMembers, storageReport } from './placement.ts';
+import { missingDropInStep, type Processes } from './processes.ts';
+import { reservePercent, spaceEvidence } from './space.ts';
 
 interface Desired {
   readonly ip: string;
-  readonly view: ClusterView;
   /** Addresses of the storage members, oldest assignment first. */
   readonly storage: readonly string[];
   /** Addresses of the other storage members that are alive and have not reported an error. */
@@ -31,78 +31,75 @@ interface Desired {
 }
 
 interface Observed {
-  readonly hasCertificate: boolean;
-  readonly isRunning: boolean;
   readonly volume: Volume | undefined;
   /** Addresses of the machines in the GlusterFS pool. */
   readonly peers: readonly string[];
   /** Addresses of the machines that GlusterFS considers connected but that are not responding. */
   readonly silent: readonly string[];
-  readonly hasFolder: boolean;
   /** Addresses of the other storage members whose glusterd accepts connections. */
   readonly reachable: readonly string[];
 }
 
-export const storageReconciler: Reconciler<Desired, Observed> = {
-  service,
-  role: 'storage',
-  parts: storageParts,
-  desired(view) {
-    const members = storageMembers(view);
-    const alive = members.filter(({ state }) => state === 'alive');
-    // If possible, let a member with a copy manage the volume, because a member that has lost its disk would create an empty volume.
-    const manager = alive.find(hasCopy) ?? alive[0];
-    return {
-      ip: view.self.ip,
-      view,
-      storage: members.map(({ ip }) => ip),
-      awaited: alive
-        .filter(each => each.id !== view.self.id && storageReport(each)?.state !== 'failing')
-        .map(({ ip }) => ip),
-      copiesAway: members.filter(each => each.state !== 'alive' && hasCopy(each)).map(({ name }) => name),
-      manages: manager?.id === view.self.id,
-      isIncomplete: decideHome(view).some(({ kind }) => kind === 'assign'),
-      options: optionsFor(view),
-    };
-  },
-  async observe(host, { view, storage, ip }) {
-    const isRunning = await isActive(host, 'glusterd');
-    const peers = isRunning ? await peersOn(host) : [];
-    const others = [...new Set([...storage, ...peers.map(each => each.ip)])].filter(each => each !== ip);
-    const accepting = await Promise.all(
-      others.map(each => host.accepts(each, glusterdPort, glusterPortTimeoutMs)),
-    );
-    const reachable = others.filter((_, at) => accepting[at]);
-    return {
-      hasCertificate: await hasCertificate(host, view),
-      isRunning,
-      volume: isRunning ? await volumeOn(host) : undefined,
-      peers: peers.map(each => each.ip),
-      silent: peers.filter(each => each.isConnected && !reachable.includes(each.ip)).map(each => each.ip),
-      hasFolder: (await host.listFolder(dirname(files.copy))).includes(basename(files.copy)),
-      reachable: reachable.filter(each => storage.includes(each)),
-    };
-  },
-  plan(desired, observed) {
-    if (!observed.hasCertificate)
-      return [action('certificate', 'create the certificate', host => ensureCertificate(host, desired.view))];
-    if (!observed.hasFolder)
-      return [
-        action('volume', `create ${files.copy}`, async host => {
-          await host.ensureFolder(files.private, { mode: 0o700 });
-          await host.ensureFolder(files.copy, { mode: 0o755 });
-        }),
-      ];
-    if (!observed.isRunning)
-      return [
-        action('glusterd', 'start glusterd', async host => {
-          await evictUsers(host, [glusterdPort]);
-          await systemctl(host, 'enable', '--now', 'glusterd');
-        }),
-      ];
-    return desired.manages ? planVolume(desired, observed) : planCopy(desired, observed);
-  },
-};
+export function desiredIn(view: ClusterView): Desired {
+  const members = storageMembers(view);
+  const alive = members.filter(({ state }) => state === 'alive');
+  // If possible, let a member with a copy manage the volume, because a member that has lost its disk would create an empty volume.
+  const manager = alive.find(hasCopy) ?? alive[0];
+  return {
+    ip: view.self.ip,
+    storage: members.map(({ ip }) => ip),
+    awaited: alive
+      .filter(each => each.id !== view.self.id && storageReport(each)?.state !== 'failing')
+      .map(({ ip }) => ip),
+    copiesAway: members.filter(each => each.state !== 'alive' && hasCopy(each)).map(({ name }) => name),
+    manages: manager?.id === view.self.id,
+    isIncomplete: decideHome(view).some(({ kind }) => kind === 'assign'),
+    options: optionsFor(view),
+  };
+}
+
+async function observePeers(host: Host, { storage, ip }: Desired): Promise<Omit<Observed, 'volume'>> {
+  const peers = await peersOn(host);
+  const others = [...new Set([...storage, ...peers.map(each => each.ip)])].filter(each => each !== ip);
+  const accepting = await Promise.all(
+    others.map(each => host.accepts(each, glusterdPort, glusterPortTimeoutMs)),
+  );
+  const reachable = others.filter((_, at) => accepting[at]);
+  return {
+    peers: peers.map(each => each.ip),
+    silent: peers.filter(each => each.isConnected && !reachable.includes(each.ip)).map(each => each.ip),
+    reachable: reachable.filter(each => storage.includes(each)),
+  };
+}
+
+/** Returns the next step needed to serve a copy on this member; undefined if none is needed. */
+export async function missingStorageStep(
+  host: Host,
+  view: ClusterView,
+  processes: Processes,
+): Promise<Step | undefined> {
+  if (await isMovingCopy(host)) return waiting('copy', 'the copy is moving to another disk');
+  if (await isDiskMissing(host))
+    return action('volume', `mount ${files.private}`, () => runUnconfined(host, ['mount', files.private]));
+  if (!(await hasCertificate(host, view)))
+    return action('certificate', 'create the certificate', () => ensureCertificate(host, view));
+  if (!(await host.listFolder(dirname(files.copy))).includes(basename(files.copy)))
+    return action('volume', `create ${files.copy}`, async () => {
+      await host.ensureFolder(files.private, { mode: 0o700 });
+      await host.ensureFolder(files.copy, { mode: 0o755 });
+    });
+  const dropIn = await missingDropInStep(host);
+  if (dropIn) return dropIn;
+  if (!(await isActive(host, 'glusterd'))) return processes.start(view);
+  const desired = desiredIn(view);
+  const volume = await volumeOn(host);
+  const isServed = volume?.isStarted === true && volume.copies.includes(desired.ip);
+  // The copy comes first, because a change to the volume can wait for a long time.
+  const restart = isServed ? await processes.missingStep(host, view, volume) : undefined;
+  if (restart) return restart;
+  if (desired.manages) return planVolume(desired, { volume, ...(await observePeers(host, desired)) })[0];
+  return isServed ? undefined : waiting('volume', 'waiting to be added to the GlusterFS volume');
+}
 
 /**
  * Makes this machine's copy unreachable for users, also if it is left over from an earlier role. An older agent left it open, so this also
@@ -117,19 +114,15 @@ export async function hideCopy(host: Host): Promise<void> {
     await host.signal(pid, 'SIGKILL');
 }
 
-function hasCopy({ reports }: ViewNode): boolean {
-  return reports.some(each => each.service === service && each.evidence?.includes(copyMark));
-}
-
-/** Evidence that a member has a copy on its disk, even if GlusterFS is not working at the moment. */
-const copyMark = 'copy';
+const hasCopy = (node: ViewNode) => hasMark(node, marks.copy);
 
 export async function evidenceOn(host: Host): Promise<readonly string[]> {
-  return (await host.listFolder(files.copy)).includes('.glusterfs') ? [copyMark] : [];
+  const copy = (await host.listFolder(files.copy)).includes('.glusterfs') ? [marks.copy] : [];
+  return [...copy, ...(await spaceEvidence(host))];
 }
 
 /** Returns the volume options. They stop root on a member from reading other users' files, and block addresses outside the cluster. */
-function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
+function optionsFor(view: ClusterView): Readonly<Record<string, string>> {
   return {
     'client.ssl': 'on',
     'server.ssl': 'on',
@@ -146,7 +139,11 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
     // Allow writes only while at least two of the three copies are available. Otherwise, the same file could be changed on both sides of a
     // network partition.
     'cluster.quorum-type': 'auto',
-    'auth.allow': nodes
+    'storage.reserve': String(reservePercent(view)),
+    // At the default level, every query adds pages to the logs.
+    'diagnostics.brick-log-level': 'WARNING',
+    'diagnostics.client-log-level': 'WARNING',
+    'auth.allow': view.nodes
       .map(({ ip }) => ip)
       .sort()
       .join(','),
@@ -157,7 +154,7 @@ function optionsFor({ nodes }: ClusterView): Readonly<Record<string, string>> {
  * Plans the changes to the volume. If possible, creates the volume with all its replicas, because adding a replica later interrupts
  * programs that use the files. Members that are down or failing are skipped, and their replicas are added later.
  */
-function planVolume(
+export function planVolume(
   { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,
   { volume, peers, silent, reachable }: Observed,
 ): readonly Step[] {
@@ -211,9 +208,4 @@ function planVolume(
   const former = peers.find(each => !storage.includes(each) && !volume.copies.includes(each));
   if (former) return [change(`disconnect from ${former}`, `peer detach ${former} force`)];
   return [];
-}
-
-function planCopy({ ip }: Desired, { volume }: Observed): readonly Step[] {
-  if (volume?.isStarted && volume.copies.includes(ip)) return [];
-  return [waiting('volume', 'waiting to be added to the GlusterFS volume')];
 }

@@ -10,6 +10,7 @@ import { idleReason, k3sCapabilities } from './capabilities.ts';
 import { settingsChecker } from './config/settings-check.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { withdrawK3s } from './datastore/release-role.ts';
+import { k3sHarms, k3sWork } from './leader/availability.ts';
 import { decideK3s, forgetHarm, removalHarm } from './leader/decide.ts';
 import { caSecret, recoverParts, roles, serverToken, service } from './names.ts';
 import { Restarts } from './node/restarts.ts';
@@ -50,6 +51,8 @@ export function k3sIntegration(
     capabilities: host => k3sCapabilities(host, markFile),
     decide: decideK3s,
     removalHarm,
+    workLeft: k3sWork,
+    stopHarms: k3sHarms,
     commands,
     withdraw: host => withdrawK3s(host, markFile, wallMs()),
     async answer(host, question, asker) {

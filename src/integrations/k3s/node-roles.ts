@@ -6,7 +6,6 @@ import type { Host } from '../host.ts';
 import type { RoleGroup } from '../integration.ts';
 import { type Retry, reconcile, Waiting } from '../reconciler.ts';
 import { oneLine, serviceErrorFrom } from '../service-error.ts';
-import type { Step } from '../step.ts';
 import { K3sAgent } from './agent.ts';
 import type { Kube } from './api/kube-client.ts';
 import { ownStatus } from './api/member-requests.ts';
@@ -92,16 +91,15 @@ export class NodeRoles implements RoleGroup {
     const { counterparts, markFile } = this.#means;
     const isServer = assignment.role === roles.server;
     const role = isServer ? this.#server : this.#agent;
-    const reconciler = {
-      service,
-      role: assignment.role,
+    this.#last = await reconcile(() => role.next(host, view, assignment), {
+      host,
+      assignment,
       parts: isServer ? serverParts : agentParts,
-      desired: () => undefined,
-      observe: () => role.next(host, view, assignment),
-      plan: (_desired: undefined, next: Step | undefined) => (next ? [next] : []),
-    };
-    const [fence, retry, before] = [this.#fence, this.#retry, this.#last];
-    this.#last = await reconcile(reconciler, { host, view, assignment, fence, retry, before, onReport });
+      fence: this.#fence,
+      retry: this.#retry,
+      before: this.#last,
+      onReport,
+    });
     if (this.#last.state !== 'ready') return this.#last;
     const report = {
       ...this.#last,
@@ -156,8 +154,9 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
 /** Returns the progress of a drain. A draining member reports this progress instead of `ready`. */
 function drainProgress(status: Awaited<ReturnType<typeof ownStatus>>): Partial<ServiceReport> {
   const draining = (detail: string) => ({ state: 'draining' as const, detail: oneLine(detail) });
-  if (!status) return draining('cannot list the pods on this node: the coordinator is not responding');
-  if (!status.isCordoned) return draining('node has not been cordoned yet');
+  const unknown = (detail: string) => ({ ...draining(detail), reason: 'pods-unknown' });
+  if (!status) return unknown('cannot list the pods on this node: the coordinator is not responding');
+  if (!status.isCordoned) return unknown('node has not been cordoned yet');
   if (status.podsLeft.length === 0) return { state: 'drained' };
   return draining(`pods are still on the node: ${status.podsLeft.join(', ')}`);
 }

@@ -1,4 +1,5 @@
 // Kubernetes-specific queries on the cluster view: role holders, eligible members and running operations. Pure.
+import { isEvacuating, isHere } from '../availability/drains.ts';
 import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { hasJoined, reportOf } from '../joins.ts';
 import { type K3sSettings, settingsIn } from './config/settings.ts';
@@ -28,7 +29,7 @@ export const ownRole = (view: ClusterView, role: string) =>
 
 export const nodeOf = ({ nodes }: ClusterView, id: string) => nodes.find(each => each.id === id);
 
-export const isHere = ({ state }: ViewNode) => state === 'alive' || state === 'degraded';
+export { isHere };
 
 /** True if the member is dead or has left; false if it is only suspect. */
 export const isAway = ({ state }: ViewNode) => state === 'dead' || state === 'left';
@@ -81,7 +82,7 @@ export function candidates(
       wantedRole(view, member) !== 'none' &&
       states.includes(member.state) &&
       member.ip !== '' &&
-      !member.drain,
+      !isEvacuating(member),
   );
 }
 

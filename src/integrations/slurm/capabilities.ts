@@ -1,5 +1,6 @@
 // Detects which SLURM roles this machine supports, and which SLURM version is installed.
 import { textOrEmpty } from '../file-text.ts';
+import { entriesOf } from '../getent.ts';
 import type { Host } from '../host.ts';
 import { versionQueryTimeoutMs } from '../limits.ts';
 import { hasSystemd } from '../systemd.ts';
@@ -7,16 +8,17 @@ import { hasSystemd } from '../systemd.ts';
 /**
  * `slurm-controller` and `slurm-worker`: the daemon and munge are installed. `slurm-accounting`: slurmdbd and MariaDB are installed.
  * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. Without this capability, a job can use more
- * than it requested.
+ * than it requested. `slurm-uid=N`: the UID of the account slurm.
  */
 export async function slurmCapabilities(host: Host): Promise<string[]> {
   const has = async (program: string) => (await host.which(program)) !== undefined;
   if (!(await has('munged'))) return [];
   const found: string[] = [];
+  const [[, , uid] = []] = await entriesOf(host, 'passwd', ['slurm']).catch(() => []);
   if (await has('slurmctld')) found.push('slurm-controller');
   if ((await has('slurmdbd')) && (await has('mariadbd'))) found.push('slurm-accounting');
   if (await has('slurmd')) found.push('slurm-worker', ...((await canConfine(host)) ? ['slurm-cgroups'] : []));
-  return found;
+  return found.length === 0 || !uid ? found : [...found, `slurm-uid=${uid}`];
 }
 
 /** slurmd 22.05 needs systemd and cgroup v2 to limit jobs, and does not start if any of these cgroup controllers is missing. */

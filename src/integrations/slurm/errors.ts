@@ -11,6 +11,7 @@ const permanent = new Set([
   'slurmctld-missing',
   'slurmd-missing',
   'state-disk-full',
+  'uid-mismatch',
   'version-mismatch',
   'wrong-cluster-name',
   'wrong-host',

@@ -8,7 +8,7 @@ export const mungeKey: SecretKey = { name: 'slurm/munge.key', bytes: 1024 };
 const parts: Readonly<Record<string, readonly string[]>> = {
   controller: ['munge', 'slurmctld', 'answering'],
   worker: ['munge', 'slurmd', 'registered'],
-  accounting: ['slurmctld', 'database', 'slurmdbd'],
+  accounting: ['slurmctld', 'database', 'slurmdbd', 'registered'],
 };
 export const partsOf = (role: string): readonly string[] => parts[role] ?? [];
 export const controllerPort = 6817;
@@ -29,6 +29,8 @@ export const files = {
   gresConf: '/etc/slurm/gres.conf',
   /** Specifies how slurmd limits jobs to the resources that they requested. */
   cgroupConf: '/etc/slurm/cgroup.conf',
+  /** Script that runs as root before each job. */
+  prolog: '/etc/slurm/clusteros-prolog',
   /** Script that runs before each task of a job. */
   taskProlog: '/etc/slurm/clusteros-task-prolog',
   /** Specifies how slurmd runs containers. SLURM requires this file name. */

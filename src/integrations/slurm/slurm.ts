@@ -1,10 +1,12 @@
 // Assembles the SLURM integration from its components.
+import { idleMark } from '../availability/drains.ts';
 import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
-import type { Integration, RoleGroup } from '../integration.ts';
-import { maintain, type Reconciler, reconcile } from '../reconciler.ts';
+import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
+import { commandTimeoutMs } from '../limits.ts';
+import { maintain, reconcile } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import type { MaintenanceStep, Step } from '../step.ts';
@@ -17,7 +19,8 @@ import {
   regularDumps,
   writeLastAccounts,
 } from './accounting/accounting.ts';
-import { assignmentMark } from './accounting/database.ts';
+import { assignmentMark, mariadbd } from './accounting/database.ts';
+import { Registration, sendsRecords } from './accounting/registration.ts';
 import { slurmCapabilities } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
@@ -31,19 +34,21 @@ import { jobsOn } from './controller/node-states.ts';
 import { type ConfRefusal, pauseController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
 import { cancelAnswer, workloadOn } from './controller/workload.ts';
-import { pidOf, slurmctld } from './daemons/daemons.ts';
+import { munged, pidOf, pidsOf, slurmctld, slurmd, slurmdbd } from './daemons/daemons.ts';
 import { protectFolders } from './daemons/folders.ts';
-import { jobsShownMax } from './limits.ts';
+import { accountsWriteMs, jobsShownMax } from './limits.ts';
 import { credentialFor, keyHashQuestion, runningKeyHash } from './machine/munge.ts';
 import { credentialQuestion, mungeCheck } from './machine/munge-check.ts';
 import { QueueUsers, usersQuestion, userWatch } from './machine/user-check.ts';
 import { folders, mungeKey, partsOf, service } from './names.ts';
+import { slurmHarms, slurmWork } from './plan/availability.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
 import { handInAnswer } from './unsaved-jobs/former-state.ts';
 import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
 import { launchesAnswer } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
+import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
 export interface SlurmOptions
@@ -68,6 +73,7 @@ interface Parts extends SlurmOptions {
   readonly lease: ControllerLease;
   readonly lender: LeaseLender;
   readonly queueUsers: QueueUsers;
+  readonly foreignDrain: ForeignDrain;
   readonly passOf: ReturnType<typeof passesWith>;
 }
 
@@ -81,6 +87,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     lease: new ControllerLease(),
     lender: new LeaseLender(),
     queueUsers: new QueueUsers(),
+    foreignDrain: new ForeignDrain(),
     passOf: passesWith(options),
   };
   const { lease, lender, queueUsers } = parts;
@@ -93,6 +100,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       ...(options.startsAccounting ? accountingFromStart(view) : []),
       ...decideSlurm(view, failoverMs(view)),
     ],
+    workLeft: slurmWork,
+    stopHarms: slurmHarms,
     lapse: pauseController,
     async stop(host, view) {
       const assignment = controllerAssignment(view);
@@ -111,6 +120,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       if (question === credentialQuestion) return credentialFor(host);
       if (question === keyHashQuestion) return runningKeyHash(host);
       if (question === registerQuestion) return registerAgain(host);
+      if (question === resumeQuestion)
+        return resumeInSlurm(host, parts.foreignDrain.node?.name ?? '').then(() => '');
       if (question === usersQuestion) return queueUsers.text;
       if (question === workloadQuestion) return JSON.stringify(await workloadOn(host));
       const answer =
@@ -137,17 +148,18 @@ type MissingStep = (host: Host, view: ClusterView, assignment: Assignment) => Pr
 function passesWith({ fencingFile, retry }: SlurmOptions) {
   const fence = fenceIn(fencingFile);
   return (role: string, missingStep: MissingStep) => {
-    const reconciler: Reconciler<readonly [ClusterView, Assignment], Step | undefined> = {
-      service,
-      role,
-      parts: partsOf(role),
-      desired: (view, assignment) => [view, assignment],
-      observe: (host, [view, assignment]) => missingStep(host, view, assignment),
-      plan: (_, step) => (step ? [step] : []),
-    };
     let before: ServiceReport | undefined;
     return async (assignment: Assignment, ...[host, view, onReport]: Parameters<RoleGroup['pass']>) => {
-      before = await reconcile(reconciler, { host, view, assignment, fence, retry, before, onReport });
+      const next = () => missingStep(host, view, assignment);
+      before = await reconcile(next, {
+        host,
+        assignment,
+        parts: partsOf(role),
+        fence,
+        retry,
+        before,
+        onReport,
+      });
       return before;
     };
   };
@@ -161,9 +173,13 @@ function controllerGroup(parts: Parts): RoleGroup {
   const pass = passOf('controller', (host, view, assignment) =>
     missingControllerStep(host, view, assignment, { ...parts, refusal, unconfirmed }),
   );
+  let awaitsAccounting = false;
   return {
     name: 'controller',
+    isRestless: () => awaitsAccounting,
+    watch: host => pidsOf(host, [munged, slurmctld]),
     async pass(host, view, onReport) {
+      awaitsAccounting = false;
       const assignment = controllerAssignment(view);
       if (!assignment) return [];
       const holds = assignment.node === view.self.id;
@@ -177,19 +193,30 @@ function controllerGroup(parts: Parts): RoleGroup {
       const report = await pass(assignment, host, view, onReport);
       if (report.state !== 'ready') return [report];
       await copies.hold(assignment.token, folders.state);
+      awaitsAccounting = settingsIn(view).accounting.enabled && !(await sendsRecords(host));
       return [await maintain(maintenance, host, view, withKey(view, withSettings(view, refusal, report)))];
     },
   };
 }
 
 function workerGroup(parts: Parts): RoleGroup {
-  const { mutex, counterparts, passOf } = parts;
-  const pass = passOf('worker', (host, view) => missingWorkerStep(host, view, parts));
+  const { mutex, counterparts, passOf, foreignDrain } = parts;
+  const pass = passOf('worker', (host, view) =>
+    missingWorkerStep(host, view, parts, node => {
+      foreignDrain.node = node;
+    }),
+  );
   const mungeCause = mungeCheck(counterparts, mutex);
   const checkUsers = { problem: 'cannot check the user IDs', run: userWatch(counterparts) };
-  const listJobs = { problem: 'cannot list the running jobs', run: jobsLeft };
+  const listJobs = { problem: 'cannot list the running jobs', warns: true, run: jobsLeft } as const;
+  const keepDrain: MaintenanceStep = {
+    problem: 'cannot resume the node in SLURM',
+    warns: true,
+    run: (host, view) => foreignDrain.keep(host, view),
+  };
   return {
     name: 'worker',
+    watch: host => pidsOf(host, [munged, slurmd]),
     async pass(host, view, onReport) {
       const assignment = view.assignments.find(
         each => each.service === service && each.role === 'worker' && each.node === view.self.id,
@@ -197,12 +224,18 @@ function workerGroup(parts: Parts): RoleGroup {
       if (!assignment) return absence(host, view);
       const report = await pass(assignment, host, view, onReport);
       const cause = await mungeCause(host, view, report);
-      if (report.state !== 'ready')
-        return [{ ...report, ...cause, detail: oneLine(cause.detail ?? report.detail) }];
-      const ready = withKey(view, report);
-      if (ownNode(view)?.drain !== undefined)
-        return [await maintain([listJobs], host, view, { ...ready, state: 'draining' })];
-      return [withConfinement(view, await maintain([checkUsers], host, view, ready))];
+      const drains = ownNode(view)?.drain !== undefined;
+      if (report.state !== 'ready') {
+        const idle = drains && (await cannotHaveJobs(host)) && { evidence: [idleMark] };
+        return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
+      }
+      const ready = await maintain([keepDrain], host, view, withKey(view, report));
+      // Until slurmctld has drained the node, an empty list of jobs says nothing.
+      if (drains && foreignDrain.holds())
+        return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];
+      return [
+        withConfinement(view, ready.reason === '' ? await maintain([checkUsers], host, view, ready) : ready),
+      ];
     },
   };
 }
@@ -210,8 +243,13 @@ function workerGroup(parts: Parts): RoleGroup {
 function accountingGroup(parts: Parts): RoleGroup {
   const { takenFile, accounting: mutex, passOf } = parts;
   const role = 'accounting';
+  const registration = new Registration();
   const pass = passOf(role, async (host, view, assignment) =>
-    missingAccountingStep(host, view, assignment, { stateToken: await takenBy(host, takenFile), mutex }),
+    missingAccountingStep(host, view, assignment, {
+      stateToken: await takenBy(host, takenFile),
+      mutex,
+      registration,
+    }),
   );
   const dump = regularDumps(mutex);
   const dumpStep: MaintenanceStep = {
@@ -221,6 +259,8 @@ function accountingGroup(parts: Parts): RoleGroup {
   };
   return {
     name: role,
+    watch: host => pidsOf(host, [slurmdbd, mariadbd]),
+    restMs: () => accountsWriteMs,
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);
       const holds = controller?.node === view.self.id;
@@ -307,6 +347,15 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
   const detail =
     'jobs can use more memory than they requested: this machine does not use systemd with cgroup v2';
   return { ...report, detail };
+}
+
+/** Lets a broken node be drained, although it cannot ask slurmctld for its jobs. */
+async function cannotHaveJobs(host: Host): Promise<boolean> {
+  if ((await pidOf(host, slurmd)) !== undefined) return false;
+  const steps = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], {
+    timeoutMs: commandTimeoutMs,
+  });
+  return steps.exitCode === 1;
 }
 
 /** Describes the jobs still running on a draining worker. */

@@ -1,6 +1,8 @@
-// Cleans up a node that was removed from the cluster: stops SLURM's daemons, and deletes the munge key and the configuration.
+// Cleans up a node that was removed from the cluster: stops SLURM's daemons, and replaces the munge key and the configuration with those that
+// the machine had before.
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
+import { restoreOriginal } from '../originals.ts';
 import { waitUntil } from '../wait-until.ts';
 import { endAccounting } from './accounting/accounting.ts';
 import { forgetContent } from './accounting/database.ts';
@@ -31,6 +33,8 @@ export async function withdrawSlurm(host: Host): Promise<string> {
   );
   // Delete slurm.conf last, because an interrupted clean-up is only retried while the file exists.
   for (const path of [...others, files.slurmConf]) if (await isGenerated(path)) await host.removeFile(path);
+  for (const path of [files.mungeKey, files.accountingConf, files.slurmConf])
+    await restoreOriginal(host, path);
   await unmaskUnits(host);
   if (hadAccounting) await unmaskUnits(host, accountingUnits);
   return left.length === 0 ? '' : `some job steps are still running: ${left.join(', ')}`;

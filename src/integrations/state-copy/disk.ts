@@ -1,6 +1,6 @@
 // File system access for copying a service's state. Tests substitute an implementation that fails after a given number of write operations.
 import { execFile } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { type FSWatcher, statSync, watch } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -17,6 +17,12 @@ export interface ListedFile {
   readonly bytes: number;
   /** Combines the inode number, modification time and size. A file keeps its version when it is renamed. */
   readonly version: string;
+}
+
+/** Returns a folder and its direct subfolders. */
+async function topFolders(folder: string): Promise<readonly string[]> {
+  const entries = await readdir(folder, { withFileTypes: true });
+  return [folder, ...entries.filter(entry => entry.isDirectory()).map(({ name }) => join(folder, name))];
 }
 
 export type Disk = typeof realDisk;
@@ -42,10 +48,24 @@ export const realDisk = {
   },
   /** Returns a string that changes when a file is created, replaced or deleted in a folder or one of its direct subfolders. */
   async changesIn(folder: string): Promise<string> {
-    const entries = await readdir(folder, { withFileTypes: true });
-    const folders = entries.filter(entry => entry.isDirectory()).map(({ name }) => join(folder, name));
-    const stats = await Promise.all([folder, ...folders].map(each => stat(each, { bigint: true })));
+    const stats = await Promise.all((await topFolders(folder)).map(each => stat(each, { bigint: true })));
     return stats.map(({ ino, mtimeNs }) => `${ino} ${mtimeNs}`).join();
+  },
+  /**
+   * Waits until `changesIn` may no longer return `known`, or until `signal` aborts. Rejects if the folder cannot be watched, for example
+   * because inotify(7) has reached its limit.
+   */
+  async untilChange(folder: string, known: string, signal: AbortSignal): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<unknown>();
+    const watchers: FSWatcher[] = [];
+    signal.addEventListener('abort', resolve);
+    try {
+      for (const each of await topFolders(folder)) watchers.push(watch(each, resolve).on('error', resolve));
+      if (!signal.aborted && (await realDisk.changesIn(folder)) === known) await promise;
+    } finally {
+      signal.removeEventListener('abort', resolve);
+      for (const watcher of watchers) watcher.close();
+    }
   },
   /** Reads a file. Returns undefined if the file no longer exists. */
   async read(path: string) {

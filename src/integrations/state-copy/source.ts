@@ -38,6 +38,9 @@ export interface SourceOptions {
   readonly onProblem: (why: string) => void;
 }
 
+/** Longest interval between full scans. */
+const calmScanMs = 60_000;
+
 type Files = ReadonlyMap<string, StateFile>;
 
 export class StateSource {
@@ -73,20 +76,28 @@ export class StateSource {
   async #watch(): Promise<void> {
     const { disk, folder } = this.#options;
     const { signal } = this.#end;
-    let [changes, idleMs, isRecent] = ['', 0, false];
+    let [changes, idleMs, isRecent, scanMs] = ['', 0, false, stateScanMs];
     while (!signal.aborted) {
       const startedMs = performance.now();
       const former = changes;
       changes = await disk.changesIn(folder).catch(() => '');
       // Read the folder once more after a change, because the first read may see a half-written file or a new subfolder that is still
       // empty.
-      if (changes !== former || isRecent || idleMs >= stateScanMs) {
+      if (changes !== former || isRecent || idleMs >= scanMs) {
         isRecent = (await this.#publish()) || changes !== former;
+        // A nested file is written soon after its folder appears, so scan ever more rarely while nothing happens.
+        scanMs = isRecent ? stateScanMs : Math.min(calmScanMs, scanMs + idleMs);
         idleMs = 0;
       }
       const restMs = Math.max(statePollMs, (performance.now() - startedMs) * stateRestShare);
       await sleep(restMs, undefined, { signal }).catch(() => {});
       idleMs += restMs;
+      if (isRecent || this.#problem !== '') continue;
+      const waitedFromMs = performance.now();
+      const scan = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, scanMs - idleMs)))]);
+      // If the folder cannot be watched, this loop polls it.
+      await disk.untilChange(folder, changes, scan).catch(() => {});
+      idleMs += performance.now() - waitedFromMs;
     }
   }
 

@@ -1,6 +1,7 @@
 // The users integration: gives every member the same accounts, groups, SSH keys and home folders.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
+import { textOf } from '../file-text.ts';
 import { isMounted } from '../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../home/settings.ts';
 import type { Host } from '../host.ts';
@@ -13,6 +14,12 @@ import { changesBetween, isSystemId, noUsers, settingsFrom, settingsOf, type Use
 import { matchSshKeys, removeSshKeys, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
+/** Interval between passes while all is well. A pass runs sshd, and several programs for each user. */
+const accountsRestMs = 120_000;
+
+/** Changes when somebody edits the accounts on this machine. */
+const accountFiles = async (host: Host) =>
+  `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}`;
 
 export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Integration {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
@@ -30,7 +37,14 @@ export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Int
       await removeSshKeys(host);
       return (await matchAccounts(host, listFile, noUsers)).join('; ');
     },
-    roleGroups: [{ name: 'accounts', pass: (host, view) => pass(host, view, listFile) }],
+    roleGroups: [
+      {
+        name: 'accounts',
+        restMs: () => accountsRestMs,
+        watch: accountFiles,
+        pass: (host, view) => pass(host, view, listFile),
+      },
+    ],
   };
 }
 

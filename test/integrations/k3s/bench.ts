@@ -198,7 +198,7 @@ export class K3sBench {
    * @param argument name of a snapshot; absent to keep the content of the datastore
    */
   recover(node: Node, argument?: string): number {
-    const found = node.k3s.commands?.recoverable(this.view(node), node.id) ?? assert.fail();
+    const found = node.k3s.commands?.recoverable?.(this.view(node), node.id) ?? assert.fail();
     const { service, role, token } = found.assignment;
     const command = { kind: 'open-operation', operation: 'recover', atMs: 0 } as const;
     const target = { service, role, node: node.id, token, steps: found.steps };

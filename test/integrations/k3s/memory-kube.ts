@@ -14,6 +14,7 @@ export interface NodeObject {
   annotations: Readonly<Record<string, string>>;
   taints: KubeNode['taints'];
   unschedulable: boolean;
+  pressures?: readonly string[];
   leaseAtMs: number;
   /** Time at which its kubelet becomes ready. */
   readyAtMs: number;
@@ -41,6 +42,8 @@ export class MemoryKube {
   readonly budgets = new Map<string, number>();
   /** All changes that came through a client, in order. */
   readonly changes: string[] = [];
+  sandboxFailures: readonly { readonly node: string; readonly why: string }[] = [];
+  lacksDns = false;
   #made = 0;
 
   newUid(): string {
@@ -115,13 +118,15 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
     const nowMs = world.nowMs();
     const ready = kube.isReady(node, nowMs);
     const why = nowMs < node.readyAtMs ? 'container runtime is down' : 'Kubelet stopped posting';
-    return { ...node, ready, why: ready ? '' : why, leaseAgeMs: nowMs - node.leaseAtMs };
+    return { pressures: [], ...node, ready, why: ready ? '' : why, leaseAgeMs: nowMs - node.leaseAtMs };
   };
   return {
     async readyz() {
       api();
       return '';
     },
+    sandboxFailures: async () => api().sandboxFailures,
+    lacksDns: async () => api().lacksDns,
     nodes: async () => [...api().nodes.values()].map(seen),
     async node(name) {
       const node = api().nodes.get(name);

@@ -32,6 +32,7 @@ export const kubeNodeWith = (change: Partial<KubeNode> = {}): KubeNode => ({
   unschedulable: false,
   ready: true,
   why: '',
+  pressures: [],
   leaseAgeMs: 5000,
   ...change,
 });

@@ -12,7 +12,8 @@ test('the network contains all members', () => {
 });
 
 test('a task uses the network of the members, unless its environment selects another one', () => {
-  const [prolog] = jobFiles(['100.64.0.1', '100.127.3.9'], 'tailscale0', false);
+  const all = jobFiles(['100.64.0.1', '100.127.3.9'], 'tailscale0', false);
+  const prolog = all.find(({ path }) => path.endsWith('task-prolog'));
   assert.ok(prolog);
   const run = (env: NodeJS.ProcessEnv) => spawnSync('sh', ['-c', prolog.text], { env, encoding: 'utf8' });
   assert.match(run({}).stdout, /^export OMPI_MCA_btl_tcp_if_include=100\.64\.0\.0\/10$/m);

@@ -40,6 +40,11 @@ const podShape = z.object({
   }),
   status: z.object({ phase: z.string().default('') }),
 });
+const eventShape = z.object({
+  involvedObject: z.object({ uid: z.string().default('') }),
+  source: z.object({ host: z.string().default('') }).prefault({}),
+  message: z.string().default(''),
+});
 const memberShape = z.object({
   /** An unsigned 64-bit integer, as a decimal string because a JavaScript number would lose precision. */
   ID: z.string().regex(/^\d{1,20}$/),
@@ -59,6 +64,8 @@ export interface KubeNode {
   readonly ready: boolean;
   /** Why the node is not ready, according to Kubernetes; empty when it is ready. */
   readonly why: string;
+  /** The conditions that keep new pods away, such as `DiskPressure`. */
+  readonly pressures: readonly string[];
   /** Time since the kubelet last renewed its lease, or infinity if it has no lease. May be off by a few seconds because of clock skew. */
   readonly leaseAgeMs: number;
 }
@@ -99,7 +106,11 @@ type Access = RequestOptions & { readonly server: string };
 export type Kube = ReturnType<typeof kubeClient>;
 
 /** @param root prefix for the paths of all k3s files */
-export const kubeClient = (root = '') => ({ ...kubernetesCalls(root), ...datastoreCalls(root) });
+export const kubeClient = (root = '') => ({
+  ...kubernetesCalls(root),
+  ...healthCalls(root),
+  ...datastoreCalls(root),
+});
 
 /** Requests to the Kubernetes API. */
 function kubernetesCalls(root: string) {
@@ -163,6 +174,34 @@ function kubernetesCalls(root: string) {
     /** Deletes the password that a machine must present to join under this node name. Succeeds even if there is no password. */
     deleteNodePassword: (node: string): Promise<void> =>
       remove(`/api/v1/namespaces/kube-system/secrets/${node}.node-password.k3s`),
+  };
+}
+
+/** Requests that show whether pods can work. */
+function healthCalls(root: string) {
+  const get = <Value>(path: string, shape: z.ZodType<Value>) =>
+    ask(() => administratorIn(root), `GET ${path}`, { shape });
+  return {
+    /** The pods that are still pending after their node failed to create their sandbox. Such a failure does not depend on the pod. */
+    async sandboxFailures(): Promise<readonly { readonly node: string; readonly why: string }[]> {
+      const events = await get(
+        '/api/v1/events?fieldSelector=reason=FailedCreatePodSandBox',
+        listOf(eventShape),
+      );
+      if (events.items.length === 0) return [];
+      const pending = await get('/api/v1/pods?fieldSelector=status.phase=Pending', listOf(podShape));
+      return events.items
+        .filter(({ involvedObject }) =>
+          pending.items.some(({ metadata }) => metadata.uid === involvedObject.uid),
+        )
+        .map(({ source, message }) => ({ node: source.host, why: message.slice(-120) }));
+    },
+    /** True if no pod of CoreDNS is ready. False if an operator has disabled CoreDNS. */
+    async lacksDns(): Promise<boolean> {
+      const shape = z.object({ status: z.object({ readyReplicas: z.number().default(0) }) });
+      const path = '/apis/apps/v1/namespaces/kube-system/deployments/coredns';
+      return (await get(path, shape).catch(onStatus(404, undefined)))?.status.readyReplicas === 0;
+    },
   };
 }
 
@@ -311,6 +350,9 @@ function nodeFrom(
     ...spec,
     ready: isReady,
     why: isReady ? '' : oneLine(ready?.message || 'no status reported yet'),
+    pressures: status.conditions
+      .filter(each => /Pressure$|^NetworkUnavailable$/.test(each.type) && each.status === 'True')
+      .map(({ type }) => type),
     leaseAgeMs: renewedAt === undefined ? Infinity : Math.max(0, sinceMs(renewedAt), silentMs),
   };
 }

@@ -25,6 +25,7 @@ import {
   removeNode,
 } from './etcd-members.ts';
 import { changeDue, drainingOf, holdUpOf, isGone, memberOf, staying } from './node-changes.ts';
+import { Troubles } from './troubles.ts';
 
 interface Observation extends Etcd {
   /** The pods on nodes that are being drained, keyed by node name. */
@@ -39,6 +40,7 @@ export class Coordinator implements RoleGroup {
   readonly #fence: Fence;
   readonly #wallMs: () => number;
   readonly #admissions: Admissions;
+  readonly #troubles: Troubles;
   /** The latest cluster state; undefined while this node is not the coordinator. */
   #view: ClusterView | undefined;
   /** The latest observation, used to answer status requests from members. */
@@ -55,6 +57,7 @@ export class Coordinator implements RoleGroup {
     this.#fence = fence;
     this.#wallMs = wallMs;
     this.#admissions = new Admissions(kube);
+    this.#troubles = new Troubles(kube, wallMs);
   }
 
   isRestless(): boolean {
@@ -80,7 +83,9 @@ export class Coordinator implements RoleGroup {
       const ageMs = Math.abs(this.#wallMs() - this.#lastAtMs);
       if (this.#last?.token !== assignment.token || ageMs >= (isBusy(view) ? keepBusyMs : keepEveryMs)) {
         this.#lastAtMs = this.#wallMs();
-        this.#last = reportWith(assignment, { ...(await this.#keep(view)), ...followed(view) });
+        const kept = await this.#keep(view);
+        const problem = kept.detail === '' ? await this.#troubles.look(this.#seen.nodes) : {};
+        this.#last = reportWith(assignment, { ...kept, ...problem, ...followed(view) });
       }
       return [this.#last];
     } catch (error) {
@@ -216,7 +221,7 @@ export class Coordinator implements RoleGroup {
     const change = changeDue(view, node, member);
     if (change) return await kube.changeNode(node.name, change);
     const draining = drainingOf(view, member);
-    if (!draining) return;
+    if (!draining || draining.isCordonOnly) return;
     const pods = staying(seen.pods.get(node.name) ?? []);
     if (leave && (pods.length === 0 || isGone(node))) return await removeNode(kube, view, node);
     const force = draining.forceAtMs > 0 && view.wallMs >= draining.forceAtMs;

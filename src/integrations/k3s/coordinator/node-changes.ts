@@ -13,11 +13,14 @@ export interface Draining {
   readonly reason: string;
   /** Wall-clock time after which pods are deleted regardless of PodDisruptionBudgets; 0 means never. */
   readonly forceAtMs: number;
+  /** Set if the node keeps its pods. */
+  readonly isCordonOnly?: true;
 }
 
 export function drainingOf(view: ClusterView, { id, drain }: ViewNode): Draining | undefined {
-  if (drain) return { reason: drain.reason, forceAtMs: drain.requeueAtMs };
-  return leaveOf(view, id) && { reason: "this node's role is being unassigned", forceAtMs: 0 };
+  if (drain && !drain.isCordonOnly) return { reason: drain.reason, forceAtMs: drain.requeueAtMs };
+  if (leaveOf(view, id)) return { reason: "this node's role is being unassigned", forceAtMs: 0 };
+  return drain && { reason: drain.reason, forceAtMs: 0, isCordonOnly: true };
 }
 
 /** Returns the member ID from the Node's label, or an empty string if the label is missing. */

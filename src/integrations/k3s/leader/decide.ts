@@ -1,6 +1,7 @@
 // Makes the leader's decisions about Kubernetes: creates the server token, chooses the coordinator, adds servers one at a time, assigns
 // agents, and revokes roles. Pure and level-triggered: the decisions depend only on the current state, so a new leader makes the same
 // decisions.
+import { isEvacuating } from '../../availability/drains.ts';
 import type { Assignment, ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
 import { coordinatorAwayMs } from '../limits.ts';
@@ -82,7 +83,7 @@ function founding(view: ClusterView): Decision[] {
 /** Moves the coordinator role to another server when the current coordinator cannot perform the role. */
 function coordinatorMoves(view: ClusterView): Decision[] {
   const mayCoordinate = (member: ViewNode) =>
-    member.standing !== 'observer' && !member.drain && mayStay(view, member);
+    member.standing !== 'observer' && !isEvacuating(member) && mayStay(view, member);
   const coordinator = coordinatorOf(view);
   const server = holdersOf(view, roles.server).find(({ node }) => node === coordinator?.node);
   // If the coordinator's own server has dropped out of etcd, that server has to be readmitted. A coordinator cannot admit its own server,

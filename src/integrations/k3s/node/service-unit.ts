@@ -2,9 +2,9 @@
 // background process that outlives the ClusterOS agent. The agent does not wait for the unit to start, because the wait would never end if
 // k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an
 // exit, because a restart does not fix every failure.
-import { textOf, textOrEmpty } from '../../file-text.ts';
+import { logEnd, textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host, Outcome } from '../../host.ts';
-import { daemonAppearTimeoutMs, systemdReloadTimeoutMs } from '../../limits.ts';
+import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../limits.ts';
 import { evictUsers } from '../../port-holders.ts';
 import { ServiceError } from '../../service-error.ts';
 import { hasSystemd } from '../../systemd.ts';
@@ -40,7 +40,7 @@ export async function isRunning(host: Host, kind: Kind): Promise<boolean> {
 /** The k3s log since the last start, newest line last; empty when there is no log. */
 export async function logOf(host: Host, kind: Kind): Promise<string> {
   if (!(await hasSystemd(host))) {
-    const lines = (await textOrEmpty(host, logFile(kind))).trimEnd().split('\n');
+    const lines = (await logEnd(host, logFile(kind))).trimEnd().split('\n');
     return lines.slice(-logTailLines).join('\n');
   }
   const invocation = await propertyOf(host, kind, 'InvocationID');
@@ -193,7 +193,7 @@ export async function runFreely(
   ];
   const path = (await host.which(program)) ?? program;
   const outcome = await host.run('systemd-run', [...unit, '--', path, ...args], { timeoutMs });
-  const stdout = await textOrEmpty(host, logFile);
+  const { text: stdout } = await host.readEnd(logFile, outputBytesMax);
   await host.removeFile(logFile);
   // If the program has run, its own output explains a failure better than systemd's message does.
   return stdout === '' ? outcome : { exitCode: outcome.exitCode, stdout, stderr: '' };

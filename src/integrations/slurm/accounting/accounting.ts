@@ -1,9 +1,11 @@
 // The accounting role: runs slurmdbd and its database on the controller's machine, if an operator has enabled accounting. slurmctld never
 // waits for slurmdbd or the database, because it keeps unsent records in its own state. When the role moves, the next controller loads the
 // latest database dump.
+import { basename } from 'node:path';
 import type { Assignment, ClusterView } from '../../cluster-view.ts';
 import { confMark, isGenerated, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
+import { keepOriginal } from '../../originals.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { messageOf, ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
@@ -38,6 +40,7 @@ import {
   startDatabase,
   takeContent,
 } from './database.ts';
+import type { Registration } from './registration.ts';
 
 const programs = [
   ['slurmdbd', 'slurmdbd'],
@@ -53,7 +56,11 @@ export async function missingAccountingStep(
   host: Host,
   view: ClusterView,
   { token }: Assignment,
-  { stateToken, mutex }: { readonly stateToken: number; readonly mutex: SerialQueue },
+  {
+    stateToken,
+    mutex,
+    registration,
+  }: { readonly stateToken: number; readonly mutex: SerialQueue; readonly registration: Registration },
 ): Promise<Step | undefined> {
   for (const [program, packageName] of programs)
     if ((await host.which(program)) === undefined)
@@ -72,7 +79,7 @@ export async function missingAccountingStep(
         throw new ServiceError('role-moved', false, 'accounting has moved to another node', true);
       }),
     );
-  if (!(await databaseAnswers(host)))
+  if (!(await registration.isSeen(host)) && !(await databaseAnswers(host)))
     return step('database', 'start the database', () => startDatabase(host));
   if ((await contentMark(host)) !== assignmentMark(view.clusterId, token))
     return step('database', 'load the accounting data', async () => {
@@ -85,7 +92,7 @@ export async function missingAccountingStep(
   if (!isRunning || (await textOrEmpty(host, files.accountingConf)) !== conf)
     return step('slurmdbd', 'start slurmdbd', () => startAccounting(host, conf));
   const listens = () => accountingListens(host);
-  if (await listens()) return undefined;
+  if (await listens()) return registration.missingStep(host, view);
   return step('slurmdbd', 'wait for slurmdbd to respond', () =>
     awaitAnswer(host, slurmdbd, accountingAnswerTimeoutMs, listens),
   );
@@ -93,6 +100,7 @@ export async function missingAccountingStep(
 
 async function startAccounting(host: Host, conf: string): Promise<void> {
   await stopDaemon(host, slurmdbd);
+  if (!(await isOurs(host))) await keepOriginal(host, files.accountingConf);
   // slurmdbd rejects a configuration file that other users can read.
   await host.writeFile(files.accountingConf, conf, { mode: 0o600, owner: 'slurm' });
   await ensureLog(host, slurmdbd, 'slurm');
@@ -171,11 +179,13 @@ export async function endAccounting(host: Host): Promise<void> {
 const isOurs = (host: Host) => isGenerated(host, files.accountingConf);
 
 /**
- * Whether slurmctld can start with accounting enabled. slurmctld 22.05 requires either a response from slurmdbd, or data from a previous
- * run with accounting enabled.
+ * Whether slurmctld can start with accounting enabled. Its first such start needs slurmdbd, because slurmctld adds its cluster to the
+ * database only when it starts. The dump proves an earlier start, because the first dump follows the registration.
  */
 export async function canKeepAccounts(host: Host): Promise<boolean> {
-  return (await host.readFile(`${folders.state}/last_tres`)) !== undefined || accountingListens(host);
+  const state = await host.listFolder(folders.state);
+  const hasRun = state.includes('last_tres') && state.includes(basename(files.accountingDump));
+  return hasRun || accountingListens(host);
 }
 
 /** The text of slurmdbd.conf(5). */

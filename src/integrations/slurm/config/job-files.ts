@@ -1,5 +1,6 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../file-text.ts';
+import { clientPattern, files as homeFiles } from '../../home/names.ts';
 import { files } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
 
@@ -14,12 +15,33 @@ export function jobFiles(
   confines: boolean,
 ): readonly GeneratedFile[] {
   return [
+    { path: files.prolog, text: prolog, mode: 0o755 },
     { path: files.taskProlog, text: taskProlog(ips, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
     { path: files.containerConf, text: containerConf, mode: 0o644 },
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf, mode: 0o644 }] : []),
   ];
 }
+
+/**
+ * The Prolog script (slurm.conf(5)). It holds a job back while the agent mounts the home folders again. If that takes too long, SLURM
+ * requeues the job and drains the node. The script never touches /home, where it could hang, and ends before BatchStartTimeout.
+ */
+const prolog = `#!/bin/sh
+${confMark}
+PATH=/usr/sbin:/usr/bin:/sbin:/bin
+unit=${homeFiles.mountUnit}
+grep -qs '^${confMark}' $unit || exit 0
+for _ in $(seq 40); do
+  if grep -q '^Type=glusterfs' $unit; then
+    [ ! -e ${homeFiles.mounting} ] && grep -q ' /home fuse.glusterfs ' /proc/mounts && pgrep --uid 0 --full '${clientPattern}' >/dev/null && exit 0
+  else
+    grep -Eq ' /home nfs4? ' /proc/mounts && exit 0
+  fi
+  sleep 1
+done
+exit 1
+`;
 
 /** cgroup.conf(5). */
 const cgroupConf = `${confMark}

@@ -5,11 +5,12 @@ import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
-import { files, folders } from '../names.ts';
+import { files, folders, mungeKey } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';
 import { generate } from './generated-files.ts';
 import { jobFiles } from './job-files.ts';
 import { settingsIn } from './node-resources.ts';
+import { keepOriginals } from './originals.ts';
 import { slurmConfText } from './slurm-conf.ts';
 
 /** Marker that stays at the end of slurm.conf until the agent has asked slurmd to reread the file. */
@@ -37,6 +38,7 @@ export function confines(view: ClusterView): boolean {
  */
 export async function keepNodeConf(host: Host, view: ClusterView, serves: boolean): Promise<void> {
   await maskUnits(host);
+  await keepOriginals(host, view.secret(mungeKey.name));
   await ensureOperatorConf(host);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.

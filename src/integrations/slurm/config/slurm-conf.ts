@@ -48,6 +48,8 @@ export function slurmConfText({
     .slice(0, 40);
   const memory = memoryPerCpuMib === undefined ? '' : `DefMemPerCPU=${memoryPerCpuMib}\n`;
   const extra = settings.extra.map(line => `${line}\n`).join('');
+  const unlessSet = (key: string, value: string) =>
+    new RegExp(`^${key}\\s*=`, 'im').test(extra) ? '' : `${key}=${value}\n`;
   return `${confMark}
 ClusterName=${name}
 ${controllers.map(({ hostName, ip }) => `SlurmctldHost=${hostName}(${ip})\n`).join('')}AuthType=auth/munge
@@ -62,10 +64,10 @@ SlurmdPidFile=${files.workerPid}
 SlurmctldLogFile=${files.controllerLog}
 SlurmdLogFile=${files.workerLog}
 MpiDefault=none
-${settings.extra.some(line => /^TaskProlog\s*=/i.test(line)) ? '' : `TaskProlog=${files.taskProlog}\n`}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, accountingHost !== undefined)}${accountingLines(accountingHost)}SelectType=select/cons_tres
+${unlessSet('Prolog', files.prolog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, accountingHost !== undefined)}${accountingLines(accountingHost)}SelectType=select/cons_tres
 SelectTypeParameters=CR_Core_Memory
 # By default, an idle scheduler runs only once a minute, which is too slow after a failover.
-SchedulerParameters=sched_interval=3,bf_interval=3
+SchedulerParameters=sched_interval=3,bf_interval=3,nohold_on_prolog_fail
 # slurmctld and the nodes have different files on purpose, so do not warn about it.
 DebugFlags=NO_CONF_HASH
 # A node that returns after a crash gets jobs again automatically.
@@ -89,7 +91,7 @@ ${local ?? `Include ${files.operatorConf}\n`}`;
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|Prolog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */

@@ -1,5 +1,5 @@
-// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if an
-// operator has drained the member. The controller resumes the node once the reason no longer applies, but never overrides a drain that was
+// Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if the
+// member is drained. The controller resumes the node once the reason no longer applies, but never overrides a drain that was
 // set directly in SLURM. When a member is removed, the controller deletes its node.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Host } from '../../host.ts';
@@ -14,6 +14,7 @@ import {
 } from '../commands.ts';
 import { partitionFeature, selectsByTags, settingsIn } from '../config/node-resources.ts';
 import { nodeJobsMax } from '../limits.ts';
+import { ownReasons } from '../plan/availability.ts';
 
 /**
  * Updates the nodes and partitions in the local slurmctld to match the cluster view.
@@ -48,11 +49,13 @@ async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: n
 }
 
 /**
- * The reason to drain the node in SLURM, or undefined if the node should stay in service. An operator's drain takes precedence, because it
- * stays in place when the machine comes back online.
+ * The reason to drain the node in SLURM, or undefined if the node should stay in service. The reasons in the cluster state take precedence, because they
+ * stay in place when the machine comes back online.
  */
-function drainReason({ drain, state }: ViewNode): string | undefined {
-  if (drain) return `${drainMark}${drain.reason}`;
+function drainReason(member: ViewNode): string | undefined {
+  const { state } = member;
+  const reasons = ownReasons(member);
+  if (reasons !== '') return `${drainMark}${reasons}`;
   if (state === 'dead') return `${drainMark}the member is dead`;
   return state === 'left' ? `${drainMark}the agent was stopped` : undefined;
 }

@@ -2,7 +2,7 @@
 // configuration, the agent retries with a fallback configuration.
 import { dirname } from 'node:path';
 import type { Copies } from '../../copies.ts';
-import { isGenerated, textOrEmpty } from '../../file-text.ts';
+import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { ServiceError } from '../../service-error.ts';
 import { waitUntil } from '../../wait-until.ts';
@@ -48,12 +48,12 @@ export interface Start {
 /** @throws ServiceError when slurmctld fails with both configurations */
 export async function startWithFallback(host: Host, start: Start): Promise<void> {
   const { conf, fallback, refusal } = start;
-  const logLength = (await textOrEmpty(host, files.controllerLog)).length;
+  const logLength = await sizeOf(host, files.controllerLog);
   try {
     await startAnswering(host, start);
   } catch (error) {
     // A lost lease does not mean that the configuration is wrong.
-    const logged = (await textOrEmpty(host, files.controllerLog)).slice(logLength);
+    const logged = await logEnd(host, files.controllerLog, logLength);
     if (logged.includes(leaseEndText) || start.beginsInMs() > 0) throw expired();
     if (!(error instanceof ServiceError) || conf === fallback) throw error;
     await stopDaemon(host, slurmctld);
@@ -115,7 +115,7 @@ export async function awaitController(host: Host): Promise<void> {
     const listens = await host.accepts('127.0.0.1', controllerPort, slurmdAnswerTimeoutMs);
     if ((await pidOf(host, slurmctld)) === undefined) throw await deathOf(host, slurmctld);
     if (listens && (await answers(host))) return true;
-    const log = (await textOrEmpty(host, files.controllerLog)).trimEnd();
+    const log = (await logEnd(host, files.controllerLog)).trimEnd();
     const file = missingFile.exec(log.slice(log.lastIndexOf('\n') + 1).slice(0, logLineLengthMax))?.[1];
     if (file === undefined) return false;
     const detail = `slurmctld needs ${file}, which does not exist`;

@@ -1,6 +1,6 @@
 // Starts and stops SLURM's daemons. The daemons run in the background and outlive the agent. A daemon is never started if it is already
 // running: a second slurmctld would find the first one by its PID file and kill it.
-import { textOrEmpty } from '../../file-text.ts';
+import { logEnd, sizeOf, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
 import { evictUsers } from '../../port-holders.ts';
@@ -50,6 +50,11 @@ export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number 
   return host.runningPid(pidFile, program);
 }
 
+/** Returns a text that changes when one of the daemons starts or exits. */
+export async function pidsOf(host: Host, daemons: readonly Daemon[]): Promise<string> {
+  return (await Promise.all(daemons.map(each => pidOf(host, each)))).join();
+}
+
 type Command = readonly [string, ...string[]];
 
 /** Returns `command` with a prefix that runs it as the system account `user`. */
@@ -73,7 +78,7 @@ export async function startDaemon(
   const isRunning = async () => (await pidOf(host, daemon)) !== undefined;
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
-  const logLength = (await textOrEmpty(host, log)).length;
+  const logLength = await sizeOf(host, log);
   // systemd keeps the daemon's previous unit as long as job steps are running in it, so each start needs a new unit name.
   const [uptimeS = ''] = (await textOrEmpty(host, '/proc/uptime')).split(' ');
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
@@ -84,7 +89,7 @@ export async function startDaemon(
   const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
   if (exitCode === 0 && (await waitUntil(host, times, isRunning))) return;
-  const logged = (await textOrEmpty(host, log)).slice(logLength);
+  const logged = await logEnd(host, log, logLength);
   const printed = unit === undefined ? await textOrEmpty(host, errorFile) : await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
 }
@@ -144,7 +149,7 @@ export async function awaitAnswer(
 
 /** Returns an error that explains why a daemon exited, based on the last lines of its log. */
 export async function deathOf(host: Host, daemon: Daemon): Promise<ServiceError> {
-  const tail = (await textOrEmpty(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
+  const tail = (await logEnd(host, daemon.log)).trim().split('\n').slice(-logTailLines).join('\n');
   const { reason, permanent, message } = errorFrom(attempt(daemon), fatalLineOf(tail));
   // Do not retry in this pass, because waiting will not bring the daemon back.
   return new ServiceError(reason, permanent, message, true);

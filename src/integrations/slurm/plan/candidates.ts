@@ -1,4 +1,5 @@
 // Selects the nodes that can be SLURM's controller (voters and learners with slurmctld), in order of preference. Pure.
+import { isEvacuating } from '../../availability/drains.ts';
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import { reportOf } from '../../joins.ts';
 import { controllersMax } from '../limits.ts';
@@ -24,6 +25,24 @@ export function isServing(view: ClusterView): boolean {
   return assignment !== undefined && reportOf(view.nodes, assignment)?.state === 'ready';
 }
 
+const slurmUidOf = (node: ViewNode | undefined) =>
+  node?.capabilities.find(each => each.startsWith('slurm-uid='))?.slice('slurm-uid='.length);
+
+/**
+ * Explains that the account slurm has another UID on `node` than on the controller; empty if it has the same. The daemons trust only
+ * messages from their own SlurmUser, so jobs on such a node would hang. Before there is a controller, the most common UID counts.
+ */
+export function uidProblem(view: ClusterView, node: ViewNode): string {
+  const own = slurmUidOf(node);
+  const groups = [...Map.groupBy(view.nodes.filter(slurmUidOf), slurmUidOf).values()];
+  const [[common] = []] = groups.toSorted((a, b) => b.length - a.length);
+  const model = controllerNode(view) ?? common;
+  const wanted = slurmUidOf(model);
+  if (own === undefined || wanted === undefined || own === wanted) return '';
+  const fix = `run "usermod --uid ${wanted} slurm" and "systemctl restart node-agent"`;
+  return `the user slurm has UID ${own} on this machine, but UID ${wanted} on ${model?.name}: ${fix}`;
+}
+
 /**
  * Up to three controller candidates: the current controller, then voters, then learners. All candidates run the current controller's SLURM
  * release, because an older slurmctld cannot read the state of a newer one. If the controller has been removed from the cluster, its
@@ -36,15 +55,15 @@ export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   const able = view.nodes.filter(
     ({ standing, capabilities }) => standing !== 'observer' && capabilities.includes('slurm-controller'),
   );
-  const present = able.filter(({ state, drain }) => state === 'alive' && !drain);
+  const present = able.filter(node => node.state === 'alive' && !isEvacuating(node));
   const newest = present
     .flatMap(each => releaseIn(each) ?? [])
     .toSorted()
     .at(-1);
   const release = controllerAssignment(view) ? holder && releaseIn(holder) : newest;
-  const others = able.filter(
-    node => node !== holder && (release ?? releaseIn(node)) === (releaseIn(node) ?? release),
-  );
+  const others = able
+    .filter(node => node !== holder && (release ?? releaseIn(node)) === (releaseIn(node) ?? release))
+    .filter(node => uidProblem(view, node) === '');
   return [
     ...(holder ? [holder] : []),
     ...others.filter(({ standing }) => standing === 'voter'),

@@ -1,10 +1,12 @@
 // Runs on the leader. Creates the munge key, chooses the controller and the workers, and creates an operation to track each node's progress
 // as it takes on a role. Pure.
+import { isEvacuating } from '../../availability/drains.ts';
 import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
 import { failoverSecondsDefault } from '../limits.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
+import { slurmDrains } from './availability.ts';
 import { controllerAssignment, controllerCandidates } from './candidates.ts';
 
 /**
@@ -13,7 +15,7 @@ import { controllerAssignment, controllerCandidates } from './candidates.ts';
  */
 export function decideSlurm(view: ClusterView, failoverMs = failoverSecondsDefault * 1000): Decision[] {
   const controller = controllerAssignment(view);
-  const able = controllerCandidates(view).filter(({ state, drain }) => state === 'alive' && !drain);
+  const able = controllerCandidates(view).filter(node => node.state === 'alive' && !isEvacuating(node));
   const successors = controller ? able.filter(node => canReplace(node, controller, view, failoverMs)) : able;
   // Prefer the leader's own machine. Otherwise, choose the first eligible node, so that the choice is deterministic.
   const next = successors.find(({ id }) => id === view.self.id) ?? successors[0];
@@ -31,7 +33,11 @@ export function decideSlurm(view: ClusterView, failoverMs = failoverSecondsDefau
       from: controller?.token ?? 0,
     });
   if (controller)
-    decisions.push(...workerAssignments(view), ...joinsOf(view, service, { partsOf, isPermanent }));
+    decisions.push(
+      ...workerAssignments(view),
+      ...joinsOf(view, service, { partsOf, isPermanent }),
+      ...slurmDrains(view),
+    );
   return decisions;
 }
 
@@ -50,7 +56,7 @@ function canReplace(
     // Jobs do not need the controller, and only a move can lose anything, so wait for a silent holder.
     holder.awayMs >= failoverMs ||
     report?.state === 'released' ||
-    holder.drain !== undefined ||
+    isEvacuating(holder) ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));

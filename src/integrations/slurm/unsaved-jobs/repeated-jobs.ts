@@ -2,7 +2,6 @@
 // started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
 import type { ClusterView, ServiceRecord } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
-import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { jobRecords } from '../commands.ts';
 import { launchesMax, repeatWatchMs } from '../limits.ts';
@@ -11,12 +10,15 @@ import { restoredAtS } from './guarded-start.ts';
 import { repeatRecordOf } from './job-records.ts';
 import { formerIdIn } from './job-request.ts';
 
+/** A generous estimate of what slurmd logs for one job. */
+const bytesPerLaunch = 2048;
+
 /** Answers `launches-before SECONDS` with the IDs of the batch jobs that this node launched before then; undefined for any other question. */
 export async function launchesAnswer(host: Host, question: string): Promise<string | undefined> {
   const beforeS = Number(/^launches-before (\d+)$/.exec(question)?.[1]);
   if (Number.isNaN(beforeS)) return undefined;
   // The log has local times, which is also how Date reads a time without a zone.
-  const lines = (await textOrEmpty(host, files.workerLog)).matchAll(
+  const lines = (await host.readEnd(files.workerLog, launchesMax * bytesPerLaunch)).text.matchAll(
     /^\[([\dT:.-]+)\] Launching batch job (\d+) /gm,
   );
   const launches = [...lines].filter(([, time = '']) => Date.parse(time) < beforeS * 1000);

@@ -8,6 +8,7 @@ import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol }
 import { registerAgain } from '../controller/ended-jobs.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';
 import { memoryToleranceShare, registrationPollMs, registrationTimeoutMs } from '../limits.ts';
+import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
 import { duplicateJobReason, restartDuplicateJobs } from './duplicate-jobs.ts';
 
@@ -25,22 +26,27 @@ export interface Resources {
 const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$/;
 
 /** States that need an operator, either because an operator set them or because the node cannot recover automatically. */
-const needsOperator = /^(drain|fail|down|maintenance)/;
+const needsOperator = /^(fail|down|maintenance)/;
 
-/** Returns the next step in registering this node with slurmctld, or undefined if none is needed. Assumes that slurmd is running. */
+/**
+ * Returns the next step in registering this node with slurmctld, or undefined if none is needed. Assumes that slurmd is running.
+ * @param onNode receives slurmctld's record of this node
+ */
 export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
   resources: Resources & { readonly isGresOurs: boolean },
+  onNode: (node: SlurmNode) => void,
 ): Promise<Step | undefined> {
   const { id, name, ip } = view.self;
   const step = (summary: string, run: Step['run']) => action('registered', summary, run);
   const update = (...change: readonly string[]) => scontrol(host, ['update', `nodename=${name}`, ...change]);
   const awaitUse = step(`wait until the controller can use ${name}`, () => awaitRegistration(host, name));
-  const drains = ownNode(view)?.drain !== undefined;
+  const drains = ownReasons(ownNode(view)) !== '';
   // If slurmctld does not respond, the `awaitUse` step reports the problem.
   const node = await registeredNode(host, name).catch(() => undefined);
   if (!node) return awaitUse;
+  onNode(node);
   if (node.address !== ip)
     return step(`update the address of ${name} in slurmctld to ${ip}`, () => update(`nodeaddr=${ip}`));
   const isBusy = node.words.some(word => /^(allocated|mixed|completing)$/.test(word));
@@ -63,9 +69,8 @@ export async function missingRegistrationStep(
       restartDuplicateJobs(host, name),
     );
   const state = stateOf(node);
-  if (state === 'drain' && drains) return undefined;
-  if (state === 'drain' && isOurDrain(node))
-    return waiting('registered', `waiting for the controller to resume ${name}`);
+  if (state === 'drain' && (drains || !isOurDrain(node))) return undefined;
+  if (state === 'drain') return waiting('registered', `waiting for the controller to resume ${name}`);
   // After a network gap, slurmctld would not ask again for a third of SlurmdTimeout.
   if (state === 'not_responding')
     return step(`tell the controller that ${name} responds again`, async () => {
@@ -98,7 +103,7 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     const node = await registeredNode(host, name);
     if (!node) return false;
     const state = stateOf(node);
-    if (usable.test(state) || isOurDrain(node)) return true;
+    if (usable.test(state) || state === 'drain' || isOurDrain(node)) return true;
     const fix = `check the reason with "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
     const detail = `the controller reports ${name} as ${state}: ${fix}`;
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);

@@ -9,15 +9,17 @@ import type { Host } from '../../host.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
+import type { SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines, nodeConfText } from '../config/node-conf.ts';
 import { featuresOf, jobMemoryMib, settingsIn } from '../config/node-resources.ts';
+import { keepOriginals } from '../config/originals.ts';
 import { pidOf, slurmctld, slurmd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { protectFolders } from '../daemons/folders.ts';
 import { missingProgram } from '../errors.ts';
 import { hasKey, missingMungeStep, mungeAnswers, noKeyText, runsWithKey } from '../machine/munge.ts';
 import { controllerPort, files, folders, mungeKey } from '../names.ts';
-import { controllerNode, isServing, ownNode } from '../plan/candidates.ts';
+import { controllerNode, isServing, ownNode, uidProblem } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
 import { gpuDevices, gresConfText, gresText } from './gpus.ts';
 import { giveUpJobs, hasRunSinceBoot, markRun } from './reboot.ts';
@@ -26,17 +28,23 @@ import { missingRegistrationStep, type Resources } from './registration.ts';
 /**
  * The next step needed before jobs can run on this node; undefined if none is needed.
  * @param mutex keeps two roles from changing munged at once
+ * @param onNode receives slurmctld's record of this node
  */
 export async function missingWorkerStep(
   host: Host,
   view: ClusterView,
   { mutex, counterparts }: { readonly mutex: SerialQueue; readonly counterparts: Counterparts },
+  onNode: (node: SlurmNode) => void,
 ): Promise<Step | undefined> {
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
   const own = ownNode(view);
   const controller = controllerNode(view);
   if (!controller?.ip) return waiting('slurmd', 'waiting for a controller');
+  const mismatch = own ? uidProblem(view, own) : '';
+  if (mismatch !== '')
+    return failure('slurmd', 'the UIDs differ', new ServiceError('uid-mismatch', true, mismatch));
+  await keepOriginals(host, key);
   // Keep the old munge key until the controller has switched to the new one. If this node switched first, it could not decode messages from
   // slurmctld, and SLURM would delay its jobs for three minutes.
   const isEarly = async () =>
@@ -67,7 +75,8 @@ export async function missingWorkerStep(
     features: own ? featuresOf(own, settingsIn(view)) : [],
     gres: gresText(gpus),
   };
-  if (isRunning) return missingRegistrationStep(host, view, { ...resources, isGresOurs: isOurs(present) });
+  if (isRunning)
+    return missingRegistrationStep(host, view, { ...resources, isGresOurs: isOurs(present) }, onNode);
   return action('slurmd', `start slurmd with the controller at ${controller.ip}:${controllerPort}`, () =>
     startWorker(host, view, resources),
   );

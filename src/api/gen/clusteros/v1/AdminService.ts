@@ -33,6 +33,8 @@ import type { MembersRequest as _clusteros_v1_MembersRequest, MembersRequest__Ou
 import type { MoveServiceRequest as _clusteros_v1_MoveServiceRequest, MoveServiceRequest__Output as _clusteros_v1_MoveServiceRequest__Output } from '../../clusteros/v1/MoveServiceRequest.ts';
 import type { OperationsReply as _clusteros_v1_OperationsReply, OperationsReply__Output as _clusteros_v1_OperationsReply__Output } from '../../clusteros/v1/OperationsReply.ts';
 import type { OperationsRequest as _clusteros_v1_OperationsRequest, OperationsRequest__Output as _clusteros_v1_OperationsRequest__Output } from '../../clusteros/v1/OperationsRequest.ts';
+import type { RebootMemberReply as _clusteros_v1_RebootMemberReply, RebootMemberReply__Output as _clusteros_v1_RebootMemberReply__Output } from '../../clusteros/v1/RebootMemberReply.ts';
+import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from '../../clusteros/v1/RebootMemberRequest.ts';
 import type { RecoverServiceReply as _clusteros_v1_RecoverServiceReply, RecoverServiceReply__Output as _clusteros_v1_RecoverServiceReply__Output } from '../../clusteros/v1/RecoverServiceReply.ts';
 import type { RecoverServiceRequest as _clusteros_v1_RecoverServiceRequest, RecoverServiceRequest__Output as _clusteros_v1_RecoverServiceRequest__Output } from '../../clusteros/v1/RecoverServiceRequest.ts';
 import type { RecoveredJobsReply as _clusteros_v1_RecoveredJobsReply, RecoveredJobsReply__Output as _clusteros_v1_RecoveredJobsReply__Output } from '../../clusteros/v1/RecoveredJobsReply.ts';
@@ -207,6 +209,15 @@ export interface AdminServiceClient extends grpc.Client {
   operations(argument: _clusteros_v1_OperationsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   operations(argument: _clusteros_v1_OperationsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   operations(argument: _clusteros_v1_OperationsRequest, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
+  
+  RebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  RebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  RebootMember(argument: _clusteros_v1_RebootMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  RebootMember(argument: _clusteros_v1_RebootMemberRequest, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  rebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  rebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  rebootMember(argument: _clusteros_v1_RebootMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
+  rebootMember(argument: _clusteros_v1_RebootMemberRequest, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
   
   RecoverService(argument: _clusteros_v1_RecoverServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecoverServiceReply__Output>): grpc.ClientUnaryCall;
   RecoverService(argument: _clusteros_v1_RecoverServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RecoverServiceReply__Output>): grpc.ClientUnaryCall;
@@ -399,6 +410,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   Operations: grpc.handleUnaryCall<_clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply>;
   
+  RebootMember: grpc.handleUnaryCall<_clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberReply>;
+  
   RecoverService: grpc.handleUnaryCall<_clusteros_v1_RecoverServiceRequest__Output, _clusteros_v1_RecoverServiceReply>;
   
   RecoveredJobs: grpc.handleUnaryCall<_clusteros_v1_RecoveredJobsRequest__Output, _clusteros_v1_RecoveredJobsReply>;
@@ -455,6 +468,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   Members: MethodDefinition<_clusteros_v1_MembersRequest, _clusteros_v1_MembersReply, _clusteros_v1_MembersRequest__Output, _clusteros_v1_MembersReply__Output>
   MoveService: MethodDefinition<_clusteros_v1_MoveServiceRequest, _clusteros_v1_ShowServiceReply, _clusteros_v1_MoveServiceRequest__Output, _clusteros_v1_ShowServiceReply__Output>
   Operations: MethodDefinition<_clusteros_v1_OperationsRequest, _clusteros_v1_OperationsReply, _clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply__Output>
+  RebootMember: MethodDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberReply, _clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberReply__Output>
   RecoverService: MethodDefinition<_clusteros_v1_RecoverServiceRequest, _clusteros_v1_RecoverServiceReply, _clusteros_v1_RecoverServiceRequest__Output, _clusteros_v1_RecoverServiceReply__Output>
   RecoveredJobs: MethodDefinition<_clusteros_v1_RecoveredJobsRequest, _clusteros_v1_RecoveredJobsReply, _clusteros_v1_RecoveredJobsRequest__Output, _clusteros_v1_RecoveredJobsReply__Output>
   RemoveMember: MethodDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberReply, _clusteros_v1_RemoveMemberRequest__Output, _clusteros_v1_RemoveMemberReply__Output>

@@ -21,6 +21,10 @@ export interface Member {
   'capabilities'?: (string)[];
   'drain'?: (string);
   'problems'?: (string)[];
+  'drainReasons'?: ({[key: string]: string});
+  'drainPhase'?: (string);
+  'workLeft'?: (string)[];
+  'stopHarms'?: (string)[];
 }
 
 export interface Member__Output {
@@ -41,4 +45,8 @@ export interface Member__Output {
   'capabilities': (string)[];
   'drain': (string);
   'problems': (string)[];
+  'drainReasons': ({[key: string]: string});
+  'drainPhase': (string);
+  'workLeft': (string)[];
+  'stopHarms': (string)[];
 }

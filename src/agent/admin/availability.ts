@@ -1,0 +1,67 @@
+// Drains, resumes and reboots members. The rules are in src/integrations/availability.
+import { availabilityVersion, reasonsOf } from '../../election/drains.ts';
+import { drainReasonLengthMax } from '../../election/limits.ts';
+import { stopHarms } from '../../integrations/availability/phases.ts';
+import { rebootOperation, rebootsIn } from '../../integrations/availability/reboots.ts';
+import { resumeQuestion } from '../../integrations/integration.ts';
+import { messageOf } from '../../integrations/service-error.ts';
+import { isReachable } from '../../membership/member.ts';
+import { checked, decide, memberNamed, refusalTexts } from './decide.ts';
+import type { Handler } from './handler.ts';
+import { Refusal, rejected, unavailable } from './refusal.ts';
+
+/**
+ * Prevents services from starting new work on a member. With `requeue`, any work that is still running after `requeueAfterMs` is restarted
+ * on other members.
+ */
+export const drainMember: Handler<'DrainMember'> = async (
+  admin,
+  { member, reason, requeue, requeueAfterMs },
+) => {
+  const { agent } = admin;
+  const { id } = memberNamed(admin, member);
+  const requeueAtMs = requeue ? Math.max(1, Math.round(agent.wallMs + requeueAfterMs)) : 0;
+  const rule = `the reason must be one line of 1 to ${drainReasonLengthMax} characters without quotes`;
+  await decide(admin, checked({ kind: 'drain', node: id, reason, requeueAtMs }, rule));
+  return { id, name: agent.nameOf(id) };
+};
+
+/** Lifts all reasons of a member, and cancels its reboot. */
+export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) => {
+  const { agent, peers } = admin;
+  const record = memberNamed(admin, member);
+  const { id } = record;
+  const name = agent.nameOf(id);
+  // An integration would set its reason again at once, unless it knows that an operator has overruled it.
+  for (const owner of Object.keys(reasonsOf(agent.state.drains[id])))
+    if (isReachable(record.state) && record.services.some(({ service }) => service === owner))
+      await peers.callService(record, owner, resumeQuestion).catch(error => {
+        throw unavailable('not-resumed', `cannot resume ${name} in ${owner}: ${messageOf(error)}`);
+      });
+  await decide(admin, { kind: 'resume', node: id, atMs: Math.round(agent.wallMs) }).catch((error: Error) => {
+    // If the member is not drained, there is nothing to do.
+    if (!(error instanceof Refusal && error.reason === 'not-drained')) throw error;
+  });
+  return { id, name };
+};
+
+/** Queues a reboot of a member. If one is queued already, returns that operation. */
+export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
+  const { agent } = admin;
+  const { force, requeue } = request;
+  const { id } = memberNamed(admin, request.member);
+  if (agent.state.clusterVersion < availabilityVersion)
+    throw rejected('older-members', refusalTexts['older-members']);
+  const view = agent.view();
+  const queued = rebootsIn(view).find(({ node }) => node === id);
+  if (queued) return { operation: queued.id };
+  const node = view.nodes.find(each => each.id === id);
+  const harms = node ? stopHarms(view, agent.options.integrations, node) : [];
+  const lasting = harms.filter(({ isPermanent }) => isPermanent).map(({ text }) => text);
+  if (lasting.length > 0 && !force)
+    throw rejected('needed', `during the reboot, ${lasting.join('; ')}. To reboot anyway, use --force`);
+  const operation = rebootOperation({ force, requeueAfterMs: requeue ? request.requeueAfterMs : undefined });
+  await decide(admin, { kind: 'open-operation', ...operation, node: id, atMs: Math.round(agent.wallMs) });
+  const opened = agent.state.operations.findLast(each => each.kind === 'reboot' && each.node === id);
+  return { operation: opened?.id ?? 0 };
+};

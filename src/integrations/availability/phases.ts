@@ -1,0 +1,48 @@
+// Combines the integrations' answers about a member, and decides when a drain is complete. Pure.
+import type { ClusterView, Decision, ViewNode } from '../cluster-view.ts';
+import type { Harm, Integration, Work } from '../integration.ts';
+import { hasOwners, isHere, quorumHarms } from './drains.ts';
+
+export type Services = readonly Pick<Integration, 'name' | 'workLeft' | 'stopHarms'>[];
+
+export function workLeft(view: ClusterView, services: Services, node: ViewNode): readonly Work[] {
+  // node.yaml can disable an integration on this machine, while other members run the service.
+  const unknown = new Set(view.assignments.filter(each => each.node === node.id).map(each => each.service));
+  for (const { name } of services) unknown.delete(name);
+  const reported = [...unknown].flatMap(service => {
+    const isBusy = node.reports.some(each => each.service === service && each.state === 'draining');
+    const isDone = node.reports.some(each => each.service === service && each.state === 'drained');
+    return isDone && !isBusy && isHere(node)
+      ? []
+      : [{ text: `${service} may still have work`, isKnown: isBusy }];
+  });
+  return [...services.flatMap(each => each.workLeft?.(view, node) ?? []), ...reported];
+}
+
+export function stopHarms(view: ClusterView, services: Services, node: ViewNode): readonly Harm[] {
+  if (!isHere(node)) return [];
+  const voters = {
+    members: view.nodes.filter(({ standing }) => standing === 'voter'),
+    noun: 'voter',
+    loss: 'the cluster would have no leader',
+  };
+  return [...quorumHarms(node, voters), ...services.flatMap(each => each.stopHarms?.(view, node) ?? [])];
+}
+
+/** Returns the phase that the node's drain should have; undefined if the node accepts work. */
+export function phaseOf(view: ClusterView, services: Services, node: ViewNode) {
+  if (!node.drain) return undefined;
+  const work = workLeft(view, services, node);
+  // A drained node gets no work, so it stays drained while nobody can see it.
+  const isDone = node.drain.phase === 'drained' ? !work.some(each => each.isKnown) : work.length === 0;
+  return isDone ? 'drained' : 'draining';
+}
+
+export function decidePhases(view: ClusterView, services: Services): Decision[] {
+  if (!hasOwners(view)) return [];
+  return view.nodes.flatMap(node => {
+    const phase = phaseOf(view, services, node);
+    if (phase === undefined || phase === node.drain?.phase) return [];
+    return [{ kind: 'advance-drain', node: node.id, id: node.drain?.id ?? 0, phase }];
+  });
+}

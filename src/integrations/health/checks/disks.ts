@@ -1,0 +1,26 @@
+// Checks that the folders that every job needs have room, and that SLURM can write job scripts.
+import { messageOf } from '../../service-error.ts';
+import { folders } from '../../slurm/names.ts';
+import type { HealthCheck } from '../check.ts';
+
+/** A folder is full if it has less room than this, or than 2 % of a small disk. */
+const roomBytesMin = 200 * 2 ** 20;
+
+export const disksCheck: HealthCheck = {
+  name: 'disks',
+  effect: 'drain',
+  async run(host) {
+    for (const folder of [folders.spool, '/var/log', '/tmp']) {
+      const [size, room] = [await host.sizeOf(folder), await host.roomIn(folder)];
+      if (size?.bytes && room !== undefined && room < Math.min(roomBytesMin, size.bytes / 50))
+        return `the disk that contains ${folder} is full: free some space`;
+    }
+    if (!(await host.sizeOf(folders.spool))) return '';
+    try {
+      await host.writeFile(`${folders.spool}/.health`, 'ok\n', { mode: 0o600 });
+      return '';
+    } catch (error) {
+      return `cannot write to ${folders.spool} (${messageOf(error).split(',')[0]}): look for disk errors with "dmesg"`;
+    }
+  },
+};

@@ -1,0 +1,39 @@
+// Checks that jobs on this member can write to the shared home folders.
+import { isGenerated, textOrEmpty } from '../../file-text.ts';
+import { homeAnswerTimeoutMs } from '../../home/limits.ts';
+import { spaceInHome } from '../../home/mount.ts';
+import { files, probeFolder } from '../../home/names.ts';
+import type { HealthCheck } from '../check.ts';
+
+export const homeCheck: HealthCheck = {
+  name: 'home',
+  effect: 'block',
+  async run(host, { self }) {
+    if (!(await isGenerated(host, files.mountUnit))) return '';
+    const [, mode] =
+      /^\S+ \/home (?:fuse\.glusterfs|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ??
+      [];
+    if (mode !== 'rw')
+      return `/home is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
+    // The folder belongs to nobody, so do not follow a link in it.
+    const flags = ['oflag=nofollow,nonblock', 'conv=fsync,notrunc'];
+    const args = [
+      'if=/dev/zero',
+      `of=${probeFolder}/${self.name}`,
+      'bs=1',
+      'count=1',
+      'status=none',
+      ...flags,
+    ];
+    const { exitCode, stderr } = await host.run('dd', args, {
+      timeoutMs: homeAnswerTimeoutMs,
+      env: { LC_ALL: 'C' },
+    });
+    if (exitCode === 0) return '';
+    const why = exitCode < 0 ? 'no response' : stderr.trim().split('\n')[0]?.replace(/.*: /, '');
+    // Full home folders must not stop the cluster. An NFS server has the folder only if its administrator has created it.
+    if (/^(No space left|Disk quota|No such file|Permission denied)/.test(why ?? ''))
+      return spaceInHome(host).then(() => '');
+    return `cannot write to /home (${why}): run "clusterctl service show home"`;
+  },
+};

@@ -1,0 +1,70 @@
+// The health integration: each member checks that it can run a job, and takes no work while it cannot.
+
+import { decideHealth, service } from '../availability/checks.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { Context } from '../definition.ts';
+import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
+import { messageOf } from '../service-error.ts';
+import { accountingCheck } from './checks/accounting.ts';
+import { disksCheck } from './checks/disks.ts';
+import { homeCheck } from './checks/home.ts';
+import { memoryCheck } from './checks/memory.ts';
+import { mungeCheck } from './checks/munge.ts';
+import { scriptChecks } from './checks/scripts.ts';
+import { slurmUserCheck } from './checks/slurm-user.ts';
+import { rebootGroup } from './reboot.ts';
+import { CheckRunner } from './runner.ts';
+import { endUpkeep, upkeepGroup } from './upkeep.ts';
+
+/** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
+const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
+
+export function healthIntegration({
+  dataDir,
+  configDir,
+}: Pick<Context, 'dataDir' | 'configDir'>): Integration {
+  const builtIn = [
+    homeCheck,
+    mungeCheck,
+    slurmUserCheck,
+    disksCheck,
+    memoryCheck(dataDir),
+    accountingCheck(),
+  ];
+  const runner = new CheckRunner(async host => [...builtIn, ...(await scriptChecks(host, configDir))]);
+  const upkeep = upkeepGroup();
+  let isActive = false;
+  const onMember = (group: RoleGroup, rest: Partial<RoleGroup>): RoleGroup => ({
+    ...rest,
+    name: group.name,
+    async pass(host, view, onReport) {
+      isActive = !isOnLoopback(view);
+      return isActive && view.nodes.some(({ id }) => id === view.self.id)
+        ? group.pass(host, view, onReport)
+        : [];
+    },
+  });
+  return {
+    name: service,
+    keys: [],
+    settings: {
+      inForce: () => ({}),
+      judge: async () => ({
+        refused: `health has no settings: put your own checks in ${configDir}/checks.d`,
+      }),
+    },
+    capabilities: async () => [],
+    decide: decideHealth,
+    withdraw: async host => (isActive ? endUpkeep(host).then(() => '', messageOf) : ''),
+    async answer(host, question) {
+      if (question !== resumeQuestion) throw new Error(`unknown request "${question}"`);
+      await runner.overrule(host);
+      return '';
+    },
+    roleGroups: [
+      onMember(runner, { isRestless: () => runner.isRestless() }),
+      onMember(upkeep, upkeep),
+      rebootGroup(dataDir, isOnLoopback),
+    ],
+  };
+}

@@ -1,0 +1,84 @@
+// The member's part of `clusterctl member reboot`: reboots when the leader says so, and reports when that has happened.
+
+import { service } from '../availability/checks.ts';
+import { rebootMarks, rebootsIn, rebootTimeoutMs, stepOf } from '../availability/reboots.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { textOf, textOrEmpty } from '../file-text.ts';
+import type { Host } from '../host.ts';
+import type { RoleGroup } from '../integration.ts';
+import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
+import { hasSystemd, systemctl } from '../systemd.ts';
+
+/** Disappears with the reboot. */
+const pendingFile = '/run/clusteros-reboot';
+
+/** @param isExempt whether this agent must leave its machine alone */
+export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => boolean): RoleGroup {
+  /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
+  const begunFile = `${dataDir}/reboot`;
+  let isWaiting = false;
+  let asked = '';
+  const reboot = async (host: Host, name: string) => {
+    // Unlike "systemctl reboot", this does not go through logind, where a user's session could refuse it.
+    await systemctl(host, 'start', '--no-block', '--job-mode=replace-irreversibly', 'reboot.target');
+    asked = name;
+  };
+  return {
+    name: 'reboot',
+    isRestless: () => isWaiting,
+    async pass(host, view) {
+      const operation = rebootsIn(view).find(({ node }) => node === view.self.id);
+      isWaiting = operation !== undefined && ['reboot', 'check'].includes(stepOf(operation));
+      if (!operation || !isWaiting) return [];
+      const { id } = operation;
+      const name = `${view.clusterId}/${id}`;
+      const report = {
+        service,
+        role: 'reboot',
+        token: id,
+        state: 'ready',
+        step: '',
+        reason: '',
+        detail: '',
+      } as const;
+      try {
+        const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
+        if (begun === name) {
+          const isPending = (await textOf(host, pendingFile)) === name;
+          // An agent that crashed before it could ask for the reboot asks now.
+          if (isPending && asked !== name) await reboot(host, name);
+          const isOverdue = view.wallMs - Number(atMs) >= rebootTimeoutMs;
+          const evidence = [
+            ...(isPending ? [] : [rebootMarks.rebooted(id)]),
+            ...(isOverdue ? [rebootMarks.overdue(id)] : []),
+          ];
+          return [{ ...report, evidence }];
+        }
+        // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
+        const isObserver = view.nodes.some(each => each.id === view.self.id && each.standing === 'observer');
+        if (!view.isCurrent && !isObserver) return [];
+        if (isExempt(view) || !(await hasSystemd(host)))
+          throw new ServiceError(
+            'cannot-reboot',
+            true,
+            `the agent on ${view.self.name} does not run under systemd`,
+          );
+        await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
+        await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });
+        await reboot(host, name);
+        return [report];
+      } catch (error) {
+        const { reason, message } = serviceErrorFrom(error);
+        return [
+          {
+            ...report,
+            state: 'failing',
+            step: 'reboot',
+            reason,
+            detail: oneLine(`cannot reboot: ${message}`),
+          },
+        ];
+      }
+    },
+  };
+}

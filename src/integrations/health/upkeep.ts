@@ -1,0 +1,120 @@
+// Keeps a machine fit for jobs: bounds the logs of the cluster's daemons, and stops logind from suspending the machine or breaking jobs.
+import { dirname } from 'node:path';
+import { service } from '../availability/checks.ts';
+import { isEvacuating } from '../availability/drains.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { confMark, isGenerated, textOf } from '../file-text.ts';
+import type { Host } from '../host.ts';
+import type { RoleGroup } from '../integration.ts';
+import { commandTimeoutMs } from '../limits.ts';
+import { maintain } from '../reconciler.ts';
+import { hasSystemd, isActive, systemctl } from '../systemd.ts';
+import { waitUntil } from '../wait-until.ts';
+
+const upkeepRestMs = 60_000;
+const options = { timeoutMs: commandTimeoutMs };
+
+export function upkeepGroup(): RoleGroup {
+  const steps = [
+    { problem: 'cannot limit the size of the logs', warns: true, run: trimLogs },
+    { problem: 'jobs can fail when their user logs out', warns: true, run: keepSemaphores },
+    { problem: 'cannot prevent suspend', warns: true, run: keepAwake },
+  ] as const;
+  return {
+    name: 'upkeep',
+    restMs: () => upkeepRestMs,
+    async pass(host, view) {
+      const fine = {
+        service,
+        role: 'upkeep',
+        token: 0,
+        state: 'ready',
+        step: '',
+        reason: '',
+        detail: '',
+      } as const;
+      const report = await maintain(steps, host, view, fine);
+      return report.reason === '' ? [] : [report];
+    },
+  };
+}
+
+export async function endUpkeep(host: Host): Promise<void> {
+  if (!(await hasSystemd(host))) return;
+  if (await isActive(host, inhibitorUnit)) await systemctl(host, 'stop', inhibitorUnit);
+  if (!(await isGenerated(host, logindConf))) return;
+  await host.removeFile(logindConf);
+  await reloadLogind(host);
+}
+
+const logFolders = ['/var/log/slurm', '/var/log/glusterfs', '/var/log/munge'];
+const logMibMax = 32;
+const keptBytes = 4 * 2 ** 20;
+
+/**
+ * Empties each log that has grown too large, and keeps its end in NAME.end. Debian's logrotate runs at most once a day, may not be installed,
+ * and needs room for a copy, so it cannot protect a disk from a daemon that logs in a loop.
+ */
+async function trimLogs(host: Host): Promise<void> {
+  const args = [...logFolders, '-type', 'f', '-name', '*.log', '-size', `+${logMibMax}M`, '-print0'];
+  // find fails if a folder does not exist, but still searches the others.
+  const { stdout } = await host.run('find', args, options);
+  for (const path of stdout.split('\0').slice(0, -1)) {
+    const { text } = await host.readEnd(path, keptBytes);
+    await host.emptyFile(path);
+    await host.writeFile(`${path}.end`, text, { mode: 0o600 });
+  }
+}
+
+const logindConf = '/etc/systemd/logind.conf.d/60-clusteros.conf';
+const logindText = `${confMark}
+[Login]
+# A job is not a login session, so logind would delete its semaphores and shared memory when its user logs out.
+RemoveIPC=no
+`;
+
+async function keepSemaphores(host: Host): Promise<void> {
+  if (!(await hasSystemd(host)) || (await textOf(host, logindConf)) === logindText) return;
+  await host.ensureFolder(dirname(logindConf), { mode: 0o755 });
+  await host.writeFile(logindConf, logindText, { mode: 0o644 });
+  await reloadLogind(host).catch(async error => {
+    // Without the file, the next pass tries again.
+    await host.removeFile(logindConf);
+    throw error;
+  });
+}
+
+/** A restart would end the desktop sessions, and systemd 252 has no reload command for logind. */
+async function reloadLogind(host: Host): Promise<void> {
+  const unit = 'systemd-logind.service';
+  if (await isActive(host, unit)) await systemctl(host, 'kill', '--signal=HUP', unit);
+}
+
+/** deploy/package/files/prerm also uses this name. */
+const inhibitorUnit = 'clusteros-awake.service';
+
+/** Holds an inhibitor lock (systemd-inhibit(1)) until the member is drained for maintenance. The lock outlives the agent, as jobs do. */
+async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void> {
+  // Only logind suspends a machine automatically, and it needs D-Bus.
+  if (!(await hasSystemd(host)) || !(await host.listFolder('/run/dbus')).includes('system_bus_socket'))
+    return;
+  const own = nodes.find(({ id }) => id === self.id);
+  const isFree = own !== undefined && isEvacuating(own) && own.drain?.phase === 'drained';
+  const isHeld = await isActive(host, inhibitorUnit);
+  if (isFree && isHeld) await systemctl(host, 'stop', inhibitorUnit);
+  if (isFree || isHeld) return;
+  const why = `--why=The cluster is using this machine. To suspend it, first run: clusterctl member drain ${self.name}`;
+  const lock = [
+    'systemd-inhibit',
+    '--what=sleep:handle-lid-switch',
+    '--who=ClusterOS',
+    why,
+    'sleep',
+    'infinity',
+  ];
+  await host.run('systemd-run', ['--quiet', '--collect', `--unit=${inhibitorUnit}`, '--', ...lock], options);
+  const isListed = async () =>
+    (await host.run('systemd-inhibit', ['--list', '--no-pager'], options)).stdout.includes('ClusterOS');
+  if (!(await waitUntil(host, { timeoutMs: 5000, pollMs: 250 }, isListed)))
+    throw new Error(`see "journalctl -u ${inhibitorUnit}"`);
+}

@@ -1,0 +1,118 @@
+// Keeps GlusterFS's processes running on a storage member. glusterd starts the brick process, which serves the copy, and the self-heal daemon,
+// which brings the other copies up to date. It restarts neither of them.
+
+import { dirname } from 'node:path';
+import { isHere } from '../availability/drains.ts';
+import { Backoff } from '../backoff.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { confMark, logEnd, textOf } from '../file-text.ts';
+import type { Host } from '../host.ts';
+import { evictUsers } from '../port-holders.ts';
+import { ServiceError } from '../service-error.ts';
+import { action, type Step } from '../step.ts';
+import { systemctl } from '../systemd.ts';
+import { waitUntil } from '../wait-until.ts';
+import { gluster, placeOn, type Volume } from './gluster.ts';
+import { files, glusterdPort, volumeName } from './names.ts';
+import { hasMark, marks, storageMembers } from './placement.ts';
+
+const placeName = files.copy.slice(1).replaceAll('/', '-');
+const brickLog = `/var/log/glusterfs/bricks/${placeName}.log`;
+/** glusterd starts the other processes once it has contacted a peer, which takes a few seconds. */
+const startTimes = { timeoutMs: 6000, pollMs: 200 };
+
+/** The PID of the process that serves the copy; undefined if there is none. */
+export async function brickPid(host: Host): Promise<number | undefined> {
+  const folder = `/run/gluster/vols/${volumeName}`;
+  const name = (await host.listFolder(folder)).find(each => each.endsWith(`-${placeName}.pid`));
+  return name === undefined ? undefined : host.runningPid(`${folder}/${name}`, 'glusterfsd');
+}
+
+const healerPid = (host: Host) =>
+  host.runningPid(`/run/gluster/shd/${volumeName}/${volumeName}-shd.pid`, 'glusterfs');
+
+/** Returns a text that changes when one of the processes starts or exits. */
+export async function storagePids(host: Host): Promise<string> {
+  return (
+    await Promise.all([host.runningPid('/run/glusterd.pid', 'glusterd'), brickPid(host), healerPid(host)])
+  ).join();
+}
+
+const dropInText = `${confMark}
+[Unit]
+# At shutdown, close the connections while the network is up. Otherwise, every member waits a minute for this copy.
+After=tailscaled.service
+StartLimitIntervalSec=0
+
+[Service]
+# The agent restarts glusterd, with backoff.
+Restart=no
+# GlusterFS checks its reserve only before a call, so a single fallocate(2) could fill the disk. The C library falls back to writing.
+SystemCallFilter=~fallocate:EOPNOTSUPP
+`;
+
+/** Returns the step that adjusts glusterd's unit, if one is needed. The change takes effect when glusterd next starts. */
+export async function missingDropInStep(host: Host): Promise<Step | undefined> {
+  if ((await textOf(host, files.glusterdDropIn)) === dropInText) return undefined;
+  return action('glusterd', `write ${files.glusterdDropIn}`, async () => {
+    await host.ensureFolder(dirname(files.glusterdDropIn), { mode: 0o755 });
+    await host.writeFile(files.glusterdDropIn, dropInText, { mode: 0o644 });
+    await systemctl(host, 'daemon-reload');
+  });
+}
+
+export class Processes {
+  readonly #restarts = new Backoff(5000, 120_000);
+  readonly #healerRestarts = new Backoff(5000, 120_000);
+
+  /** Returns the step that starts glusterd. */
+  start({ wallMs }: ClusterView): Step {
+    return action('glusterd', 'start glusterd', async host => {
+      if (!this.#restarts.tryNow(wallMs))
+        throw stopped('glusterd keeps exiting: see /var/log/glusterfs/glusterd.log');
+      await evictUsers(host, [glusterdPort]);
+      await systemctl(host, 'enable', '--now', 'glusterd');
+    });
+  }
+
+  /** Returns the step that restarts a process that has died; undefined if all are running. */
+  async missingStep(host: Host, view: ClusterView, volume: Volume): Promise<Step | undefined> {
+    const comesUp = (pidOf: typeof brickPid) =>
+      waitUntil(host, startTimes, async () => (await pidOf(host)) !== undefined);
+    if ((await brickPid(host)) === undefined)
+      return action('copy', 'restart the copy of the home folders, which is offline', async () => {
+        if (await comesUp(brickPid)) return;
+        // Unlike "volume start force", this needs no other member, and never serves an empty folder as if it were a complete copy.
+        if (this.#restarts.tryNow(view.wallMs)) {
+          await systemctl(host, 'restart', 'glusterd');
+          if (await comesUp(brickPid)) return;
+        }
+        throw await brickProblem(host, view, volume);
+      });
+    if (volume.copies.length === 1 || (await healerPid(host)) !== undefined) return undefined;
+    return action('copy', 'restart the self-heal daemon', async () => {
+      if (await comesUp(healerPid)) return;
+      const haveCopies = storageMembers(view).every(each => !isHere(each) || hasMark(each, marks.copy));
+      if (haveCopies && this.#healerRestarts.tryNow(view.wallMs)) {
+        await gluster(host, `volume start ${volumeName} force`);
+        if (await comesUp(healerPid)) return;
+      }
+      throw stopped(
+        'the self-heal daemon is not running, so missing files are not copied: see /var/log/glusterfs/glustershd.log',
+      );
+    });
+  }
+}
+
+const stopped = (detail: string) => new ServiceError('copy-offline', false, detail, true);
+
+async function brickProblem(host: Host, { self }: ClusterView, { copies }: Volume): Promise<ServiceError> {
+  if (!(await host.listFolder(files.copy)).includes('.glusterfs')) {
+    const reset = `"gluster volume reset-brick ${volumeName} ${placeOn(self.ip)} ${placeOn(self.ip)} commit force"`;
+    const refill = copies.length > 1 ? `, or copy the files again with ${reset}` : '';
+    return stopped(`${files.copy} is empty: mount its disk${refill}`);
+  }
+  const errors = [...(await logEnd(host, brickLog)).matchAll(/^\[[^\]]*\] [EM] (?:\[[^\]]*\] )*(.*)$/gm)];
+  const why = errors.at(-1)?.[1]?.slice(0, 120);
+  return stopped(`the copy of the home folders is offline${why ? ` (${why})` : ''}: see ${brickLog}`);
+}

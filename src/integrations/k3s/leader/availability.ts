@@ -1,0 +1,28 @@
+// Kubernetes' part in the availability of a member (../../availability/README.md). Pure.
+import { isEvacuating, quorumHarms, workOf } from '../../availability/drains.ts';
+import type { ClusterView, ViewNode } from '../../cluster-view.ts';
+import type { Harm, Work } from '../../integration.ts';
+import { roles, service } from '../names.ts';
+import { coordinatorOf, holdersOf, readyServers } from '../view.ts';
+
+export function k3sWork(view: ClusterView, node: ViewNode): readonly Work[] {
+  const own = view.assignments.find(
+    each => each.service === service && each.node === node.id && !each.exclusive,
+  );
+  const pods = own ? workOf(node, own, service) : [];
+  const canMove = readyServers(view).some(
+    each => each.id !== node.id && each.standing !== 'observer' && !isEvacuating(each),
+  );
+  if (node.drain?.isCordonOnly || coordinatorOf(view)?.node !== node.id || !canMove) return pods;
+  return [...pods, { text: 'the k3s coordinator has not moved to another member yet', isKnown: false }];
+}
+
+export function k3sHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+  const ready = readyServers(view);
+  return quorumHarms(node, {
+    members: holdersOf(view, roles.server).map(({ member }) => member),
+    noun: 'etcd member',
+    loss: 'Kubernetes would stop',
+    isWorking: member => ready.includes(member),
+  });
+}

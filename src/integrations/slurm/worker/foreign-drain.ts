@@ -1,0 +1,79 @@
+// Handles a drain that was made in SLURM rather than by ClusterOS. SLURM drains a node after certain faults, and never resumes it. The agent
+// resumes the node once the fault is gone. A drain that a person has made with scontrol stays until a person ends it.
+
+import { passesChecks } from '../../availability/checks.ts';
+import { hasOwners } from '../../availability/drains.ts';
+import { Backoff } from '../../backoff.ts';
+import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
+import type { Host } from '../../host.ts';
+import { oneLine } from '../../service-error.ts';
+import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
+import { foreignDrainMark, ownReasons } from '../plan/availability.ts';
+import { ownNode } from '../plan/candidates.ts';
+
+/** The reasons that slurmctld and slurmd 24.11 set (node_mgr.c, job_mgr.c, step_terminate_monitor.c). */
+const slurmReasons =
+  /^(Kill task failed|SlurmdSpoolDir is full|(Prolog|Epilog) error|Prolog\/Epilog failure|batch job complete failure|Low (RealMemory|CPUs|TmpDisk|socket)|gres\/\S+ count)/;
+
+const isForeign = (node: SlurmNode) => isDrained(node) && !isOurDrain(node);
+
+export class ForeignDrain {
+  /** slurmctld's latest record of this node. */
+  node: SlurmNode | undefined;
+  /** The health checks cannot see every fault. Each attempt may cost a job a restart, so try ever more rarely. */
+  readonly #backoff = new Backoff(60_000, 3_600_000);
+  /** Whether an earlier pass has reported the present drain. */
+  #isReported = false;
+
+  /** Whether slurmctld keeps new jobs away from the node, for whatever reason. */
+  holds(): boolean {
+    return this.node !== undefined && isDrained(this.node);
+  }
+
+  /** Resumes the node if its time has come. Otherwise, returns the fields that describe the drain in a ready worker's report. */
+  async keep(host: Host, view: ClusterView): Promise<Partial<ServiceReport>> {
+    const { node } = this;
+    if (!node || !isForeign(node)) {
+      this.#isReported = false;
+      return {};
+    }
+    const isAutomatic = slurmReasons.test(node.reason);
+    const isSeenBefore = this.#isReported;
+    this.#isReported = true;
+    if (
+      isAutomatic &&
+      isSeenBefore &&
+      (await isRepaired(host, view, node)) &&
+      this.#backoff.tryNow(view.wallMs)
+    ) {
+      await resumeInSlurm(host, node.name);
+      this.node = { ...node, words: [] };
+      this.#isReported = false;
+      return {};
+    }
+    const end = isAutomatic
+      ? 'the agent resumes it when its checks pass'
+      : `to use it again, run "clusterctl member resume ${node.name}"`;
+    return {
+      reason: 'drained-in-slurm',
+      detail: oneLine(`the node is drained in SLURM (${node.reason}): ${end}`),
+      evidence: [oneLine(`${foreignDrainMark}${node.reason}`)],
+    };
+  }
+}
+
+async function isRepaired(host: Host, view: ClusterView, node: SlurmNode): Promise<boolean> {
+  const own = ownNode(view);
+  if (!own || ownReasons(own) !== '' || node.words.includes('completing')) return false;
+  // The checks run again as soon as the drain is in the cluster state. An earlier result says nothing about this fault.
+  if ((hasOwners(view) && !own.drain) || !passesChecks(own)) return false;
+  // "Kill task failed" means that a process sleeps in the kernel (state D) although SIGKILL, bit 0x100, is pending.
+  const processes = await outputOf(host, 'listing the processes', ['ps', '-e', '-o', 'stat=,pending=']);
+  return !/^D\S*\s+\w*[13579bdf]\w\w$/m.test(processes);
+}
+
+/** Ends a drain that was made in SLURM, if there is one. @throws ServiceError */
+export async function resumeInSlurm(host: Host, name: string): Promise<void> {
+  const [node] = nodesFrom(await scontrol(host, ['--oneliner', 'show', 'node', name], /not found/i));
+  if (node && isForeign(node)) await scontrol(host, ['update', `nodename=${name}`, 'state=resume']);
+}

@@ -1,0 +1,117 @@
+// Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { done } from '../image/agent-service.ts';
+import type { Host } from '../lab/host.ts';
+import type { Lab } from '../lab/lab.ts';
+import { untilBooted } from '../lab/systemd-cluster.ts';
+import { asUser, controllerOf, missingForSoak, shell, startCluster, untilSettled } from '../soak/cluster.ts';
+import { testUnless } from '../test-unless.ts';
+import { attempt, runJobOn, secondsSince, untilOutput, untilStatus } from './observe.ts';
+
+const test = testUnless(missingForSoak(), 900_000);
+let lab: Lab;
+/** The controller, which runs every daemon. */
+let host: Host;
+let others: readonly [Host, Host];
+after(() => lab?.stop());
+
+const fuseClient = "--full '^[^ ]*/glusterfs .* /home$'";
+/** Each daemon with the arguments of pgrep(1) that find it. */
+const daemons = {
+  munged: '--exact munged',
+  slurmd: '--exact slurmd',
+  slurmdbd: '--exact slurmdbd',
+  MariaDB: '--exact mariadbd',
+  glusterd: '--exact glusterd',
+  glusterfsd: '--exact glusterfsd',
+  'the self-heal daemon': "--full '^[^ ]*/glusterfs .*glustershd'",
+  'the FUSE client': fuseClient,
+};
+
+/** Kills a process, and waits until another one has replaced it. */
+async function killAndAwait(on: Host, pattern: string): Promise<void> {
+  const pid = (await shell(on, `pgrep --oldest ${pattern}`)).trim();
+  await shell(on, `pkill -KILL ${pattern}`);
+  await untilOutput(on, `pgrep ${pattern}`, new RegExp(`^(?!${pid}$)\\d+$`, 'm'));
+}
+
+test('three machines run SLURM with accounting and replicated homes', async () => {
+  lab = await startCluster();
+  host = await controllerOf(lab);
+  others = lab.hosts.filter(each => each !== host) as [Host, Host];
+  await runJobOn(host);
+});
+
+for (const [name, pattern] of Object.entries(daemons))
+  test(`after ${name} is killed, the cluster becomes healthy again, and a job writes to /home`, async t => {
+    const startMs = performance.now();
+    await killAndAwait(host, pattern);
+    const restartedS = secondsSince(startMs);
+    await untilSettled(lab);
+    t.diagnostic(`restarted after ${restartedS} s, healthy after ${secondsSince(startMs)} s`);
+    await runJobOn(host);
+  });
+
+test('the accounting has every one of these jobs', async () => {
+  const count = Object.keys(daemons).length + 1;
+  await untilOutput(host, 'sacct -a -X -n -P -o state', new RegExp(`^(COMPLETED\\n){${count}}$`));
+});
+
+test('/home is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
+  const [worker] = others;
+  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada -p WorkingDirectory=/home/ada sleep 900');
+  await shell(worker, `pkill -KILL ${fuseClient}`);
+  await runJobOn(worker);
+  await shell(worker, 'systemctl stop shell');
+  await untilSettled(lab);
+});
+
+test('a copy that cannot start is reported, and returns when the cause is gone', async () => {
+  const [first, second] = others;
+  await shell(first, 'chmod -x "$(readlink -f /usr/sbin/glusterfsd)"; pkill -KILL --exact glusterfsd');
+  await untilStatus(
+    host,
+    new RegExp(`^home +failing +${first.name}: the copy of the home folders is offline`, 'm'),
+  );
+  await shell(first, 'chmod +x "$(readlink -f /usr/sbin/glusterfsd)"');
+  await untilSettled(lab);
+  await killAndAwait(second, daemons.glusterfsd);
+  await untilSettled(lab);
+  await runJobOn(first);
+});
+
+test('an I/O error on the copy fails that role only, and the agent keeps its controller', async () => {
+  const pids = () => shell(host, 'systemctl show --value -p MainPID node-agent; pidof slurmctld');
+  const before = await pids();
+  // Every access to a FUSE mount whose server is gone fails.
+  const dead =
+    'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 dead /srv/clusteros/home';
+  await shell(host, dead);
+  await untilStatus(host, new RegExp(`^home +failing +${host.name}: .*/srv/clusteros/home`, 'm'));
+  await runJobOn(host);
+  await shell(host, 'umount /srv/clusteros/home');
+  await untilSettled(lab);
+  assert.equal(await pids(), before);
+});
+
+test('a member that boots while a storage member is off mounts /home from a live one', async t => {
+  const [off, booting] = others;
+  // Make sure that the first attempt asks the machine that is off, and that its packets vanish as on a tailnet.
+  const preferOff = `sed -i 's/^What=.*/What=${off.ip}:\\/home/' /etc/systemd/system/home.mount`;
+  await shell(booting, `systemctl kill --signal=STOP --kill-whom=main node-agent; ${preferOff}; sync`);
+  await lab.powerOff(booting.name);
+  await lab.powerOff(off.name);
+  await lab.powerOn(booting.name);
+  const startMs = performance.now();
+  await shell(
+    booting,
+    `ip neighbour replace ${off.ip} lladdr 02:00:00:00:00:01 dev $(ip -o route get ${off.ip} | grep -oP 'dev \\K\\S+')`,
+  );
+  await untilBooted(booting);
+  await untilOutput(booting, 'systemctl is-active home.mount', /^active/);
+  t.diagnostic(`mounted ${secondsSince(startMs)} s after power-on`);
+  assert.match((await attempt(booting, 'findmnt -n -o source /home')).text, new RegExp(`^${booting.ip}:`));
+  await runJobOn(booting);
+  assert.match(await done(booting, asUser('ls /home/ada')), /job-1/);
+});
