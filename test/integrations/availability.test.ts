@@ -183,6 +183,10 @@ test('a check that fails on every member drains nobody, unless no job could run'
     assert.deepEqual(Object.keys(cluster.state.drains), ['a', 'b']);
     for (const id of ['c', 'a', 'b']) cluster.report(id, 'checks', failing(`${effect}=x`));
     assert.equal(Object.keys(cluster.state.drains).length, drained);
+    for (const change of [{ state: 'starting' }, { evidence: ['overruled=x'] }] as const) {
+      cluster.report('c', 'checks', change);
+      assert.deepEqual(cluster.owners('a'), drained > 0 ? ['health'] : [], JSON.stringify(change));
+    }
   }
 });
 

@@ -45,7 +45,7 @@ export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) =
   return { id, name };
 };
 
-/** Queues a reboot of a member. If one is queued already, returns that operation. */
+/** Queues a reboot of a member. If the same one is queued already, returns that operation. */
 export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
   const { agent } = admin;
   const { force, requeue } = request;
@@ -54,13 +54,17 @@ export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
     throw rejected('older-members', refusalTexts['older-members']);
   const view = agent.view();
   const queued = rebootsIn(view).find(({ node }) => node === id);
-  if (queued) return { operation: queued.id };
+  const operation = rebootOperation({ force, requeueAfterMs: requeue ? request.requeueAfterMs : undefined });
+  if (queued?.argument === operation.argument) return { operation: queued.id };
+  if (queued) {
+    const cancel = `cancel it with "clusterctl member resume ${agent.nameOf(id)}", and try again`;
+    throw rejected('already-running', `a reboot with other options is already queued: ${cancel}`);
+  }
   const node = view.nodes.find(each => each.id === id);
   const harms = node ? stopHarms(view, agent.options.integrations, node) : [];
   const lasting = harms.filter(({ isPermanent }) => isPermanent).map(({ text }) => text);
   if (lasting.length > 0 && !force)
     throw rejected('needed', `during the reboot, ${lasting.join('; ')}. To reboot anyway, use --force`);
-  const operation = rebootOperation({ force, requeueAfterMs: requeue ? request.requeueAfterMs : undefined });
   await decide(admin, { kind: 'open-operation', ...operation, node: id, atMs: Math.round(agent.wallMs) });
   const opened = agent.state.operations.findLast(each => each.kind === 'reboot' && each.node === id);
   return { operation: opened?.id ?? 0 };

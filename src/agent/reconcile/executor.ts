@@ -95,7 +95,7 @@ export class Executor {
       this.#crashes = 0;
     } catch (error) {
       // A broken disk under one role must not cost the cluster this node's vote and its other roles.
-      this.#publish(this.#failed(view, error));
+      this.#publish(this.#failed(view, error).map(stamped));
       this.#crashes += 1;
     }
     const isSettled =

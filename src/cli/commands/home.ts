@@ -120,7 +120,7 @@ async function useDisk(
   if (harm && !force)
     throw usageError(`while the copy on ${name} is offline, ${harm}`, 'to move it anyway, add --force');
   await confirm(shell, what, name, yes);
-  await ask('use-disk');
+  await ask(force ? 'force-disk' : 'use-disk');
   await untilDone(session, Number.POSITIVE_INFINITY, async () => {
     const { state, text } = await ask<{ state: string; text: string }>('disk-status');
     if (state === 'failed')

@@ -2,6 +2,7 @@
 import type { ClusterView, Decision, OperationView, ViewNode } from '../cluster-view.ts';
 import { hasJoined, reportOf } from '../joins.ts';
 import { oneLine } from '../service-error.ts';
+import { checksRole, passesChecks } from './checks.ts';
 import { hasOwners, isHere, keepReason } from './drains.ts';
 import { type Services, stopHarms } from './phases.ts';
 
@@ -43,6 +44,8 @@ export function rebootOperation({ force, requeueAfterMs }: RebootOptions) {
 export const rebootsIn = ({ operations }: ClusterView): readonly OperationView[] =>
   operations.filter(({ kind, outcome }) => kind === 'reboot' && outcome === 'running');
 
+export const isForced = ({ argument = '' }: OperationView): boolean => argument.includes('force');
+
 export const stepOf = ({ steps }: OperationView): StepName =>
   stepNames[steps.findIndex(({ state }) => state !== 'done')] ?? 'wait';
 
@@ -72,9 +75,9 @@ export function decideReboots(view: ClusterView, services: Services): Decision[]
 }
 
 /** Returns why the node must not reboot now; empty if it may. */
-function obstacleTo(view: ClusterView, services: Services, { argument = '' }: OperationView, node: ViewNode) {
+export function obstacleTo(view: ClusterView, services: Services, operation: OperationView, node: ViewNode) {
   if (!isHere(node)) return `${node.name} is offline`;
-  if (argument.includes('force')) return '';
+  if (isForced(operation)) return '';
   return oneLine(
     stopHarms(view, services, node)
       .map(({ text }) => text)
@@ -115,14 +118,15 @@ function progressOf(
 }
 
 /** Returns why the node cannot take work yet; empty if all its roles and checks have been seen working. */
-function problemOf({ assignments }: ClusterView, node: ViewNode): string {
-  const unready = node.reports.find(({ state }) => state === 'starting' || state === 'failing');
+function problemOf(view: ClusterView, node: ViewNode): string {
+  const isFit = passesChecks(view, node);
+  const unready = node.reports
+    .filter(({ role }) => !(isFit && role === checksRole))
+    .find(({ state }) => state === 'starting' || state === 'failing');
   if (unready) return oneLine(`${unready.service} on ${node.name}: ${unready.detail}`);
-  const silent = assignments.find(each => each.node === node.id && !hasJoined(reportOf([node], each)));
+  const silent = view.assignments.find(each => each.node === node.id && !hasJoined(reportOf([node], each)));
   if (silent) return `${node.name} has not reported on its ${silent.service} ${silent.role} role`;
-  return node.reports.some(({ role }) => role === 'checks')
-    ? ''
-    : `${node.name} has not run its health checks`;
+  return isFit ? '' : `${node.name} has not run its health checks`;
 }
 
 const at = (operation: OperationView, step: StepName, detail: string) =>

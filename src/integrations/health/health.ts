@@ -6,7 +6,7 @@ import type { Context } from '../definition.ts';
 import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
 import { messageOf } from '../service-error.ts';
 import { accountingCheck } from './checks/accounting.ts';
-import { disksCheck } from './checks/disks.ts';
+import { disksCheck, tmpCheck } from './checks/disks.ts';
 import { homeCheck } from './checks/home.ts';
 import { memoryCheck } from './checks/memory.ts';
 import { mungeCheck } from './checks/munge.ts';
@@ -28,6 +28,7 @@ export function healthIntegration({
     mungeCheck,
     slurmUserCheck,
     disksCheck,
+    tmpCheck,
     memoryCheck(dataDir),
     accountingCheck(),
   ];

@@ -1,14 +1,22 @@
 // The member's part of `clusterctl member reboot`: reboots when the leader says so, and reports when that has happened.
 
 import { service } from '../availability/checks.ts';
-import { rebootMarks, rebootsIn, rebootTimeoutMs, stepOf } from '../availability/reboots.ts';
+import { obstacleTo, rebootMarks, rebootsIn, rebootTimeoutMs, stepOf } from '../availability/reboots.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { textOf, textOrEmpty } from '../file-text.ts';
+import { homeHarms } from '../home/placement.ts';
 import type { Host } from '../host.ts';
 import type { RoleGroup } from '../integration.ts';
+import { k3sHarms } from '../k3s/leader/availability.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
 import { hasSystemd, systemctl } from '../systemd.ts';
 
+const quorums = [
+  { name: 'home', stopHarms: homeHarms },
+  { name: 'k3s', stopHarms: k3sHarms },
+];
+
+const ready = { service, role: 'reboot', state: 'ready', step: '', reason: '', detail: '' } as const;
 /** Disappears with the reboot. */
 const pendingFile = '/run/clusteros-reboot';
 
@@ -32,15 +40,7 @@ export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => bo
       if (!operation || !isWaiting) return [];
       const { id } = operation;
       const name = `${view.clusterId}/${id}`;
-      const report = {
-        service,
-        role: 'reboot',
-        token: id,
-        state: 'ready',
-        step: '',
-        reason: '',
-        detail: '',
-      } as const;
+      const report = { ...ready, token: id };
       try {
         const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
         if (begun === name) {
@@ -55,8 +55,12 @@ export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => bo
           return [{ ...report, evidence }];
         }
         // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
-        const isObserver = view.nodes.some(each => each.id === view.self.id && each.standing === 'observer');
-        if (!view.isCurrent && !isObserver) return [];
+        const own = view.nodes.find(each => each.id === view.self.id);
+        if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
+        // This agent may have been cut off since the leader decided.
+        const obstacle = obstacleTo(view, quorums, operation, own);
+        if (obstacle !== '')
+          return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
         if (isExempt(view) || !(await hasSystemd(host)))
           throw new ServiceError(
             'cannot-reboot',
@@ -69,15 +73,8 @@ export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => bo
         return [report];
       } catch (error) {
         const { reason, message } = serviceErrorFrom(error);
-        return [
-          {
-            ...report,
-            state: 'failing',
-            step: 'reboot',
-            reason,
-            detail: oneLine(`cannot reboot: ${message}`),
-          },
-        ];
+        const detail = oneLine(`cannot reboot: ${message}`);
+        return [{ ...report, state: 'failing', step: 'reboot', reason, detail }];
       }
     },
   };

@@ -85,7 +85,9 @@ export class CheckRunner implements RoleGroup {
       state: draining.length > 0 ? 'failing' : 'ready',
       reason: 'check-failed',
       detail: oneLine(failing.map(({ problem }) => problem).join('; ')),
-      evidence: draining.slice(0, evidenceMax).map(({ check }) => `${check.effect}=${check.name}`),
+      evidence: failing
+        .slice(0, evidenceMax)
+        .map(({ check, isOverruled }) => `${isOverruled ? 'overruled' : check.effect}=${check.name}`),
     };
   }
 }

@@ -11,6 +11,8 @@ const unit = 'clusteros-home-disk.service';
 const work = '/run/clusteros/home-disk';
 /** Exists while GlusterFS must stay stopped. */
 const copyingFile = `${work}/copying`;
+/** Exists while the script waits for the agent to create `copyingFile`. */
+const askingFile = `${work}/asking`;
 const logFile = '/run/clusteros/home-disk.log';
 const options = { timeoutMs: commandTimeoutMs };
 
@@ -22,13 +24,17 @@ export const hasOwnDisk = async (host: Host) => hasEntryFor(await textOrEmpty(ho
 
 export const isMovingCopy = async (host: Host) => (await host.readFile(copyingFile)) !== undefined;
 
+export const wantsToStopCopy = async (host: Host) => (await host.readFile(askingFile)) !== undefined;
+
+export const allowStop = (host: Host) => host.rename(askingFile, copyingFile);
+
 /** Whether the copy has a disk of its own that is not mounted. A new copy must not be started on the system disk then. */
 export async function isDiskMissing(host: Host): Promise<boolean> {
   return hasEntryFor(await textOrEmpty(host, '/etc/fstab')) && !(await hasOwnDisk(host));
 }
 
 /**
- * Formats the disk $1 with the UUID $2, and moves the copy there. The new line in /etc/fstab completes the move. If the script ends before
+ * Formats the disk $1 with the UUID $2, and moves the copy there. $3 is `force` or `wait`. The new line in /etc/fstab completes the move. If the script ends before
  * that, the old copy stays in use, and the script can run again.
  */
 const script = `disk=$1 uuid=$2 place=${files.private}
@@ -47,8 +53,11 @@ if [ -d ${files.copy} ]; then
   else
     copy() { cp --archive ${files.copy} ${work}/new/; }
   fi
+  # That may have taken hours, so ask again whether the cluster can spare this copy.
+  echo "waiting until the cluster can spare this copy"
+  if [ "$3" = force ]; then : >${copyingFile}; else : >${askingFile}; fi
+  timeout 1d sh -c 'until [ -e ${copyingFile} ]; do sleep 1; done'
   echo "copying the files, with this copy offline"
-  : >${copyingFile}
   systemctl stop glusterd
   copy
 fi
@@ -117,16 +126,16 @@ export async function checkDisk(
 }
 
 /** Starts the move in a unit of its own, because the agent cannot mount, and may restart meanwhile. @throws ServiceError */
-export async function startMove(host: Host, memberId: string, path: string): Promise<void> {
+export async function startMove(host: Host, memberId: string, path: string, force: boolean): Promise<void> {
   const properties = [
     `StandardOutput=truncate:${logFile}`,
     'StandardError=inherit',
     `ExecStopPost=-umount --quiet ${work}/new`,
-    `ExecStopPost=rm -f ${copyingFile}`,
+    `ExecStopPost=rm -f ${copyingFile} ${askingFile}`,
   ].map(each => `--property=${each}`);
   // The script is a file, because systemd would expand the variables in an argument.
   await host.writeFile(`${work}.sh`, `${script}\n`, { mode: 0o600, isVolatile: true });
-  const command = ['sh', '-e', `${work}.sh`, path, uuidOf(memberId)];
+  const command = ['sh', '-e', `${work}.sh`, path, uuidOf(memberId), force ? 'force' : 'wait'];
   const args = [
     '--quiet',
     '--collect',

@@ -10,14 +10,23 @@ import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
 import { systemctl } from '../systemd.ts';
 import { restoreCertificate } from './certificate.ts';
+import { wantsToStopCopy } from './disk.ts';
 import type { Home } from './entries.ts';
 import { healStatus } from './gluster.ts';
 import { homeCopies } from './limits.ts';
 import { mountGroup, unmountHome } from './mount.ts';
 import { certificateKey, files, storageParts } from './names.ts';
 import { commands, operatorAnswer } from './operator-requests.ts';
-import { decideHome, hasMark, homeHarms, marks, storageMembers, storageReport } from './placement.ts';
-import { brickPid, Processes, storagePids } from './processes.ts';
+import {
+  decideHome,
+  hasMark,
+  homeHarms,
+  homeWork,
+  marks,
+  storageMembers,
+  storageReport,
+} from './placement.ts';
+import { brickPid, isUnfiltered, Processes, storagePids } from './processes.ts';
 import { noStorage, service, settingsFrom, settingsIn } from './settings.ts';
 import { spaceEvidence } from './space.ts';
 import { evidenceOn, hideCopy, missingStorageStep } from './storage.ts';
@@ -28,6 +37,12 @@ const storageRestMs = 600_000;
 const storageBusyMs = 10_000;
 /** How long the members need to connect to a copy that has started. GlusterFS tries every three seconds. */
 const reconnectMs = 8000;
+
+const unfiltered = {
+  reason: 'restart-needed',
+  detail:
+    'fallocate(2) can fill the disk until the copy restarts: if this lasts, run "systemctl restart glusterd" while nobody uses /home',
+};
 
 type Parts = Pick<Context, 'dataDir' | 'retry'>;
 
@@ -45,6 +60,7 @@ export function homeIntegration(
     capabilities,
     decide: decideHome,
     removalHarm,
+    workLeft: homeWork,
     stopHarms: homeHarms,
     commands,
     answer: (host, question) => operatorAnswer(host, lastView, question),
@@ -77,7 +93,8 @@ function storageGroup({ dataDir, retry }: Parts): RoleGroup {
   return {
     name: 'storage',
     restMs: () => (isBusy ? storageBusyMs : storageRestMs),
-    watch: async host => (last ? `${await storagePids(host)} ${await spaceEvidence(host)}` : ''),
+    watch: async host =>
+      last ? `${await storagePids(host)} ${await spaceEvidence(host)} ${await wantsToStopCopy(host)}` : '',
     async pass(host, view, onReport) {
       const assignment = view.assignments.find(
         each => each.service === service && each.role === 'storage' && each.node === view.self.id,
@@ -118,8 +135,15 @@ function storageGroup({ dataDir, retry }: Parts): RoleGroup {
       if (pid !== brick.pid) brick = { pid, sinceMs: view.wallMs };
       const young = Math.abs(view.wallMs - brick.sinceMs) < reconnectMs ? [marks.young] : [];
       last = await withCopying(host, view, { ...last, evidence: [...(await evidenceOn(host)), ...young] });
+      if (last.state === 'ready' && (await isUnfiltered(host)))
+        last = { ...last, ...unfiltered, evidence: [...(last.evidence ?? []), marks.unfiltered] };
       const isCopying = last.evidence?.includes(marks.incomplete) === true;
-      isBusy = isCopying || young.length > 0 || storageMembers(view).some(isEvacuating);
+      isBusy =
+        isCopying ||
+        last.reason !== '' ||
+        young.length > 0 ||
+        storageMembers(view).some(isEvacuating) ||
+        (await wantsToStopCopy(host));
       return [last];
     },
   };

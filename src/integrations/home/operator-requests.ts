@@ -15,7 +15,7 @@ export const commands: ServiceCommands = {
     const question = `${verb} ${argument}`;
     const holders = storageMembers(view).filter(each => isHere(each) && hasMark(each, marks.copy));
     if (verb === 'usage') return { nodes: holders.map(({ id }) => id), question };
-    if (!['check-disk', 'use-disk', 'disk-status'].includes(verb)) return undefined;
+    if (!['check-disk', 'use-disk', 'force-disk', 'disk-status'].includes(verb)) return undefined;
     return { nodes: view.nodes.map(({ id }) => id), question };
   },
   idleReason: view =>
@@ -33,7 +33,7 @@ export async function operatorAnswer(
   const [verb, ...rest] = question.split(' ');
   if (verb === 'usage') return JSON.stringify(await usageOn(host, (await spaceInHome(host)).freeBytes));
   if (verb === 'disk-status') return JSON.stringify(await moveStatus(host));
-  if (verb !== 'check-disk' && verb !== 'use-disk')
+  if (verb !== 'check-disk' && verb !== 'use-disk' && verb !== 'force-disk')
     throw new Error(
       `unknown request "${question}": the member that sent it may be running a newer version of ClusterOS`,
     );
@@ -51,7 +51,8 @@ export async function operatorAnswer(
         )
       : 0;
   const disk = await checkDisk(host, id, path, usedBytes);
-  if (verb === 'use-disk') await startMove(host, id, path);
+  if (verb !== 'check-disk')
+    await startMove(host, id, path, verb === 'force-disk' || !storageMembers(view).includes(own));
   return JSON.stringify({
     disk,
     hasCopy,

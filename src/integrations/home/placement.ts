@@ -1,7 +1,7 @@
 // Decides which members store the home folders. Pure.
-import { isEvacuating, isHere, quorumHarms } from '../availability/drains.ts';
+import { isCurrent, isEvacuating, isHere, quorumHarms } from '../availability/drains.ts';
 import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
-import type { Harm } from '../integration.ts';
+import type { Harm, Work } from '../integration.ts';
 import { joinsOf } from '../joins.ts';
 import { homeCopies } from './limits.ts';
 import { certificateKey, storageParts } from './names.ts';
@@ -30,6 +30,8 @@ export const marks = {
   young: 'young',
   /** Followed by the size of the system disk in MiB, if the copy is on that disk. */
   sharedDisk: 'shared-disk-mib=',
+  /** The copy was started by an older agent, without the filter that protects the reserve. */
+  unfiltered: 'unfiltered',
   /** The copy has a disk of its own. */
   ownDisk: 'own-disk',
   /** The system disk is running out of inodes. */
@@ -39,6 +41,15 @@ export const marks = {
 export const hasMark = (node: ViewNode, mark: string): boolean =>
   storageReport(node)?.evidence?.includes(mark) === true;
 
+/** A copy is no work, but its report may be minutes old. The member must look again before anybody relies on `homeHarms`. */
+export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
+  const isStale =
+    isHere(node) && storageMembers(view).includes(node) && !isCurrent(node, storageReport(node));
+  return isStale
+    ? [{ text: 'the copies of the home folders have not been compared yet', isKnown: false }]
+    : [];
+}
+
 export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
   if (settingsIn(view)?.storage !== 'replicated') return [];
   const members = storageMembers(view);
@@ -46,7 +57,12 @@ export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
   const loss = 'programs could not use /home';
   const quorum = quorumHarms(node, { members, noun: 'storage member', loss, isWorking });
   const isCopying = members.some(each => isHere(each) && hasMark(each, marks.incomplete));
-  if (quorum.length > 0 || !members.includes(node) || storageReport(node)?.state !== 'ready' || !isCopying)
+  if (
+    quorum.length > 0 ||
+    !members.includes(node) ||
+    storageReport(node)?.reason === 'copy-offline' ||
+    !isCopying
+  )
     return quorum;
   return [
     {

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { isHere } from '../availability/drains.ts';
 import { Backoff } from '../backoff.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { confMark, logEnd, textOf } from '../file-text.ts';
+import { confMark, logEnd, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { evictUsers } from '../port-holders.ts';
 import { ServiceError } from '../service-error.ts';
@@ -14,7 +14,7 @@ import { systemctl } from '../systemd.ts';
 import { waitUntil } from '../wait-until.ts';
 import { gluster, placeOn, type Volume } from './gluster.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
-import { hasMark, marks, storageMembers } from './placement.ts';
+import { hasMark, homeHarms, marks, storageMembers } from './placement.ts';
 
 const placeName = files.copy.slice(1).replaceAll('/', '-');
 const brickLog = `/var/log/glusterfs/bricks/${placeName}.log`;
@@ -51,17 +51,25 @@ Restart=no
 SystemCallFilter=~fallocate:EOPNOTSUPP
 `;
 
-/** Returns the step that adjusts glusterd's unit, if one is needed. The change takes effect when glusterd next starts. */
+/** Returns the step that adjusts glusterd's unit, if one is needed. A running copy keeps its old settings. */
 export async function missingDropInStep(host: Host): Promise<Step | undefined> {
   if ((await textOf(host, files.glusterdDropIn)) === dropInText) return undefined;
   return action('glusterd', `write ${files.glusterdDropIn}`, async () => {
     await host.ensureFolder(dirname(files.glusterdDropIn), { mode: 0o755 });
     await host.writeFile(files.glusterdDropIn, dropInText, { mode: 0o644 });
     await systemctl(host, 'daemon-reload');
+    if ((await brickPid(host)) === undefined) await systemctl(host, 'try-restart', 'glusterd');
   });
 }
 
+/** Whether the copy is served by a process without the system call filter (proc_pid_status(5)). */
+export async function isUnfiltered(host: Host): Promise<boolean> {
+  const pid = await brickPid(host);
+  return pid !== undefined && /^Seccomp:\s+0$/m.test(await textOrEmpty(host, `/proc/${pid}/status`));
+}
+
 export class Processes {
+  #hasRenewed = false;
   readonly #restarts = new Backoff(5000, 120_000);
   readonly #healerRestarts = new Backoff(5000, 120_000);
 
@@ -89,6 +97,18 @@ export class Processes {
         }
         throw await brickProblem(host, view, volume);
       });
+    // After an upgrade, the members take turns, each when the others can spare it.
+    const next = storageMembers(view).find(each => hasMark(each, marks.unfiltered));
+    if (
+      next?.id === view.self.id &&
+      !this.#hasRenewed &&
+      homeHarms(view, next).length === 0 &&
+      (await isUnfiltered(host))
+    )
+      return action('copy', 'restart the copy of the home folders with new settings', async () => {
+        this.#hasRenewed = true;
+        await systemctl(host, 'restart', 'glusterd');
+      });
     if (volume.copies.length === 1 || (await healerPid(host)) !== undefined) return undefined;
     return action('copy', 'restart the self-heal daemon', async () => {
       if (await comesUp(healerPid)) return;
@@ -97,9 +117,9 @@ export class Processes {
         await gluster(host, `volume start ${volumeName} force`);
         if (await comesUp(healerPid)) return;
       }
-      throw stopped(
-        'the self-heal daemon is not running, so missing files are not copied: see /var/log/glusterfs/glustershd.log',
-      );
+      const detail =
+        'the self-heal daemon is not running, so missing files are not copied: see /var/log/glusterfs/glustershd.log';
+      throw new ServiceError('healer-stopped', false, detail, true);
     });
   }
 }

@@ -7,12 +7,12 @@ import { processesWith } from '../port-holders.ts';
 import { action, type Step, waiting } from '../step.ts';
 import { isActive, runUnconfined } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
-import { isDiskMissing, isMovingCopy } from './disk.ts';
+import { allowStop, isDiskMissing, isMovingCopy, wantsToStopCopy } from './disk.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
 import { entriesAt } from './owners.ts';
-import { decideHome, hasMark, marks, storageMembers, storageReport } from './placement.ts';
+import { decideHome, hasMark, homeHarms, marks, storageMembers, storageReport } from './placement.ts';
 import { missingDropInStep, type Processes } from './processes.ts';
 import { reservePercent, spaceEvidence } from './space.ts';
 
@@ -78,6 +78,9 @@ export async function missingStorageStep(
   view: ClusterView,
   processes: Processes,
 ): Promise<Step | undefined> {
+  const own = storageMembers(view).find(({ id }) => id === view.self.id);
+  if (own && (await wantsToStopCopy(host)) && homeHarms(view, own).length === 0)
+    return action('copy', 'take the copy offline to move it to another disk', allowStop);
   if (await isMovingCopy(host)) return waiting('copy', 'the copy is moving to another disk');
   if (await isDiskMissing(host))
     return action('volume', `mount ${files.private}`, () => runUnconfined(host, ['mount', files.private]));

@@ -1,5 +1,7 @@
 // Assembles the SLURM integration from its components.
+
 import { idleMark } from '../availability/drains.ts';
+import { isForced, rebootsIn } from '../availability/reboots.ts';
 import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
@@ -226,7 +228,7 @@ function workerGroup(parts: Parts): RoleGroup {
       const cause = await mungeCause(host, view, report);
       const drains = ownNode(view)?.drain !== undefined;
       if (report.state !== 'ready') {
-        const idle = drains && (await cannotHaveJobs(host)) && { evidence: [idleMark] };
+        const idle = drains && (await cannotHaveJobs(host, view, report)) && { evidence: [idleMark] };
         return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
       }
       const ready = await maintain([keepDrain], host, view, withKey(view, report));
@@ -350,8 +352,15 @@ function withConfinement(view: ClusterView, report: ServiceReport): ServiceRepor
 }
 
 /** Lets a broken node be drained, although it cannot ask slurmctld for its jobs. */
-async function cannotHaveJobs(host: Host): Promise<boolean> {
-  if ((await pidOf(host, slurmd)) !== undefined) return false;
+async function cannotHaveJobs(
+  host: Host,
+  view: ClusterView,
+  { state, step }: ServiceReport,
+): Promise<boolean> {
+  // A job can hold a working node without running a step there, which only a forced reboot may ignore.
+  const isOverruled = rebootsIn(view).some(each => each.node === view.self.id && isForced(each));
+  const isBroken = state === 'failing' && (step === 'munge' || isOverruled);
+  if (!isBroken && (await pidOf(host, slurmd)) !== undefined) return false;
   const steps = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], {
     timeoutMs: commandTimeoutMs,
   });

@@ -3,13 +3,18 @@ import { isGenerated, textOrEmpty } from '../../file-text.ts';
 import { homeAnswerTimeoutMs } from '../../home/limits.ts';
 import { spaceInHome } from '../../home/mount.ts';
 import { files, probeFolder } from '../../home/names.ts';
+import { service } from '../../home/settings.ts';
 import type { HealthCheck } from '../check.ts';
 
 export const homeCheck: HealthCheck = {
   name: 'home',
   effect: 'block',
-  async run(host, { self }) {
-    if (!(await isGenerated(host, files.mountUnit))) return '';
+  async run(host, { self, nodes }) {
+    const mount = nodes
+      .find(({ id }) => id === self.id)
+      ?.reports.find(each => each.service === service && each.role === 'mount');
+    // Without a unit, either the home folders are local, or the member cannot mount them at all.
+    if (!(await isGenerated(host, files.mountUnit)) && mount?.state !== 'failing') return '';
     const [, mode] =
       /^\S+ \/home (?:fuse\.glusterfs|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ??
       [];

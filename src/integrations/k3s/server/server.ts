@@ -11,6 +11,7 @@ import type { Kube, KubeNode } from '../api/kube-client.ts';
 import { isRoleConfirmed } from '../api/member-requests.ts';
 import { settingsIn } from '../config/settings.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
+import { k3sHarms } from '../leader/availability.ts';
 import { apiPort, caSecret, files, folders, roles, serverToken, service } from '../names.ts';
 import { essenceOf, joinLineOf, serverConfig, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
@@ -252,15 +253,13 @@ function isReencrypted(view: ClusterView): boolean {
   return isOther && report?.evidence?.includes(evidence.token(view.secretId(serverToken.name))) === true;
 }
 
-/**
- * Servers restart one at a time, in ID order. Each server restarts once all preceding servers are running with the latest settings and
- * every other server is ready.
- */
+/** Servers restart in ID order: each one once all preceding servers are running with the latest settings, and etcd can spare it. */
 function isOwnTurn(view: ClusterView): boolean {
   const version = view.settings[service]?.version ?? 0;
   const keyId = view.secretId(serverToken.name);
-  return holdersOf(view, roles.server).every(({ node, report }) => {
+  return holdersOf(view, roles.server).every(({ node, member, report }) => {
+    if (node === view.self.id) return k3sHarms(view, member).every(({ isPermanent }) => isPermanent);
     const isUpdated = report?.settingsVersion === version && report.keyId === keyId;
-    return node === view.self.id || (hasJoined(report) && (node > view.self.id || isUpdated));
+    return hasJoined(report) && (node > view.self.id || isUpdated);
   });
 }

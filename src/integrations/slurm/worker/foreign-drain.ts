@@ -66,7 +66,7 @@ async function isRepaired(host: Host, view: ClusterView, node: SlurmNode): Promi
   const own = ownNode(view);
   if (!own || ownReasons(own) !== '' || node.words.includes('completing')) return false;
   // The checks run again as soon as the drain is in the cluster state. An earlier result says nothing about this fault.
-  if ((hasOwners(view) && !own.drain) || !passesChecks(own)) return false;
+  if ((hasOwners(view) && !own.drain) || !passesChecks(view, own)) return false;
   // "Kill task failed" means that a process sleeps in the kernel (state D) although SIGKILL, bit 0x100, is pending.
   const processes = await outputOf(host, 'listing the processes', ['ps', '-e', '-o', 'stat=,pending=']);
   return !/^D\S*\s+\w*[13579bdf]\w\w$/m.test(processes);
