@@ -81,6 +81,15 @@ test('a copy that cannot start is reported, and returns when the cause is gone',
   await runJobOn(first);
 });
 
+test('a glusterd that was stopped in the middle of a change gets the volume from a peer', async () => {
+  const [first, second] = others;
+  await shell(first, `rm /var/lib/glusterd/vols/home/bricks/${second.ip}:*`);
+  await shell(first, 'pkill -KILL --exact glusterd');
+  await untilOutput(first, 'gluster volume status home', new RegExp(`^Brick ${first.ip}:.* Y `, 'm'));
+  await untilSettled(lab);
+  await runJobOn(first);
+});
+
 test('an I/O error on the copy fails that role only, and the agent keeps its controller', async () => {
   const pids = () => shell(host, 'systemctl show --value -p MainPID node-agent; pidof slurmctld');
   const before = await pids();

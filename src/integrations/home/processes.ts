@@ -5,19 +5,21 @@ import { dirname } from 'node:path';
 import { isHere } from '../availability/drains.ts';
 import { Backoff } from '../backoff.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { confMark, logEnd, textOf, textOrEmpty } from '../file-text.ts';
+import { confMark, logEnd, sizeOf, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { evictUsers } from '../port-holders.ts';
 import { ServiceError } from '../service-error.ts';
-import { action, type Step } from '../step.ts';
+import { action, type Step, waiting } from '../step.ts';
 import { systemctl } from '../systemd.ts';
 import { waitUntil } from '../wait-until.ts';
 import { gluster, placeOn, type Volume } from './gluster.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
-import { hasMark, homeHarms, marks, storageMembers } from './placement.ts';
+import { hasMark, homeHarms, marks, storageMembers, storageReport } from './placement.ts';
 
 const placeName = files.copy.slice(1).replaceAll('/', '-');
 const brickLog = `/var/log/glusterfs/bricks/${placeName}.log`;
+const glusterdLog = '/var/log/glusterfs/glusterd.log';
+const savedVolume = `/var/lib/glusterd/vols/${volumeName}`;
 /** glusterd starts the other processes once it has contacted a peer, which takes a few seconds. */
 const startTimes = { timeoutMs: 6000, pollMs: 200 };
 
@@ -74,12 +76,19 @@ export class Processes {
   readonly #healerRestarts = new Backoff(5000, 120_000);
 
   /** Returns the step that starts glusterd. */
-  start({ wallMs }: ClusterView): Step {
+  start(view: ClusterView): Step {
     return action('glusterd', 'start glusterd', async host => {
-      if (!this.#restarts.tryNow(wallMs))
-        throw stopped('glusterd keeps exiting: see /var/log/glusterfs/glusterd.log');
+      if (!this.#restarts.tryNow(view.wallMs)) throw stopped(`glusterd keeps exiting: see ${glusterdLog}`);
       await evictUsers(host, [glusterdPort]);
-      await systemctl(host, 'enable', '--now', 'glusterd');
+      const logStart = await sizeOf(host, glusterdLog);
+      try {
+        await systemctl(host, 'enable', '--now', 'glusterd');
+      } catch (error) {
+        const isDamaged = /Unable to restore volume/.test(await logEnd(host, glusterdLog, logStart));
+        if (!isDamaged || !(await canFetchVolume(host, view))) throw error;
+        await host.rename(savedVolume, `/var/lib/glusterd/${volumeName}.damaged-${Math.round(view.wallMs)}`);
+        await systemctl(host, 'start', 'glusterd');
+      }
     });
   }
 
@@ -87,7 +96,12 @@ export class Processes {
   async missingStep(host: Host, view: ClusterView, volume: Volume): Promise<Step | undefined> {
     const comesUp = (pidOf: typeof brickPid) =>
       waitUntil(host, startTimes, async () => (await pidOf(host)) !== undefined);
-    if ((await brickPid(host)) === undefined)
+    const isOffline = (await brickPid(host)) === undefined;
+    // glusterd lists a new copy at once, but saves the volume only after it has waited for the lost member. If it is stopped in between,
+    // it cannot start again.
+    if (isOffline && !(await textOrEmpty(host, `${savedVolume}/info`)).includes(`=${view.self.ip}:`))
+      return waiting('copy', 'waiting for GlusterFS to add this copy to the volume');
+    if (isOffline)
       return action('copy', 'restart the copy of the home folders, which is offline', async () => {
         if (await comesUp(brickPid)) return;
         // Unlike "volume start force", this needs no other member, and never serves an empty folder as if it were a complete copy.
@@ -122,6 +136,16 @@ export class Processes {
       throw new ServiceError('healer-stopped', false, detail, true);
     });
   }
+}
+
+/**
+ * Whether glusterd may start without its definition of the volume, which a power cut during a change can damage. It then gets the definition
+ * from a peer. An empty copy must not start this way, because nothing would mark it as incomplete.
+ */
+async function canFetchVolume(host: Host, view: ClusterView): Promise<boolean> {
+  const others = storageMembers(view).filter(({ id }) => id !== view.self.id);
+  const hasFiles = (await host.listFolder(files.copy)).some(name => !name.startsWith('.'));
+  return hasFiles && others.some(each => isHere(each) && storageReport(each)?.state === 'ready');
 }
 
 const stopped = (detail: string) => new ServiceError('copy-offline', false, detail, true);
