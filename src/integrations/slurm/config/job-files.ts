@@ -111,7 +111,7 @@ case $1 in
       : > "$log"
       run_crun --log="$log" run --bundle "$4" "$id"
       code=$?
-      [ "$code" != 0 ] && [ "$delay" != never ] && grep -Eq '(creating|mkdir|open) \`/' "$log" || break
+      [ "$code" != 0 ] && [ "$delay" != never ] && grep -Eq '(creating|open) \`/|mkdir \`' "$log" || break
       echo "could not create a mount point in the container; trying again" >&2
       sleep "$delay"
     done
