@@ -151,7 +151,9 @@ test('a drained node is reported and stays drained', async () => {
   assert.ok(b);
   await shell(b, 'scontrol update nodename=node-b state=drain reason=disk');
   const [drained] = await pass(b);
-  assert.deepEqual([drained?.state, drained?.reason], ['failing', 'node-not-usable']);
+  assert.deepEqual([drained?.state, drained?.reason], ['ready', 'drained-in-slurm']);
+  await pass(b);
+  assert.match(await shell(b, 'sinfo -h -n node-b -o %T'), /^drained/);
   await shell(b, 'scontrol update nodename=node-b state=resume');
   assert.deepEqual(statesOf(await pass(b)), ['worker ready']);
 });
