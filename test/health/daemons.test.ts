@@ -60,7 +60,10 @@ test('the accounting has every one of these jobs', async () => {
 
 test('/home is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
   const [worker] = others;
-  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada -p WorkingDirectory=/home/ada sleep 900');
+  await shell(
+    worker,
+    'systemd-run --quiet --service-type=exec --unit=shell --uid=ada -p WorkingDirectory=/home/ada sleep 900',
+  );
   await shell(worker, `pkill -KILL ${fuseClient}`);
   await runJobOn(worker);
   await shell(worker, 'systemctl stop shell');
@@ -69,12 +72,15 @@ test('/home is mounted again while a shell is inside it, and a job that is launc
 
 test('a copy that cannot start is reported, and returns when the cause is gone', async () => {
   const [first, second] = others;
-  await shell(first, 'chmod -x "$(readlink -f /usr/sbin/glusterfsd)"; pkill -KILL --exact glusterfsd');
+  // glusterd is the same program as the brick, but does not need this part of it.
+  const storage = 'cd /usr/lib/*/glusterfs/*/xlator/storage';
+  await shell(first, `${storage}; mv posix.so hidden`);
+  await shell(first, 'pkill -KILL --exact glusterfsd');
   await untilStatus(
     host,
     new RegExp(`^home +failing +${first.name}: the copy of the home folders is offline`, 'm'),
   );
-  await shell(first, 'chmod +x "$(readlink -f /usr/sbin/glusterfsd)"');
+  await shell(first, `${storage}; mv hidden posix.so`);
   await untilSettled(lab);
   await killAndAwait(second, daemons.glusterfsd);
   await untilSettled(lab);

@@ -2,6 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitPollMs, waitTimeoutMs } from './limits.ts';
 
+const pollMsMax = 2000;
+
 export interface WaitOptions {
   readonly timeoutMs?: number;
   /** What the caller is waiting for, such as "the job to run". Used in the error message. */
@@ -23,6 +25,7 @@ export async function waitFor<T extends NonNullable<unknown> | undefined>(
   for (;;) {
     // Check the time first. Otherwise, a slow look that began before the deadline could be the only one.
     const isLast = performance.now() > deadline;
+    const startMs = performance.now();
     let cause: unknown;
     try {
       const answer = await look();
@@ -39,6 +42,8 @@ export async function waitFor<T extends NonNullable<unknown> | undefined>(
         },
       );
     }
-    await sleep(waitPollMs);
+    // During a long wait, a look that starts programs must not take a whole core away from what it is waiting for.
+    const waitedMs = startMs - (deadline - timeoutMs);
+    await sleep(Math.max(waitPollMs, Math.min(4 * (performance.now() - startMs), waitedMs / 10, pollMsMax)));
   }
 }
