@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-k3s test-tailnet test-image test-package test-disk test-pods soak check package image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -42,6 +42,10 @@ test-soak: node_modules/.installed
 test-health: node_modules/.installed
 	@$(NODE) test/run.ts --tier health
 
+# Install clusters from a release with one line, add packages to them and upgrade them. Takes 30 minutes. Needs root and Go.
+test-fleet: node_modules/.installed
+	@$(NODE) test/run.ts --tier fleet
+
 # Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
@@ -72,6 +76,11 @@ soak: node_modules/.installed
 # takes a minute longer.
 package: node_modules/.installed
 	@$(NODE) deploy/package/build.ts
+
+# Build a release in dist/release for a static web server: the signed apt repository, the image and install.sh (deploy/release/README.md).
+# Needs VERSION=1.2.3, URL=https://... and SIGNING_KEY=FILE.
+release: node_modules/.installed
+	@$(NODE) deploy/release/build.ts
 
 # Build a disk image in dist/ for USB sticks, machines and clouds (deploy/image/README.md). Options: ARCH=arm64, FIRMWARE=0, K3S=FILE,
 # WITH_KEY=1, AUTHORIZED_KEYS=FILE, SUITE, MIRROR, DISTRIBUTION, FRESH=1.

@@ -19,6 +19,8 @@ export const tierPackages: Readonly<Record<string, readonly string[]>> = {
   package: [...clusterPackages, ...debianBuilder, ...diskTools],
   lab: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl'],
   soak: [...clusterPackages, ...debianBuilder, ...compiler],
+  health: [...clusterPackages, ...debianBuilder, ...compiler],
+  fleet: [...clusterPackages, ...debianBuilder, ...compiler, 'apt-utils', 'curl', 'gnupg', 'gpgv'],
   tailnet: clusterPackages,
   image: virtualMachines,
   disk: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

@@ -20,13 +20,14 @@ process.chdir(root);
 
 /** The tiers run in this order. The fast tiers come first, so that they can find mistakes early. */
 const tiers = {
-  unit: 'test/{tidy,membership,election,agent,integrations,boot,cli,contract,deploy,scenarios}/**/*.test.ts',
+  unit: 'test/{tidy,membership,election,agent,integrations,boot,setup,cli,compatibility,contract,deploy,scenarios}/**/*.test.ts',
   simulation: 'test/simulation/**/*.test.ts',
   k3s: 'test/lab/k3s*.test.ts',
   package: 'test/package/**/*.test.ts',
   lab: 'test/lab/!(k3s*).test.ts',
   soak: 'test/soak/*.test.ts',
   health: 'test/health/*.test.ts',
+  fleet: 'test/fleet/*.test.ts',
   tailnet: 'test/tailnet/**/*.test.ts',
   image: 'test/image/**/*.test.ts',
   disk: 'test/disk/**/*.test.ts',
@@ -262,7 +263,7 @@ async function runTiers(names: readonly string[]): Promise<void> {
   for (const [tier, pattern] of Object.entries(tiers)) {
     if (!names.includes(tier)) continue;
     if (tier === 'k3s') await prepareK3s();
-    if (tier === 'tailnet') prepareTailnet();
+    if (tier === 'tailnet' || tier === 'fleet') prepareTailnet();
     if (tier === 'disk') prepareDisk();
     await startTier(tier, pattern)();
   }

@@ -39,6 +39,7 @@ await endWithBuildError(async () => {
   const work = workFolder(kept);
   const debs = [
     ...(await buildPackages({ ...settings, out: join(work, 'packages') })),
+    ...settings.keyrings,
     settings.tailscale ??
       (await step('tailscale', () => tailscalePackage(kept, epoch, architecture), sizeOf)),
   ];

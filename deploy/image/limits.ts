@@ -13,10 +13,10 @@ export const rootOverhead = 1.06;
 /** Free space on the root partition in MiB, for logs, keys and cloud-init's files until the partition grows on first boot. */
 export const rootFreeMib = 96;
 /**
- * Target maximum size of the raw image in MiB, excluding k3s, chosen to fit a 2 GB stick. If Debian updates push the image over this size,
- * the build prints a warning.
+ * Target maximum size of the raw image in MiB, excluding k3s, chosen to leave room for logs on a 4 GB stick. If Debian updates push the image
+ * over this size, the build prints a warning.
  */
-export const rawMibMax = 1536;
+export const rawMibMax = 2560;
 /** Sector size in bytes, used for the partition table and all offsets. */
 export const sectorBytes = 512;
 /** Delay before a machine reboots after a kernel panic or an error in the initramfs, in seconds. Long enough to photograph the screen. */

@@ -63,6 +63,7 @@ export function imagePackages({
     'gdisk',
     'fdisk',
     'dosfstools',
+    'mtools',
     'e2fsprogs',
     'rsync',
     // Tools for interactive use.

@@ -1,18 +1,9 @@
 // Reads the `make usb` settings from the environment and loads the files for the settings partition. Runs the same checks as the target
 // machine, so that errors appear at build time rather than on first boot.
-import { mkdtempDisposableSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { loadConfig } from '../../src/agent/config.ts';
-import type { Problem } from '../../src/boot/exit.ts';
-import {
-  contentProblem,
-  type ImportedFile,
-  importedFiles,
-  secretNames,
-  sorted,
-  textFrom,
-} from '../../src/boot/import/files.ts';
+import { type ImportedFile, importedFiles, secretNames, sorted } from '../../src/boot/import/files.ts';
+import { checkedText } from '../../src/setup/stick.ts';
 import type { ArchitectureName } from '../package/architectures.ts';
 import { architectureFrom, type Environment, outFrom } from '../package/settings.ts';
 import { BuildError } from '../package/tools.ts';
@@ -75,29 +66,9 @@ async function filesOf(folder: string): Promise<Map<ImportedFile, string>> {
         `${[name, ...others].join(' and ')} are versions of the same settings file`,
         'keep only one',
       );
-    const text = textFrom(readFileSync(join(folder, name)));
-    const problem =
-      typeof text !== 'string'
-        ? text
-        : kind === 'node.yaml'
-          ? await agentProblem(text)
-          : contentProblem(kind, text);
-    if (problem !== undefined) throw refusal(`${join(folder, name)}: ${problem.why}`, problem.fix);
-    files.set(kind, String(text));
+    const text = await checkedText(kind, readFileSync(join(folder, name)));
+    if (typeof text !== 'string') throw refusal(`${join(folder, name)}: ${text.why}`, text.fix);
+    files.set(kind, text);
   }
   return files;
-}
-
-/** Checks node.yaml with the agent's own parser. */
-async function agentProblem(text: string): Promise<Problem | undefined> {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'clusteros-usb-'));
-  const file = join(folder.path, 'node.yaml');
-  writeFileSync(file, text, { mode: 0o600 });
-  try {
-    await loadConfig({ file, environment: {}, flags: [] });
-    return undefined;
-  } catch (error) {
-    const why = (error as Error).message.replaceAll(file, 'the file');
-    return { why, fix: 'run "node-agent info" to list all settings' };
-  }
 }

@@ -8,9 +8,11 @@ import type { ClusterView } from '../integrations/cluster-view.ts';
 import { isReachable, type MemberDescription, type MemberRecord } from '../membership/member.ts';
 import type { Contact, Membership } from '../membership/membership.ts';
 import type { Cores } from './cores.ts';
+import { capabilitiesOf } from './cores.ts';
 import { ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
 import { handOverPauseMs, leaveGraceMs } from './limits.ts';
+import { deviceIn, withDevice } from './peers/known-members.ts';
 import { ServiceReconciler } from './reconcile/service-reconciler.ts';
 import { Changes } from './runtime/changes.ts';
 import { nameOf } from './runtime/cluster-view.ts';
@@ -199,6 +201,13 @@ export class Agent {
   async relocate(address: string): Promise<void> {
     await this.#context.environment.transport.move(address);
     this.describe({ address });
+  }
+
+  /** Publishes this machine's capabilities again. */
+  async detectSoftware(): Promise<void> {
+    const found = await capabilitiesOf(this.options, this.#context.environment);
+    this.describe({ capabilities: withDevice(found, deviceIn(this.record(this.options.id))) });
+    this.#reconciler.poke();
   }
 
   describe(change: Partial<MemberDescription>): void {

@@ -31,10 +31,7 @@ export class Cores {
     const { id, epoch, name, version, address, tags, clusterVersion = clusterVersionMax } = options;
     const saved = await environment.logStore.load();
     const known = await environment.tableStore.load();
-    const capabilities = await Promise.all([
-      machineCapabilities(environment.host),
-      ...options.integrations.map(each => each.capabilities(environment.host)),
-    ]);
+    const capabilities = await capabilitiesOf(options, environment);
     const nowMs = environment.nowMs();
     const random = () => environment.random();
     const election = new Election({ ...options, clusterVersion, saved, random, nowMs });
@@ -45,7 +42,7 @@ export class Cores {
       version,
       tags,
       services: [],
-      capabilities: [...new Set(capabilities.flat())].sort(),
+      capabilities,
       ...clusterDescription(election.state),
       clusterId: election.raft.clusterId,
       clusterVersion,
@@ -69,6 +66,18 @@ export class Cores {
   isRemoved(id: string): boolean {
     return Object.hasOwn(this.state.removed, id);
   }
+}
+
+/** Detects this machine's hardware and software. */
+export async function capabilitiesOf(
+  { integrations }: CoreOptions,
+  { host }: Pick<Environment, 'host'>,
+): Promise<string[]> {
+  const found = await Promise.all([
+    machineCapabilities(host),
+    ...integrations.map(each => each.capabilities(host)),
+  ]);
+  return [...new Set(found.flat())].sort();
 }
 
 /**

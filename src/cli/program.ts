@@ -15,9 +15,12 @@ import { addLeader } from './commands/leader.ts';
 import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
 import { addOperations } from './commands/operations.ts';
+import { addPackage } from './commands/package.ts';
 import { addSlurm } from './commands/recovered-jobs.ts';
 import { addService } from './commands/service.ts';
+import { addSetup } from './commands/setup.ts';
 import { addStatus } from './commands/status.ts';
+import { addStick } from './commands/stick.ts';
 import { addTailnetKey } from './commands/tailnet-key.ts';
 import { addTop } from './commands/top.ts';
 import { addUser } from './commands/user.ts';
@@ -38,10 +41,11 @@ const examples = `Examples:
   clusterctl members -o json | jq -r '.[].name'   # use the output in a script
   clusterctl operations -w                        # watch nodes join SLURM and Kubernetes
   clusterctl wait --for healthy --timeout 5m      # wait until the cluster is healthy
-  clusterctl key create --out cluster.key         # create a key for a new cluster
+  clusterctl invite                               # print the line that adds a machine
 `;
 
 const groups = {
+  'Setup commands:': [addSetup, addStick],
   'Cluster commands:': [
     addStatus,
     addTop,
@@ -53,6 +57,7 @@ const groups = {
     addWait,
   ],
   'Service commands:': [addService, addSlurm, addK3s, addUser, addHome],
+  'Software commands:': [addPackage],
   'Access commands:': [addAccess, addCluster],
   'Troubleshooting commands:': [addDoctor, addOperations, addEvents],
   'Key and backup commands:': [addKey, addTicket, addTailnetKey, addBackup],

@@ -27,6 +27,8 @@ export interface ChangeFlags {
    * Replace all current settings. The request is not retried after a conflict, because a retry would overwrite another operator's change.
    */
   readonly replacesAll?: boolean;
+  /** The caller shows the result of each member. */
+  readonly showsResults?: boolean;
 }
 
 /**
@@ -46,7 +48,11 @@ export async function changeSettings<Settings>(
   const { dryRun, yes, force = false, replacesAll = false } = flags;
   const before = await client.showSettings({ service });
   const settings = Buffer.from(JSON.stringify(edit(settingsIn(before))));
-  const plan = await client.configure({ service, settings, force, dryRun: true });
+  const plan = await withProgress(
+    session,
+    client.configure({ service, settings, force, dryRun: true }),
+    async () => 'checking the changes',
+  );
   if (dryRun || plan.changes.length === 0) {
     if (plan.changes.length > 0) note(shell, 'Planned changes:');
     await printChanges(session, plan);
@@ -61,10 +67,10 @@ export async function changeSettings<Settings>(
     const reply = await withProgress(
       session,
       client.configure({ service, settings, force, from: before.version }),
-      async () => (await client.showSettings({ service })).detail,
+      async () => (await client.showSettings({ service })).detail || 'saving the changes',
     );
     await printChanges(session, reply);
-    if (reply.followed) note(shell, 'The changes are in effect.');
+    if (reply.followed && !flags.showsResults) note(shell, 'The changes are in effect.');
     return reportUse(shell, service, reply);
   } catch (error) {
     const isLate = error instanceof AdminError && error.code === 'settings-changed-meanwhile';

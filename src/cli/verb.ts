@@ -181,3 +181,17 @@ export function durationFrom(flag: string, text: string): number {
     'use a number and a unit, such as 500ms, 10s, 2m or 1h',
   );
 }
+
+/** Collects the values of a repeatable option. */
+export const collected = (value: string, former: readonly string[] = []) => [...former, value];
+
+/** Parses the values of `--tag`. @throws CliError (usage) */
+export function tagsFrom(pairs: readonly string[] = []): Record<string, string> {
+  return Object.fromEntries(
+    pairs.map(pair => {
+      const at = pair.indexOf('=');
+      if (at < 1) throw usageError(`invalid value "${pair}" for --tag`, 'use KEY=VALUE, such as site=north');
+      return [pair.slice(0, at), pair.slice(at + 1)];
+    }),
+  );
+}

@@ -17,6 +17,7 @@ import { Raft } from './raft.ts';
 import { nothingSaved, type Saved } from './replica.ts';
 import { type Snapshot, type SnapshotContent, snapshotContent, snapshotText } from './snapshot.ts';
 import { SnapshotDownload, sendChunk } from './snapshot-transfer.ts';
+import { versionNeeded } from './versions.ts';
 
 export interface ElectionOptions {
   readonly id: string;
@@ -156,6 +157,8 @@ export class Election {
         if (!raft.leading) this.#outbox.refuse(input.request, 'not-leader');
         else if (input.kind === 'read') raft.leading.read(input.request, nowMs);
         else if (input.kind === 'transfer') raft.leading.transfer(input.request, input.target, nowMs);
+        else if (versionNeeded(input.command) > this.state.clusterVersion)
+          this.#outbox.refuse(input.request, 'older-members');
         else {
           const { command, session } = input;
           raft.leading.propose(

@@ -15,8 +15,8 @@ export interface Snapshot {
 }
 
 /**
- * Increase this number if a field is added, or if older versions of ClusterOS would misread a new snapshot. When an older snapshot is read,
- * missing fields get default values.
+ * An agent cannot catch up from a snapshot with a higher number, so a new field must be optional and must not change this number
+ * (docs/compatibility.md). When an older snapshot is read, missing fields get default values.
  */
 const snapshotVersion = 7;
 

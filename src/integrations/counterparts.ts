@@ -8,6 +8,6 @@ export interface Counterpart {
 }
 
 export interface Counterparts {
-  /** Resolves with the response, or with undefined if the peer does not respond within a few seconds. */
-  ask(peer: Counterpart, question: string): Promise<string | undefined>;
+  /** Resolves with the response, or with undefined if the peer does not respond within `timeoutMs`, by default a few seconds. */
+  ask(peer: Counterpart, question: string, timeoutMs?: number): Promise<string | undefined>;
 }

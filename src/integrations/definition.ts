@@ -55,6 +55,8 @@ export interface Context {
   readonly copies: Copies;
   /** Sends requests to this integration on any node, including this one. */
   readonly counterparts: Counterparts;
+  /** Updates this member's capabilities, because software was installed or removed. */
+  readonly detectSoftware: () => Promise<void>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
 }

@@ -19,6 +19,10 @@ export const definitions: readonly Definition[] = [
     name: 'health',
     create: async context => (await import('./health/health.ts')).healthIntegration(context),
   },
+  {
+    name: 'packages',
+    create: async context => (await import('./packages/packages.ts')).packagesIntegration(context),
+  },
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',

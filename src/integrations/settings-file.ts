@@ -49,6 +49,21 @@ function editDistance(a: string, b: string): number {
   return row[b.length] ?? 0;
 }
 
+/**
+ * Returns saved settings without the names that `shape` does not know. A newer agent saves its new settings too, and this one must keep
+ * applying the others. Never use this before an edit, which would then delete the new settings.
+ */
+export function withoutUnknown(shape: z.ZodType, saved: unknown): unknown {
+  const issues = shape.safeParse(saved).error?.issues ?? [];
+  const copy: unknown = issues.length === 0 ? saved : structuredClone(saved);
+  for (const issue of issues) {
+    if (issue.code !== 'unrecognized_keys') continue;
+    const owner = issue.path.reduce((value, key) => Reflect.get(Object(value), key), copy);
+    for (const key of issue.keys) Reflect.deleteProperty(Object(owner), key);
+  }
+  return copy;
+}
+
 /** Returns the settings, or undefined if they were rejected. */
 export function readable<Settings extends object>(
   read: Settings | { readonly refused: string },

@@ -16,6 +16,12 @@ export async function isActive(host: Host, unit: string): Promise<boolean> {
   return exitCode === 0;
 }
 
+/** Whether a unit is running. Unlike {@link isActive}, this includes a oneshot service. */
+export async function isBusy(host: Host, unit: string): Promise<boolean> {
+  if (!(await hasSystemd(host))) return false;
+  return /^(de)?activ/.test(await systemctl(host, 'show', '--value', '--property=ActiveState', unit));
+}
+
 /** Resolves with the output. @throws ServiceError `unit-failed` */
 export async function systemctl(host: Host, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await host.run('systemctl', args, {
@@ -53,11 +59,13 @@ export async function runAsUser(
 /**
  * Runs a command outside the agent's sandbox, where it can mount file systems or read the kernel's log. Resolves with the end of its output
  * if it fails or times out, and with undefined if it succeeds.
+ * @param name name of the command's unit; by default a random one
  */
 export async function failureUnconfined(
   host: Host,
   command: readonly string[],
   timeoutS: number,
+  name = `clusteros-${randomUUID()}`,
 ): Promise<string | undefined> {
   const limited = ['--verbose', '--kill-after=2', String(timeoutS), ...command];
   const options = { timeoutMs: (timeoutS + 5) * 1000 };
@@ -66,12 +74,14 @@ export async function failureUnconfined(
     return exitCode === 0 ? undefined : `${stdout}${stderr}`.trim();
   }
   // --wait and --pipe need D-Bus, which a server may not have. Without them, systemd-run still waits for a oneshot service.
-  const output = `/run/clusteros-${randomUUID()}.out`;
+  const output = `/run/${name}.out`;
   await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
   const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err'].map(each => `--property=${each}`);
-  const unit = ['--quiet', '--collect', '--service-type=oneshot', ...properties];
+  const unit = ['--quiet', '--collect', `--unit=${name}`, '--service-type=oneshot', ...properties];
+  // systemd would replace variables in the arguments.
+  const literal = limited.map(each => each.replaceAll('$', () => '$$'));
   try {
-    const { exitCode } = await host.run('systemd-run', [...unit, '--', 'timeout', ...limited], options);
+    const { exitCode } = await host.run('systemd-run', [...unit, '--', 'timeout', ...literal], options);
     return exitCode === 0 ? undefined : (await logEnd(host, output)).trim();
   } finally {
     await host.removeFile(output);

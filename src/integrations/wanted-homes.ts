@@ -3,10 +3,10 @@ import type { ClusterView } from './cluster-view.ts';
 import type { Home } from './home/entries.ts';
 import { probeFolder, squashedId, volumesFolder } from './home/names.ts';
 import { service as k3s, roles } from './k3s/names.ts';
-import { settingsOf } from './users/settings.ts';
+import { settingsIn as userSettingsIn } from './users/settings.ts';
 
 export function wantedHomes({ settings, assignments }: ClusterView): readonly Home[] {
-  const { users = [] } = settingsOf(settings.users) ?? {};
+  const { users = [] } = userSettingsIn({ settings }) ?? {};
   const hasKubernetes = assignments.some(({ service, role }) => service === k3s && role === roles.server);
   const shared = [probeFolder, ...(hasKubernetes ? [volumesFolder] : [])];
   return [...users, ...shared.map(home => ({ home, uid: squashedId }))];

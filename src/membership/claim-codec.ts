@@ -46,11 +46,13 @@ const count = z.int().min(0).max(absurdCount);
 
 export const isAddress = (value: unknown): boolean => address.safeParse(value).success;
 
+const reportStates = ['starting', 'ready', 'draining', 'drained', 'failing', 'released', 'absent'] as const;
 const report = z.object({
   service: text,
   role: text,
   token: count,
-  state: z.enum(['starting', 'ready', 'draining', 'drained', 'failing', 'released', 'absent']),
+  // A newer agent may report other states. `starting` is the safe reading: nobody relies on such a role, and nobody moves it.
+  state: text.transform(state => reportStates.find(known => known === state) ?? 'starting'),
   step: text,
   reason: text,
   detail: text,

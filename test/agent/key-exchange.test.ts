@@ -18,7 +18,11 @@ function openNode(
   check = refuseAll,
 ) {
   const admitted = members.map(each => identityOf(each).id);
-  const keyHandlers = Promise.resolve({ check, onKey: (key: Uint8Array) => keys.replace(key) });
+  const keyHandlers = Promise.resolve({
+    check,
+    describe: () => '',
+    onKey: (key: Uint8Array) => keys.replace(key),
+  });
   return openLoopback(t, name, { keys, keyHandlers, directory: { isAdmitted: id => admitted.includes(id) } });
 }
 

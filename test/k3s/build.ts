@@ -15,10 +15,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { goProgram, runGo } from '../../deploy/image/go.ts';
+import { k3sVersion } from '../../deploy/release/packages.ts';
 import { cacheFolder as sharedCache } from '../cache-folder.ts';
 
-/** Version number of the k3s release in program/go.mod. */
-export const k3sVersion = 'v1.35.1+k3s1';
+export { k3sVersion };
+
 /**
  * Version number of a second build of the same sources, for the upgrade test. Go's module proxy has no other release of k3s. So the test
  * shows how ClusterOS and Kubernetes handle different version numbers, but not whether two releases are compatible.

@@ -34,6 +34,8 @@ export interface AgentOptions {
   /** Additional settings, keyed by their dotted names, such as `{ 'integrations.slurm.enabled': false }`. */
   readonly settings?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
+  /** Path of another version of node-agent. */
+  readonly program?: string;
 }
 
 const ownClusterKey = newClusterKey();
@@ -132,7 +134,7 @@ export class RunningAgent {
  */
 export async function startAgent(
   machine: Machine,
-  { peers, clusterKey = ownClusterKey, settings = {}, env = {} }: AgentOptions,
+  { peers, clusterKey = ownClusterKey, settings = {}, env = {}, program = nodeAgent }: AgentOptions,
 ): Promise<RunningAgent> {
   const { paths } = machine;
   const values = {
@@ -149,7 +151,7 @@ export async function startAgent(
   };
   machine.writeFile(paths.config, stringify(nested(values)));
   machine.writeFile(paths.clusterKey, clusterKey, { mode: 0o600 });
-  const argv = [nodeAgent, 'start', '--foreground', '--config', paths.config];
+  const argv = [program, 'start', '--foreground', '--config', paths.config];
   const child = await machine.spawn(argv, { logFile: paths.log, env });
   const agent = new RunningAgent(machine, child);
   const hasStarted = () => agent.events.some(({ event }) => event === 'agent.started');

@@ -38,7 +38,11 @@ const commonPackages = [
  * @throws Error if mmdebstrap fails
  */
 export function debianTree(suite: string, more: readonly string[] = []): string {
-  const packages = [...commonPackages, ...more];
+  return treeWith(suite, [...commonPackages, ...more]);
+}
+
+/** Like {@link debianTree}, but with only these packages. */
+export function treeWith(suite: string, packages: readonly string[]): string {
   const hash = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
   const tree = join(cacheFolder, 'debian', `${suite}-${hash}`);
   if (existsSync(tree)) return tree;

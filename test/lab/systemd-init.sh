@@ -19,7 +19,8 @@ mount -t sysfs sysfs "$root/sys"
 mount -t tmpfs -o mode=0755,nosuid,nodev tmpfs "$root/run"
 mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs "$root/tmp"
 mount -t tmpfs -o mode=0755,nosuid tmpfs "$root/dev"
-mkdir "$root/dev/pts" "$root/dev/shm"
+mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
+mknod "$root/dev/net/tun" c 10 200
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
@@ -29,6 +30,7 @@ for device in null zero full random urandom tty fuse; do
 done
 
 # Disable control groups in SLURM. Otherwise, slurmd would not start on a computer that has both cgroup versions.
+mkdir -p "$root/etc/slurm"
 printf 'CgroupPlugin=disabled\n' > "$root/etc/slurm/cgroup.conf"
 
 # The host gets its own control group. systemd sees this group as the root, because systemd starts in a new cgroup namespace.

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { ownArchitecture } from '../../deploy/package/architectures.ts';
-import { Guide, replaced, shellOn } from '../guide.ts';
+import { Guide, shellOn } from '../guide.ts';
 import { done, until, untilHealthy } from '../image/agent-service.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
@@ -14,7 +14,6 @@ import { Lab } from '../lab/lab.ts';
 import { missingFor, missingForSystemd } from '../lab/requirements.ts';
 import { allowSsh, control, untilBooted } from '../lab/systemd-cluster.ts';
 import { testUnless } from '../test-unless.ts';
-import { exampleOf } from '../tidy/documented-commands.ts';
 import { copyCheckout } from './checkout.ts';
 import { buildPackages } from './packages.ts';
 import { missingForPackage } from './requirements.ts';
@@ -42,7 +41,8 @@ function copyTo(host: Host, pattern: string): void {
 
 test('make builds the package and creates a key, but never overwrites a key', async () => {
   const shell = copyCheckout(folder);
-  await guide.follow('make package cluster-key', shell);
+  await guide.follow('make package', shell);
+  await shell('make cluster-key');
   const key = readFileSync(join(folder, 'cluster.key'));
   await assert.rejects(shell('make cluster-key'), /exists/);
   assert.ok(readFileSync(join(folder, 'cluster.key')).equals(key));
@@ -55,14 +55,9 @@ test('the installed package runs a cluster without Tailscale', async () => {
     await untilBooted(host);
     host.writeFile('/etc/apt/apt.conf.d/yes', 'APT::Get::Assume-Yes "true";\n');
   }
-  copyTo(member, '{dist/clusteros_*.deb,cluster.key}');
-  const addresses = { '192.168.1.10': member.ip, '192.168.1.11': member.ip };
-  const configure = async () => {
-    const settings = replaced(exampleOf('Without Tailscale'), addresses);
-    member.writeFile(member.paths.config, `${member.readFile(member.paths.config)}${settings}`);
-  };
-  await guide.follow('Machines that already run Debian or Ubuntu', onMember, {
-    before: line => (line.startsWith('systemctl') ? configure() : undefined),
+  copyTo(member, 'dist/clusteros_*.deb');
+  await guide.follow('Install a package that you have built', onMember, {
+    values: { init: 'init --no-tailscale' },
   });
   assert.equal(await done(member, ['systemctl', 'is-enabled', 'node-agent']), 'enabled\n');
   await untilHealthy(member);

@@ -88,6 +88,11 @@ export abstract class Headscale {
     }));
   }
 
+  /** Does what a person does who follows a machine's login link. */
+  async register(id: string): Promise<void> {
+    await this.ask(['auth', 'register', '--auth-id', id, '--user', 'lab']);
+  }
+
   /** Removes a node from the tailnet. Its machine has to sign in again, and becomes a new node. */
   async removeNode(id: string): Promise<void> {
     await this.ask(['nodes', 'delete', '--identifier', id, '--force']);

@@ -74,6 +74,12 @@ export const runBy = {
   'health/machines.test.ts': ['Add a health check'],
   'health/reboots.test.ts': ['Reboot a machine'],
   'health/space.test.ts': ['clusterctl home usage', 'clusterctl home use-disk atlas /dev/sdb'],
+  'fleet/install.test.ts': [
+    'Machines that run Debian',
+    'Without Tailscale',
+    'curl -fsSL RELEASE_URL/install.sh | sh -s image',
+    'clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub',
+  ],
   'lab/k3s.test.ts': ['Use kubectl'],
   'lab/k3s-operations.test.ts': [
     'Add Kubernetes',
@@ -87,8 +93,8 @@ export const runBy = {
     'clusterctl k3s forget',
   ],
   'package/getting-started.test.ts': [
-    'make package cluster-key',
-    'Machines that already run Debian or Ubuntu',
+    'make package',
+    'Install a package that you have built',
     'sudo apt-get install --no-install-recommends ./clusteros_VERSION_amd64.deb',
     'ssh root@NAME',
     'ssh -L 7480:127.0.0.1:7480 root@atlas',
@@ -135,9 +141,11 @@ export const runBy = {
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
   'srun --gres=gpu:1 nvidia-smi': 'needs a GPU',
+  'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',
+  'make release': 'fleet/release.test.ts runs its program without make',
   'git status': 'names a workload of a benchmark',
   'npm run bench:home': 'names the benchmark that produced a table',
 };

@@ -28,7 +28,14 @@ const rules: Readonly<Record<string, Rule>> = {
     folders: ['membership', 'election', 'integrations', 'api'],
     why: 'the agent connects the other parts',
   },
-  cli: { folders: ['api'], why: 'clusterctl is a thin client of the API' },
+  cli: {
+    folders: ['api', 'setup'],
+    why: 'clusterctl is a thin client of the API, once the machine has an agent',
+  },
+  setup: {
+    folders: ['agent', 'boot', 'election', 'integrations', 'api'],
+    why: 'it prepares a machine for its agent',
+  },
   page: { folders: ['api'], why: 'it runs in a browser, and imports only types' },
   boot: { folders: ['integrations', 'api'], why: 'boot programs run before or without an agent' },
 };

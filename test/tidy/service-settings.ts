@@ -5,6 +5,7 @@ import { shape as access } from '../../src/integrations/access/settings.ts';
 import { shape as firewall } from '../../src/integrations/firewall/settings.ts';
 import { shape as home } from '../../src/integrations/home/settings.ts';
 import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/settings.ts';
+import { shape as packages } from '../../src/integrations/packages/settings.ts';
 import { definitions } from '../../src/integrations/registry.ts';
 import { shape as slurm } from '../../src/integrations/slurm/config/settings.ts';
 import { shape as users } from '../../src/integrations/users/settings.ts';
@@ -46,6 +47,7 @@ export const serviceSettings = [
   ['k3s', rowsOf(k3s, fixedKeys)],
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
+  ['packages', rowsOf(packages)],
   ['firewall', rowsOf(firewall)],
   ['access', rowsOf(access)],
 ] as const;

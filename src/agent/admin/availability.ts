@@ -1,12 +1,12 @@
 // Drains, resumes and reboots members. The rules are in src/integrations/availability.
-import { availabilityVersion, reasonsOf } from '../../election/drains.ts';
+import { reasonsOf } from '../../election/drains.ts';
 import { drainReasonLengthMax } from '../../election/limits.ts';
 import { stopHarms } from '../../integrations/availability/phases.ts';
 import { rebootOperation, rebootsIn } from '../../integrations/availability/reboots.ts';
 import { resumeQuestion } from '../../integrations/integration.ts';
 import { messageOf } from '../../integrations/service-error.ts';
 import { isReachable } from '../../membership/member.ts';
-import { checked, decide, memberNamed, refusalTexts } from './decide.ts';
+import { checked, decide, memberNamed } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { Refusal, rejected, unavailable } from './refusal.ts';
 
@@ -50,8 +50,6 @@ export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
   const { agent } = admin;
   const { force, requeue } = request;
   const { id } = memberNamed(admin, request.member);
-  if (agent.state.clusterVersion < availabilityVersion)
-    throw rejected('older-members', refusalTexts['older-members']);
   const view = agent.view();
   const queued = rebootsIn(view).find(({ node }) => node === id);
   const operation = rebootOperation({ force, requeueAfterMs: requeue ? request.requeueAfterMs : undefined });

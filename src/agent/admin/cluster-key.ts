@@ -5,6 +5,7 @@ import type { ExpectKeyReply } from '../../api/gen/clusteros/v1/ExpectKeyReply.t
 import { ticketLifeMaxMs } from '../../election/limits.ts';
 import { isQuorum } from '../../election/quorum.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import type { Agent } from '../agent.ts';
 import { clusterKeyBytes, ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterKeys, keyIdOf, proofOf } from '../identity/cluster-keys.ts';
 import { resealed, sealerFrom } from '../identity/sealing.ts';
@@ -89,6 +90,17 @@ export const createTicket: Handler<'CreateTicket'> = async (admin, { lifeMs }) =
   return { ticket: `${ticketPrefix}${Buffer.from(secret).toString('base64')}`, untilMs };
 };
 
+/** @throws KeyRefusal unless `keyId` names a ticket that `node` may use */
+export function checkTicket({ state: { tickets }, wallMs }: Agent, node: string, keyId: string): void {
+  const ticket = Object.hasOwn(tickets, keyId) ? tickets[keyId] : undefined;
+  if (!ticket)
+    throw new KeyRefusal(
+      'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
+    );
+  if (ticket.untilMs <= wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
+  if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
+}
+
 /** Decides which nodes may exchange an old key or a ticket for the cluster key. */
 export function keyCheckOf(admin: AdminContext): KeyCheck {
   const { agent, keys } = admin;
@@ -101,15 +113,8 @@ export function keyCheckOf(admin: AdminContext): KeyCheck {
         throw new Error('this agent has not yet confirmed that its cluster key is current');
       return;
     }
-    const { tickets = {} } = agent.state;
-    const ticket = Object.hasOwn(tickets, keyId) ? tickets[keyId] : undefined;
-    if (!ticket)
-      throw new KeyRefusal(
-        'the cluster has a new key: copy the cluster key file from a member to this node and start the agent again',
-      );
     // Reject an invalid ticket here, so that the attempt does not add an entry to the Raft log.
-    if (ticket.untilMs <= agent.wallMs) throw new KeyRefusal(refusalTexts['ticket-expired']);
-    if (![undefined, node].includes(ticket.node)) throw new KeyRefusal(refusalTexts['ticket-used']);
+    checkTicket(agent, node, keyId);
     const command = { kind: 'use-ticket' as const, ticket: keyId, node, atMs: Math.round(agent.wallMs) };
     await decide(admin, command).catch((error: unknown) => {
       throw error instanceof Refusal && error.reason.startsWith('ticket-')

@@ -13,6 +13,7 @@ import { votersOf } from './replies.ts';
 export const refusalTexts = {
   'unknown-node': 'the node has not been admitted to the cluster',
   'older-members': 'some members run an older agent that does not support this command: upgrade them first',
+  'unknown-command': 'the leader runs an older agent that does not support this command: upgrade it first',
   'too-large': 'the command is larger than 1 MiB',
   'last-node': 'cannot remove the last node of the cluster',
   'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
@@ -22,9 +23,8 @@ export const refusalTexts = {
   'key-changed-meanwhile':
     'the cluster key has been replaced in the meantime: check "clusterctl events", and try again if necessary',
   'member-removed-meanwhile': 'a member that has the new key was removed in the meantime: try again',
-  'ticket-expired': 'the ticket has expired: create a new ticket with "clusterctl ticket create"',
-  'ticket-used':
-    'another machine has already used the ticket: create a new ticket with "clusterctl ticket create"',
+  'ticket-expired': 'the ticket has expired: create a new ticket with "clusterctl invite"',
+  'ticket-used': 'another machine has already used the ticket: create a new ticket with "clusterctl invite"',
   'too-many-tickets': 'there are too many valid tickets: wait for some to expire',
   removed: 'the node was removed from the cluster, and cannot rejoin with the same ID',
 } as const;

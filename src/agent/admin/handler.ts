@@ -19,6 +19,8 @@ export interface AdminContext {
   readonly copies: StateCopies;
   /** Returns the cluster's current workload. */
   readonly workload: () => Promise<WorkloadReply>;
+  /** The tag of the cluster's devices; absent if this agent does not use a tailnet. */
+  readonly tailnetTag?: string;
   /** Sender of the current request. */
   readonly caller: Caller;
 }

@@ -15,6 +15,7 @@ import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
+import { invite } from './invite.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
 import { Refusal } from './refusal.ts';
@@ -74,6 +75,7 @@ export const requests: {
   RotateKey: ['administrator', rotateKey],
   RotateClusterKey: ['administrator', rotateClusterKey],
   CreateTicket: ['administrator', createTicket],
+  Invite: ['administrator', invite],
   Approval: ['administrator', changeApproval],
   Configure: ['administrator', configure],
   CallService: ['administrator', callService],

@@ -34,7 +34,11 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
     retry: retryWithBackoff,
     wallMs,
     copies,
-    counterparts: { ask: async (peer, question) => (await admin).peers.counterpart(peer, service, question) },
+    counterparts: {
+      ask: async (peer, question, timeoutMs) =>
+        (await admin).peers.counterpart(peer, service, question, timeoutMs),
+    },
+    detectSoftware: async () => (await admin).agent.detectSoftware(),
     record: async records => saveRecords(await admin, service, records),
   };
 }

@@ -13,6 +13,7 @@ import { noCaller } from '../admin/caller.ts';
 import { keyCheckOf } from '../admin/cluster-key.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { recordHistory } from '../admin/history.ts';
+import { describerOf } from '../admin/invite.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
 import { peerHandlers } from '../admin/peer-requests.ts';
 import { collectWorkload, reused } from '../admin/workload.ts';
@@ -153,6 +154,7 @@ async function startAgent(
     handlers: started.then(({ admin }) => peerHandlers(admin, tagStore)),
     keyHandlers: started.then(({ admin, follower }) => ({
       check: keyCheckOf(admin),
+      describe: describerOf(admin),
       onKey: key => follower.offered(key),
     })),
     nowMs,
@@ -170,6 +172,7 @@ async function startAgent(
     peers,
     diagnose: () => findings(config, host),
     workload: reused(workloadLifeMs, () => collectWorkload({ agent, peers })),
+    ...(tailnet && { tailnetTag: config.values['integrations.tailscale.tag'] }),
     caller: noCaller,
   };
   return { admin, transport, follower: new KeyFollower({ agent, keys, transport, setTimer }) };

@@ -97,8 +97,13 @@ export class PeerCalls {
   }
 
   /** Like `ask`, but returns undefined if `peer` does not respond. */
-  counterpart(peer: PeerAddress, name: string, question: string): Promise<string | undefined> {
-    return this.ask(peer, name, question).catch(() => undefined);
+  counterpart(
+    peer: PeerAddress,
+    name: string,
+    question: string,
+    timeoutMs?: number,
+  ): Promise<string | undefined> {
+    return this.ask(peer, name, question, timeoutMs).catch(() => undefined);
   }
 
   /** Like `ask`, but with a longer timeout for an operator's request. */

@@ -10,7 +10,7 @@ import type {
 import { type Entry, payloadFrom } from '../../election/command.ts';
 import { isAddress } from '../../membership/claim-codec.ts';
 import { claimBytesMax } from '../../membership/limits.ts';
-import { type Accusation, type CarriedRecord, type Evidence, evidences } from '../../membership/member.ts';
+import { type Accusation, type CarriedRecord, evidences } from '../../membership/member.ts';
 import type { Greeting, PeerMessage } from '../runtime/environment.ts';
 
 export class FrameError extends Error {
@@ -166,15 +166,17 @@ function recordIn({ body, publicKey, signature, accusations }: MemberRecord__Out
   checked(body, body.length <= claimBytesMax, `a record is longer than ${claimBytesMax} characters`);
   return {
     signed: { body, publicKey: publicKey.toString('base64'), signature: signature.toString('base64') },
-    accusations: list(accusations, 'accusations').map(accusationIn),
+    accusations: list(accusations, 'accusations').flatMap(accusationIn),
   };
 }
 
-function accusationIn({ observer, evidence, publicKey, signature }: Accusation__Output): Accusation {
-  const isKnown = (evidences as readonly string[]).includes(evidence);
+/** Drops an accusation with a kind of evidence that only newer agents know. */
+function accusationIn({ observer, evidence, publicKey, signature }: Accusation__Output): Accusation | [] {
+  const known = evidences.find(each => each === evidence);
+  if (known === undefined) return [];
   return {
     observer: id(observer, 'observer'),
-    evidence: checked(evidence as Evidence, isKnown, `unknown evidence "${evidence.slice(0, 32)}"`),
+    evidence: known,
     publicKey: publicKey.toString('base64'),
     signature: signature.toString('base64'),
   };

@@ -1,7 +1,7 @@
 // Serves the current cluster key to machines that have only an old key or a ticket. Also fetches the current key from a peer when this node
 // has only an old key or a ticket. Connections for this exchange cannot be used for anything else.
 import type { TLSSocket } from 'node:tls';
-import { Server, ServerCredentials, type ServiceError, status } from '@grpc/grpc-js';
+import { type handleUnaryCall, Server, ServerCredentials, type ServiceError, status } from '@grpc/grpc-js';
 import type { KeyServiceHandlers } from '../../api/gen/clusteros/v1/KeyService.ts';
 import { v1 } from '../../api/proto.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';
@@ -30,6 +30,8 @@ export type KeyCheck = (id: string, keyId: string) => Promise<void>;
 
 export interface KeyHandlers {
   readonly check: KeyCheck;
+  /** Returns facts about the cluster for the node `id`, as JSON. @throws KeyRefusal unless `keyId` is a valid ticket */
+  readonly describe: (id: string, keyId: string) => string;
   /** Called with a cluster key received from a peer. Rejects if this node does not need the key. */
   readonly onKey: (key: Uint8Array) => Promise<void>;
 }
@@ -50,22 +52,26 @@ export function openKeyExchange(
 ): KeyExchange {
   /** ID of the old key or ticket that each connection uses, by remote address. */
   const keyIds = new Map<string, string>();
-  const keyFor = async (call: Parameters<KeyServiceHandlers['FetchKey']>[0]): Promise<Uint8Array> => {
-    const refusal = await members.refusalOfCaller(call);
-    if (refusal !== '') throw new KeyRefusal(refusal);
-    await (await ready).check(callerOf(call), keyIds.get(call.getPeer()) ?? '');
-    return keys.current;
-  };
+  const handler =
+    <Reply>(replyTo: (id: string, keyId: string) => Promise<Reply>): handleUnaryCall<object, Reply> =>
+    async (call, answer) => {
+      try {
+        const refusal = await members.refusalOfCaller(call);
+        if (refusal !== '') throw new KeyRefusal(refusal);
+        answer(null, await replyTo(callerOf(call), keyIds.get(call.getPeer()) ?? ''));
+      } catch (error) {
+        answer({
+          code: error instanceof KeyRefusal ? error.code : status.UNAVAILABLE,
+          details: (error as Error).message,
+        });
+      }
+    };
   const handlers: KeyServiceHandlers = {
-    FetchKey: (call, answer) => {
-      keyFor(call).then(
-        key => answer(null, { key: Buffer.from(key) }),
-        (error: Error) => {
-          const code = error instanceof KeyRefusal ? error.code : status.UNAVAILABLE;
-          answer({ code, details: error.message });
-        },
-      );
-    },
+    FetchKey: handler(async (id, keyId) => {
+      await (await ready).check(id, keyId);
+      return { key: Buffer.from(keys.current) };
+    }),
+    DescribeCluster: handler(async (id, keyId) => ({ facts: (await ready).describe(id, keyId) })),
   };
   // One call at a time is enough, because the connection is used only to fetch the key. The request is empty.
   const server = new Server({ 'grpc.max_concurrent_streams': 1, 'grpc.max_receive_message_length': 0 });

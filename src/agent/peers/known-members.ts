@@ -40,7 +40,7 @@ export function withDevice(capabilities: readonly string[], device: string): str
   return [...others, ...(device === '' ? [] : [`${prefix}${device}`])].sort();
 }
 
-const deviceIn = (claim: Pick<Claim, 'capabilities'> | undefined): string =>
+export const deviceIn = (claim: Pick<Claim, 'capabilities'> | undefined): string =>
   claim?.capabilities.find(each => each.startsWith(prefix))?.slice(prefix.length) ?? '';
 
 export interface MemberDirectory {

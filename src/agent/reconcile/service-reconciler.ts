@@ -252,10 +252,11 @@ export class ServiceReconciler {
    */
   #firstAssignmentAtMs(): number {
     const { nodes, assignments } = this.#context.consensus.state;
+    // An operator who has asked for a new cluster does not expect one on the other devices of the tailnet.
+    const awaitsStrangers =
+      this.#context.options.bootstrap.kind !== 'found' && this.#context.membership.awaitsStrangers;
     const mayJoin =
-      isAlone(nodes) &&
-      assignments.length === 0 &&
-      (this.#context.membership.awaitsStrangers || this.otherClusters().length > 0);
+      isAlone(nodes) && assignments.length === 0 && (awaitsStrangers || this.otherClusters().length > 0);
     return mayJoin
       ? Math.max(this.#nodesSettledAtMs, this.#startedAtMs + aloneSettleMs)
       : this.#nodesSettledAtMs;

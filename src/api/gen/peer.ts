@@ -14,6 +14,7 @@ import type { CounterpartReply as _clusteros_v1_CounterpartReply, CounterpartRep
 import type { CounterpartRequest as _clusteros_v1_CounterpartRequest, CounterpartRequest__Output as _clusteros_v1_CounterpartRequest__Output } from './clusteros/v1/CounterpartRequest.ts';
 import type { DecideReply as _clusteros_v1_DecideReply, DecideReply__Output as _clusteros_v1_DecideReply__Output } from './clusteros/v1/DecideReply.ts';
 import type { DecideRequest as _clusteros_v1_DecideRequest, DecideRequest__Output as _clusteros_v1_DecideRequest__Output } from './clusteros/v1/DecideRequest.ts';
+import type { DescribeClusterReply as _clusteros_v1_DescribeClusterReply, DescribeClusterReply__Output as _clusteros_v1_DescribeClusterReply__Output } from './clusteros/v1/DescribeClusterReply.ts';
 import type { DescribeCopyReply as _clusteros_v1_DescribeCopyReply, DescribeCopyReply__Output as _clusteros_v1_DescribeCopyReply__Output } from './clusteros/v1/DescribeCopyReply.ts';
 import type { DescribeCopyRequest as _clusteros_v1_DescribeCopyRequest, DescribeCopyRequest__Output as _clusteros_v1_DescribeCopyRequest__Output } from './clusteros/v1/DescribeCopyRequest.ts';
 import type { DuplicateIdentity as _clusteros_v1_DuplicateIdentity, DuplicateIdentity__Output as _clusteros_v1_DuplicateIdentity__Output } from './clusteros/v1/DuplicateIdentity.ts';
@@ -75,6 +76,7 @@ export interface ProtoGrpcType {
       CounterpartRequest: MessageTypeDefinition<_clusteros_v1_CounterpartRequest, _clusteros_v1_CounterpartRequest__Output>
       DecideReply: MessageTypeDefinition<_clusteros_v1_DecideReply, _clusteros_v1_DecideReply__Output>
       DecideRequest: MessageTypeDefinition<_clusteros_v1_DecideRequest, _clusteros_v1_DecideRequest__Output>
+      DescribeClusterReply: MessageTypeDefinition<_clusteros_v1_DescribeClusterReply, _clusteros_v1_DescribeClusterReply__Output>
       DescribeCopyReply: MessageTypeDefinition<_clusteros_v1_DescribeCopyReply, _clusteros_v1_DescribeCopyReply__Output>
       DescribeCopyRequest: MessageTypeDefinition<_clusteros_v1_DescribeCopyRequest, _clusteros_v1_DescribeCopyRequest__Output>
       DuplicateIdentity: MessageTypeDefinition<_clusteros_v1_DuplicateIdentity, _clusteros_v1_DuplicateIdentity__Output>

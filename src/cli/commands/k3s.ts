@@ -1,11 +1,15 @@
 // `clusterctl k3s`: creates kubeconfigs, and backs up, restores or recovers the Kubernetes datastore.
 import { spanText } from '../../api/text.ts';
+import { exitCode } from '../exit.ts';
+import { detailFormats } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { addRecovery } from './k3s-recover.ts';
 import { addSnapshots } from './k3s-snapshots.ts';
+import { addPackages, installTimeoutMs } from './package.ts';
 
 const examples = `Examples:
+  clusterctl k3s enable                                # install Kubernetes on all members
   clusterctl k3s kubeconfig --merge                    # add the cluster to ~/.kube/config
   clusterctl k3s snapshot save --name before-upgrade   # back up the Kubernetes datastore
   clusterctl k3s snapshot list                         # list the snapshots on all servers
@@ -16,8 +20,17 @@ const examples = `Examples:
 export function addK3s(program: Verb): void {
   const k3s = program
     .command('k3s')
-    .description('Get a kubeconfig, and back up, restore or recover the Kubernetes datastore.')
+    .description('Install Kubernetes, get a kubeconfig, and back up, restore or recover its datastore.')
     .addHelpText('beforeAll', examples);
+  k3s
+    .verb('enable', 'Install Kubernetes on all present and future members.', detailFormats, installTimeoutMs)
+    .option('--dry-run', 'check and show the changes, without applying them', false)
+    .run(async (session, { dryRun }) => {
+      const code = await addPackages(session, { dryRun, yes: true }, ['clusteros-k3s']);
+      if (code === exitCode.done && !dryRun)
+        hint(session.shell, 'run "clusterctl service show k3s" to watch the members join');
+      return code;
+    });
   k3s
     .verb('kubeconfig', 'Create a kubeconfig with administrator access.', ['table'])
     .option('--ttl <DURATION>', 'lifetime of the credential, such as 12h (maximum: 365d)', '30d')

@@ -1,7 +1,7 @@
 // Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
 import { z } from 'zod';
 import { accessEntriesMax } from '../limits.ts';
-import { readable, settingsError } from '../settings-file.ts';
+import { readable, settingsError, withoutUnknown } from '../settings-file.ts';
 
 export const service = 'access';
 
@@ -58,7 +58,7 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
 
 /** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
-  return (decided && readable(settingsFrom(decided.settings))) ?? { entries: [] };
+  return (decided && readable(settingsFrom(withoutUnknown(shape, decided.settings)))) ?? { entries: [] };
 }
 
 /** The owner of a device, as tailscaled reports it. */

@@ -8,12 +8,12 @@ import type { Host } from '../host.ts';
 import { type Integration, newerSettings, type RoleGroup, type SettingsChecker } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
-import { settingsOf as userSettingsOf } from '../users/settings.ts';
+import { settingsIn as userSettingsIn } from '../users/settings.ts';
 import { otherAddressesMax } from './limits.ts';
 import { agentPorts, canRun, helperPorts, type Port, servicePorts } from './ports.ts';
 import { releasePorts, reservePorts } from './reservation.ts';
 import { type Policy, rulesetText } from './ruleset.ts';
-import { service, settingsFrom, settingsOf } from './settings.ts';
+import { service, settingsFrom, settingsIn, settingsOf } from './settings.ts';
 import { removeTable, Table } from './table.ts';
 
 export function firewallIntegration({ ports }: Pick<Context, 'ports'>): Integration {
@@ -121,11 +121,11 @@ class FirewallRole implements RoleGroup {
       // Without a tailnet, a member with several interfaces can connect from any of its addresses.
       members: hasTailnet ? members : [...members, ...otherAddresses],
       otherAddresses,
-      trustedNetworks: settingsOf(view.settings[service])?.trustedNetworks ?? [],
+      trustedNetworks: settingsIn(view)?.trustedNetworks ?? [],
       guarded: [...ports, ...helperPorts],
       reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
       daemonIds: this.#daemonIds,
-      userIds: userSettingsOf(view.settings.users)?.users.map(({ uid }) => uid) ?? [],
+      userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
       hasKubernetes: canRun(own, 'k3s'),
     };
   }

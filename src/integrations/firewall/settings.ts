@@ -1,6 +1,7 @@
 // Settings for the `firewall` service. Pure.
 import { z } from 'zod';
-import { readable, settingsError } from '../settings-file.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { readable, settingsError, withoutUnknown } from '../settings-file.ts';
 import { trustedNetworksMax } from './limits.ts';
 
 export const service = 'firewall';
@@ -32,3 +33,7 @@ export function settingsOf(
 ): FirewallSettings | undefined {
   return readable(settingsFrom(decided ? decided.settings : {}));
 }
+
+/** The settings to apply; undefined if this version of ClusterOS cannot read them. */
+export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): FirewallSettings | undefined =>
+  settingsOf({ settings: withoutUnknown(shape, settings[service]?.settings ?? {}) });

@@ -200,8 +200,7 @@ const settings: SettingsChecker = {
     const able = view.nodes.filter(({ capabilities: can }) => can.includes('home-storage')).length;
     if (after.storage === 'replicated' && able === 0)
       return {
-        refused:
-          'no member can store home folders: run "apt-get install glusterfs-server" on three members, then "systemctl restart node-agent"',
+        refused: 'no member can store home folders: run "clusterctl package add glusterfs-server"',
       };
     if (before.storage === after.storage) return { settings: { ...after }, changes: [], harms: [] };
     const changes = [`home folders: ${after.storage} (was: ${before.storage})`];

@@ -1,7 +1,7 @@
 // Settings for the `home` service: where the members' home folders are stored. Pure.
 import { z } from 'zod';
 import type { ClusterView } from '../cluster-view.ts';
-import { readable, settingsError } from '../settings-file.ts';
+import { readable, settingsError, withoutUnknown } from '../settings-file.ts';
 
 export const service = 'home';
 /** The mount point for the home folders on every member. */
@@ -34,5 +34,5 @@ export function settingsFrom(value: unknown): HomeSettings | { readonly refused:
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): HomeSettings | undefined {
   const decided = settings[service];
   if (!decided) return noStorage;
-  return readable(settingsFrom(decided.settings));
+  return readable(settingsFrom(withoutUnknown(shape, decided.settings)));
 }

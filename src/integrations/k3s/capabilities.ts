@@ -17,7 +17,7 @@ export async function k3sCapabilities(host: Host, markFile: string): Promise<str
  * True if k3s was set up outside ClusterOS: it has a datastore or has joined a cluster, but there is no installation record. Checks only
  * that the record exists, so that a damaged record cannot stop the agent from starting. The role reconcilers validate the record later.
  */
-async function isOthers(host: Host, markFile: string): Promise<boolean> {
+export async function isOthers(host: Host, markFile: string): Promise<boolean> {
   const { isMember, isNode } = await tracesOf(host);
   return (isMember || isNode) && (await host.readFile(markFile)) === undefined;
 }

@@ -10,8 +10,8 @@ import { imageSyncWarnings } from './node/power-cut.ts';
 export const k3s: Definition = {
   name: service,
   software: {
-    aboutEnabled: '`auto` uses `/usr/local/bin/k3s` if it exists.',
-    notInstalled: 'no usable k3s binary was found. Copy the k3s binary to /usr/local/bin',
+    aboutEnabled: '`auto` uses k3s if it is installed.',
+    notInstalled: 'no usable k3s binary was found. Run "apt-get install clusteros-k3s"',
     async version(host) {
       const { exitCode, stdout } = await host.run('k3s', ['--version'], { timeoutMs: versionQueryTimeoutMs });
       return exitCode === 0 ? /^k3s version (v\d\S*)/m.exec(stdout)?.[1] : undefined;

@@ -1,6 +1,7 @@
 // Settings for the `users` service: the accounts that exist on all members. Pure.
 import { z } from 'zod';
-import { readable, settingsError } from '../settings-file.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { readable, settingsError, withoutUnknown } from '../settings-file.ts';
 import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, usersMax } from './limits.ts';
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
@@ -155,4 +156,9 @@ function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
     ...users.map(each => [`user ${each.name}`, userText(each)] as const),
     ...groups.map(each => [`group ${each.name}`, `GID ${each.gid}`] as const),
   ]);
+}
+
+/** The settings to apply; undefined if there are none, or if this version of ClusterOS cannot read them. */
+export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
+  return users && settingsOf({ settings: withoutUnknown(shape, users.settings) });
 }

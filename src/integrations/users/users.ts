@@ -10,7 +10,15 @@ import { messageOf, oneLine } from '../service-error.ts';
 import { matchAccounts, systemGroups, withTheirId } from './accounts.ts';
 import { matchHomes } from './homes.ts';
 import { refusalOf, warningsAbout } from './new-accounts.ts';
-import { changesBetween, isSystemId, noUsers, settingsFrom, settingsOf, type User } from './settings.ts';
+import {
+  changesBetween,
+  isSystemId,
+  noUsers,
+  settingsFrom,
+  settingsIn,
+  settingsOf,
+  type User,
+} from './settings.ts';
 import { matchSshKeys, removeSshKeys, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
@@ -85,7 +93,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
     reason,
     detail: oneLine(detail),
   });
-  const wanted = settingsOf(decided);
+  const wanted = settingsIn(view);
   if (!wanted)
     return [
       failing(

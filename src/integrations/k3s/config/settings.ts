@@ -2,7 +2,7 @@
 // start if its settings differ from those of the other servers (docs.k3s.io, cli/server, "critical configuration values"). Pure.
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
-import { readable, settingsError, textual } from '../../settings-file.ts';
+import { readable, settingsError, textual, withoutUnknown } from '../../settings-file.ts';
 import { taintsMax } from '../limits.ts';
 import { service } from '../names.ts';
 
@@ -209,7 +209,8 @@ const parsed = new WeakMap<object, K3sSettings>();
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): K3sSettings {
   const decided = settings[service];
   if (!decided) return defaultSettings;
-  const known = parsed.get(decided) ?? readable(settingsFrom(decided.settings)) ?? defaultSettings;
+  const known =
+    parsed.get(decided) ?? readable(settingsFrom(withoutUnknown(shape, decided.settings))) ?? defaultSettings;
   parsed.set(decided, known);
   return known;
 }

@@ -208,11 +208,7 @@ export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
 }
 
 export function missingK3s(): ServiceError {
-  return new ServiceError(
-    'k3s-missing',
-    true,
-    'k3s is not installed: put the binary in /usr/local/bin (github.com/k3s-io/k3s/releases), then run "systemctl restart node-agent"',
-  );
+  return new ServiceError('k3s-missing', true, 'k3s is not installed: run "clusterctl k3s enable"');
 }
 
 const systemctl = (host: Host, ...args: readonly string[]) =>

@@ -1,5 +1,6 @@
 // Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
+import { withoutUnknown } from '../../settings-file.ts';
 import {
   memoryPerCpuMibDefault,
   memoryPerCpuMibStep,
@@ -7,7 +8,7 @@ import {
   memoryReserveShare,
 } from '../limits.ts';
 import { service } from '../names.ts';
-import { type Partition, type SlurmSettings, settingsFrom, settingsOf } from './settings.ts';
+import { type Partition, type SlurmSettings, settingsFrom, settingsOf, shape } from './settings.ts';
 
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSettings {
   return settingsOf(settings[service]);
@@ -16,7 +17,7 @@ export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSe
 /** Why this node cannot read the settings in the cluster state; empty when it can. */
 export function unreadableSettings({ settings }: ClusterView): string {
   const decided = settings[service];
-  const read = decided && settingsFrom(decided.settings);
+  const read = decided && settingsFrom(withoutUnknown(shape, decided.settings));
   if (!read || !('refused' in read)) return '';
   return `cannot read the SLURM settings in log entry ${decided.version} (${read.refused}): upgrade ClusterOS on this node, or apply the settings again`;
 }

@@ -35,7 +35,7 @@ async function rejectionReason(host: Host, view: ClusterView, settings: SlurmSet
   if (own !== undefined) return `extra: ${own} is managed by ClusterOS and cannot be set`;
   const unable = settings.accounting.enabled ? withoutAccounting(view) : [];
   if (unable.length > 0)
-    return `accounting: slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "apt-get install slurmdbd mariadb-server" there, then restart node-agent`;
+    return `accounting: slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add slurmdbd mariadb-server"`;
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
   const conf = slurmConfText({ clusterName: view.clusterName, controllers, settings, local: '' });
   const fault = await faultIn(host, conf);

@@ -2,7 +2,7 @@
 // that setting, and no changes are applied. Pure.
 import { z } from 'zod';
 import { counted } from '../../counted.ts';
-import { readable, settingsError, textual } from '../../settings-file.ts';
+import { readable, settingsError, textual, withoutUnknown } from '../../settings-file.ts';
 import {
   accountingMonthsDefault,
   accountingMonthsMax,
@@ -133,7 +133,7 @@ export function settingsFrom(value: unknown): SlurmSettings | { readonly refused
 
 /** The settings in the cluster state, or the defaults. The defaults also apply if this version of ClusterOS cannot read the settings. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): SlurmSettings {
-  return (decided && readable(settingsFrom(decided.settings))) ?? defaultSettings;
+  return (decided && readable(settingsFrom(withoutUnknown(shape, decided.settings)))) ?? defaultSettings;
 }
 
 /** Returns the settings without the parts that slurmctld might reject: the operator's extra lines and partition options. */

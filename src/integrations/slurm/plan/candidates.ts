@@ -25,7 +25,7 @@ export function isServing(view: ClusterView): boolean {
   return assignment !== undefined && reportOf(view.nodes, assignment)?.state === 'ready';
 }
 
-const slurmUidOf = (node: ViewNode | undefined) =>
+export const slurmUidOf = (node: ViewNode | undefined) =>
   node?.capabilities.find(each => each.startsWith('slurm-uid='))?.slice('slurm-uid='.length);
 
 /**

@@ -6,6 +6,7 @@ import { textOrEmpty } from '../../file-text.ts';
 import { isMounted } from '../../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../../home/settings.ts';
 import type { Host } from '../../host.ts';
+import { lacksPackages } from '../../packages/settings.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
@@ -97,6 +98,8 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   // Without the home folders, jobs would fail.
   if (homeSettingsIn(view)?.storage !== 'none' && !(await isMounted(host)))
     return waiting('slurmd', 'waiting for the shared home folders');
+  const own = ownNode(view);
+  if (own && lacksPackages(view, own)) return waiting('slurmd', 'waiting for the packages to be installed');
   // Without a controller, slurmd would wait for at least 9 s and then exit.
   if (!isServing(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
   if ((await textOrEmpty(host, files.slurmConf)) !== nodeConfText(view))

@@ -24,6 +24,7 @@ import type { EventsRequest as _clusteros_v1_EventsRequest, EventsRequest__Outpu
 import type { Finding as _clusteros_v1_Finding, Finding__Output as _clusteros_v1_Finding__Output } from '../../clusteros/v1/Finding.ts';
 import type { ForgetServiceReply as _clusteros_v1_ForgetServiceReply, ForgetServiceReply__Output as _clusteros_v1_ForgetServiceReply__Output } from '../../clusteros/v1/ForgetServiceReply.ts';
 import type { ForgetServiceRequest as _clusteros_v1_ForgetServiceRequest, ForgetServiceRequest__Output as _clusteros_v1_ForgetServiceRequest__Output } from '../../clusteros/v1/ForgetServiceRequest.ts';
+import type { InviteReply as _clusteros_v1_InviteReply, InviteReply__Output as _clusteros_v1_InviteReply__Output } from '../../clusteros/v1/InviteReply.ts';
 import type { KeepTailnetClientReply as _clusteros_v1_KeepTailnetClientReply, KeepTailnetClientReply__Output as _clusteros_v1_KeepTailnetClientReply__Output } from '../../clusteros/v1/KeepTailnetClientReply.ts';
 import type { KeepTailnetClientRequest as _clusteros_v1_KeepTailnetClientRequest, KeepTailnetClientRequest__Output as _clusteros_v1_KeepTailnetClientRequest__Output } from '../../clusteros/v1/KeepTailnetClientRequest.ts';
 import type { LeaderReply as _clusteros_v1_LeaderReply, LeaderReply__Output as _clusteros_v1_LeaderReply__Output } from '../../clusteros/v1/LeaderReply.ts';
@@ -164,6 +165,15 @@ export interface AdminServiceClient extends grpc.Client {
   forgetService(argument: _clusteros_v1_ForgetServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ForgetServiceReply__Output>): grpc.ClientUnaryCall;
   forgetService(argument: _clusteros_v1_ForgetServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ForgetServiceReply__Output>): grpc.ClientUnaryCall;
   forgetService(argument: _clusteros_v1_ForgetServiceRequest, callback: grpc.requestCallback<_clusteros_v1_ForgetServiceReply__Output>): grpc.ClientUnaryCall;
+  
+  Invite(argument: _clusteros_v1_CreateTicketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  Invite(argument: _clusteros_v1_CreateTicketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  Invite(argument: _clusteros_v1_CreateTicketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  Invite(argument: _clusteros_v1_CreateTicketRequest, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  invite(argument: _clusteros_v1_CreateTicketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  invite(argument: _clusteros_v1_CreateTicketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  invite(argument: _clusteros_v1_CreateTicketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
+  invite(argument: _clusteros_v1_CreateTicketRequest, callback: grpc.requestCallback<_clusteros_v1_InviteReply__Output>): grpc.ClientUnaryCall;
   
   KeepTailnetClient(argument: _clusteros_v1_KeepTailnetClientRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_KeepTailnetClientReply__Output>): grpc.ClientUnaryCall;
   KeepTailnetClient(argument: _clusteros_v1_KeepTailnetClientRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_KeepTailnetClientReply__Output>): grpc.ClientUnaryCall;
@@ -400,6 +410,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   ForgetService: grpc.handleUnaryCall<_clusteros_v1_ForgetServiceRequest__Output, _clusteros_v1_ForgetServiceReply>;
   
+  Invite: grpc.handleUnaryCall<_clusteros_v1_CreateTicketRequest__Output, _clusteros_v1_InviteReply>;
+  
   KeepTailnetClient: grpc.handleUnaryCall<_clusteros_v1_KeepTailnetClientRequest__Output, _clusteros_v1_KeepTailnetClientReply>;
   
   Leader: grpc.handleUnaryCall<_clusteros_v1_LeaderRequest__Output, _clusteros_v1_LeaderReply>;
@@ -463,6 +475,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   DrainMember: MethodDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_DrainMemberReply, _clusteros_v1_DrainMemberRequest__Output, _clusteros_v1_DrainMemberReply__Output>
   Events: MethodDefinition<_clusteros_v1_EventsRequest, _clusteros_v1_Event, _clusteros_v1_EventsRequest__Output, _clusteros_v1_Event__Output>
   ForgetService: MethodDefinition<_clusteros_v1_ForgetServiceRequest, _clusteros_v1_ForgetServiceReply, _clusteros_v1_ForgetServiceRequest__Output, _clusteros_v1_ForgetServiceReply__Output>
+  Invite: MethodDefinition<_clusteros_v1_CreateTicketRequest, _clusteros_v1_InviteReply, _clusteros_v1_CreateTicketRequest__Output, _clusteros_v1_InviteReply__Output>
   KeepTailnetClient: MethodDefinition<_clusteros_v1_KeepTailnetClientRequest, _clusteros_v1_KeepTailnetClientReply, _clusteros_v1_KeepTailnetClientRequest__Output, _clusteros_v1_KeepTailnetClientReply__Output>
   Leader: MethodDefinition<_clusteros_v1_LeaderRequest, _clusteros_v1_LeaderReply, _clusteros_v1_LeaderRequest__Output, _clusteros_v1_LeaderReply__Output>
   Members: MethodDefinition<_clusteros_v1_MembersRequest, _clusteros_v1_MembersReply, _clusteros_v1_MembersRequest__Output, _clusteros_v1_MembersReply__Output>

@@ -1,0 +1,193 @@
+// `make release`: builds one folder that any static web server can serve. README.md describes the settings.
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { distributions } from '../image/distributions.ts';
+import { imageNameOf } from '../image/layout.ts';
+import { programTimeoutMs } from '../image/limits.ts';
+import { type ArchitectureName, architectures } from '../package/architectures.ts';
+import { makeDeb, type Package } from '../package/deb.ts';
+import { workFolder } from '../package/folders.ts';
+import { buildPackages } from '../package/packages.ts';
+import { type Environment, isOn, packageSettings, setting } from '../package/settings.ts';
+import { sumOf, sumsIn } from '../package/sums.ts';
+import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn } from '../package/tools.ts';
+import { downloadK3s, downloadTailscale } from './downloads.ts';
+import { k3sPackage, k3sVersion, ownKeyring, tailscaleKeyring } from './packages.ts';
+import { indexRepository } from './repository.ts';
+import { Signer } from './signer.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const versionsKept = 3;
+/** The limit of GitHub and of many other hosts for one file. */
+const downloadBytesMax = 2 * 2 ** 30;
+
+function releaseSettings(environment: Environment) {
+  setting(environment, 'VERSION', '', /^\d+\.\d+\.\d+$/, 'the version of the release, such as VERSION=1.2.3');
+  const address = (name: string, usual: string) =>
+    setting(
+      environment,
+      name,
+      usual,
+      /^(https?|file):\/\/[\w:/.~%-]+$/,
+      'an address such as https://example.org/clusteros',
+    ).replace(/\/+$/, '');
+  return {
+    ...packageSettings(root, { RELEASE: '1', OUT: 'dist/release', ...environment }),
+    url: address('URL', ''),
+    k3sUrl: address(
+      'K3S_URL',
+      `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(k3sVersion)}`,
+    ),
+    tailscaleUrl: address('TAILSCALE_URL', 'https://pkgs.tailscale.com/stable'),
+    signingKey: resolve(
+      root,
+      setting(
+        environment,
+        'SIGNING_KEY',
+        '',
+        /./,
+        'a file with a secret OpenPGP key (deploy/release/README.md)',
+      ),
+    ),
+    targets: (environment.ARCH ? [environment.ARCH] : Object.keys(architectures)) as ArchitectureName[],
+    hasImage: isOn(environment, 'IMAGE', '1'),
+  };
+}
+type Settings = ReturnType<typeof releaseSettings>;
+
+const partsOf = (deb: string) => basename(deb).split('_');
+const byVersion = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
+
+/** Returns the packages of the earlier releases in the output folder. They come from the web server, so never sign them unchecked. */
+async function earlierPackages({ out, version }: Settings, signer: Signer): Promise<readonly string[]> {
+  if (!existsSync(out) || readdirSync(out).length === 0) return [];
+  if (!signer.hasSigned(join(out, 'SHA256SUMS'), join(out, 'SHA256SUMS.sig')))
+    throw new BuildError(
+      `${out} is not empty, and contains no release that SIGNING_KEY has signed\nhint: choose another folder with OUT=`,
+    );
+  const debs = [...sumsIn(out)].filter(([name]) => name.endsWith('.deb'));
+  for (const [name, sum] of debs) {
+    if (!existsSync(join(out, name)) || (await sumOf(join(out, name))) !== sum)
+      throw new BuildError(`${join(out, name)} has changed since it was released`);
+    const [what, released = ''] = partsOf(name);
+    if (what === 'clusteros' && byVersion(released, version) >= 0)
+      throw new BuildError(`${out} already contains version ${released}\nhint: use a higher VERSION`);
+  }
+  return debs.map(([name]) => join(out, name));
+}
+
+function removeOldVersions(pool: string): void {
+  for (const debs of Map.groupBy(readdirSync(pool), deb => partsOf(deb)[0]).values()) {
+    const kept = [...new Set(debs.map(deb => partsOf(deb)[1] ?? ''))].sort(byVersion).slice(-versionsKept);
+    for (const deb of debs) if (!kept.includes(partsOf(deb)[1] ?? '')) rmSync(join(pool, deb));
+  }
+}
+
+function buildImage(
+  { version }: Settings,
+  folder: string,
+  work: string,
+  inputs: Readonly<Record<string, string>>,
+): void {
+  // Clear every setting that could put something private into a public image.
+  const generic = {
+    WITH_KEY: '',
+    AUTHORIZED_KEYS: '',
+    K3S: '',
+    K3S_IMAGES: '',
+    DISTRIBUTION: '',
+    SUITE: '',
+    ARCH: 'amd64',
+  };
+  const env = { ...generic, ...inputs, FORMATS: 'raw.gz', OUT: work };
+  run(process.execPath, [join(root, 'deploy/image/build.ts')], {
+    env,
+    isShown: true,
+    timeoutMs: 2 * programTimeoutMs,
+  });
+  const image = join(work, imageNameOf('amd64'));
+  if (statSync(`${image}.raw.gz`).size >= downloadBytesMax)
+    throw new BuildError(`the image has ${sizeOf(`${image}.raw.gz`)}, but a download must stay under 2 GiB`);
+  for (const end of ['raw.gz', 'packages'])
+    cpSync(`${image}.${end}`, join(folder, `cluster-os-${version}.${end}`));
+}
+
+async function buildRelease(settings: Settings, signer: Signer, folder: string, work: string): Promise<void> {
+  const { version, url, tailscaleUrl } = settings;
+  const earlier = await earlierPackages(settings, signer);
+  const pool = join(folder, 'apt/pool');
+  const make = (deb: Package) =>
+    step(
+      `${deb.name} for ${deb.architecture}`,
+      () => makeDeb(deb, { ...settings, compression: 'zstd', out: pool, work: join(work, 'deb') }),
+      sizeOf,
+    );
+  const { suite } = distributions.debian;
+  // Download first, so that a wrong address does not cost a build.
+  const tailscale = settings.hasImage ? downloadTailscale(`${tailscaleUrl}/debian`, suite, work) : undefined;
+  for (const architecture of settings.targets)
+    await make(k3sPackage(await downloadK3s(settings.k3sUrl, architecture, work), architecture));
+  for (const architecture of settings.targets) await buildPackages({ ...settings, architecture, out: pool });
+  const keyring = await make(ownKeyring({ version, url: `${url}/apt`, keys: signer.keyring }));
+  if (tailscale) {
+    const second = await make(
+      tailscaleKeyring({ version, url: `${tailscaleUrl}/debian`, keys: tailscale.keys }, suite),
+    );
+    buildImage(settings, folder, work, { TAILSCALE: tailscale.deb, KEYRING_DEBS: `${keyring},${second}` });
+  }
+  // A released file never changes, even if k3s has the same version again.
+  for (const deb of earlier) cpSync(deb, join(pool, basename(deb)));
+  removeOldVersions(pool);
+  await step('apt repository', () => indexRepository(join(folder, 'apt'), signer));
+  const values = { URL: url, TAILSCALE_URL: tailscaleUrl, KEYS: signer.keyring.toString('base64') };
+  const script = readFileSync(join(root, 'deploy/release/install.sh'), 'utf8');
+  writeFileSync(
+    join(folder, 'install.sh'),
+    script.replace(/@([A-Z_]+)@/g, (_, name: keyof typeof values) => values[name]),
+  );
+  writeFileSync(join(folder, 'clusteros.gpg'), signer.keyring);
+  const files = globSync(['*.*', 'apt/pool/*'], { cwd: folder }).sort();
+  writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', files, { cwd: folder }));
+  signer.sign('--detach-sign', join(folder, 'SHA256SUMS'), join(folder, 'SHA256SUMS.sig'));
+}
+
+await endWithBuildError(async () => {
+  const settings = releaseSettings(process.env);
+  const { out, url, version } = settings;
+  requirePrograms({ gpg: 'gnupg', 'gpg-agent': 'gnupg', 'apt-ftparchive': 'apt-utils', curl: 'curl' });
+  if (!url.startsWith('https:'))
+    warn('URL does not use https, so anyone on the network can replace install.sh.');
+  using signer = new Signer(settings.signingKey);
+  // The web server must be able to read the files.
+  process.umask(0o022);
+  const [work, fresh, old] = [
+    workFolder(join(root, 'build/release')),
+    `${out}.new-${process.pid}`,
+    `${out}.old-${process.pid}`,
+  ];
+  try {
+    mkdirSync(fresh, { recursive: true });
+    await buildRelease(settings, signer, fresh, work);
+    if (existsSync(out)) renameSync(out, old);
+    renameSync(fresh, out);
+    rmSync(old, { recursive: true, force: true });
+  } finally {
+    for (const folder of [work, fresh]) rmSync(folder, { recursive: true, force: true });
+  }
+  console.log(
+    `Created release ${version} in ${out}. Serve this folder at ${url}, and then run on a new machine:`,
+  );
+  console.log(`curl -fsSL ${url}/install.sh | sh -s init`);
+});

@@ -1,0 +1,52 @@
+// Downloads the programs of other projects that a release contains, and checks them.
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { k3sFiles } from '../image/k3s.ts';
+import type { ArchitectureName } from '../package/architectures.ts';
+import { sumOf } from '../package/sums.ts';
+import { BuildError, run } from '../package/tools.ts';
+
+const curl = (url: string, ...args: readonly string[]) =>
+  run('curl', [url, '--fail', '--silent', '--show-error', '--location', ...args]);
+
+/** Returns the path of the k3s program. @param url the folder of a k3s release @throws BuildError */
+export async function downloadK3s(
+  url: string,
+  architecture: ArchitectureName,
+  work: string,
+): Promise<string> {
+  const name = architecture === 'amd64' ? 'k3s' : `k3s-${architecture}`;
+  const program = join(work, name);
+  curl(`${url}/${name}`, '--output', program);
+  if (
+    !curl(`${url}/sha256sum-${architecture}.txt`)
+      .split('\n')
+      .includes(`${await sumOf(program)}  ${name}`)
+  )
+    throw new BuildError(`${url}/${name} does not match the checksum of its release`);
+  return k3sFiles({ program, images: undefined }, architecture).program;
+}
+
+/** Returns Tailscale's latest package, which apt has verified, and the key of its repository. @throws BuildError */
+export function downloadTailscale(url: string, suite: string, work: string) {
+  const cwd = join(work, 'tailscale');
+  mkdirSync(join(cwd, 'lists/partial'), { recursive: true });
+  curl(`${url}/${suite}.noarmor.gpg`, '--output', join(cwd, 'key.gpg'));
+  writeFileSync(join(cwd, 'sources.list'), `deb [signed-by=${cwd}/key.gpg] ${url} ${suite} main\n`);
+  const places = [
+    `Etc::SourceList=${cwd}/sources.list`,
+    'Etc::SourceParts=-',
+    `State::Lists=${cwd}/lists`,
+    'State::Status=/dev/null',
+    `Cache=${cwd}`,
+  ];
+  const options = [
+    ...places.map(each => `-oDir::${each}`),
+    '-oAPT::Architecture=amd64',
+    '-oAPT::Sandbox::User=root',
+  ];
+  run('apt-get', ['update', '--error-on=any', ...options]);
+  run('apt-get', ['download', 'tailscale', ...options], { cwd });
+  const [deb = ''] = globSync(join(cwd, '*.deb'));
+  return { deb, keys: readFileSync(join(cwd, 'key.gpg')) };
+}

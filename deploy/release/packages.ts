@@ -1,0 +1,64 @@
+// The packages that only a release has: k3s, and the apt sources with their keys.
+import { releaseSourceFile } from '../../src/agent/admin/invite.ts';
+import { maintainer } from '../package/clusteros.ts';
+import type { Package } from '../package/deb.ts';
+
+/** The k3s release that the tests run. */
+export const k3sVersion = 'v1.35.1+k3s1';
+
+const fields = { Maintainer: maintainer, Section: 'admin', Priority: 'optional' };
+
+export function k3sPackage(program: string, architecture: string, version = k3sVersion): Package {
+  const copyright = `k3s ${version}, unchanged, from https://github.com/k3s-io/k3s\nLicense: Apache-2.0 (/usr/share/common-licenses/Apache-2.0)\n`;
+  return {
+    name: 'clusteros-k3s',
+    version: version.slice(1),
+    architecture,
+    fields: { ...fields, Depends: 'iptables' },
+    summary: 'the k3s release that ClusterOS is tested with',
+    description: ['Contains only the program. The ClusterOS agent configures and starts it.'],
+    entries: [
+      { path: '/usr/bin/k3s', copy: program, mode: 0o755 },
+      { path: '/usr/share/doc/clusteros-k3s/copyright', text: copyright },
+    ],
+    // Unlike a link in the package, an alternative does not conflict with another kubectl.
+    scripts: {
+      postinst: '#!/bin/sh\nset -e\nupdate-alternatives --install /usr/bin/kubectl kubectl /usr/bin/k3s 10\n',
+      prerm: '#!/bin/sh\nset -e\n[ "$1" != remove ] || update-alternatives --remove kubectl /usr/bin/k3s\n',
+    },
+  };
+}
+
+interface Source {
+  readonly version: string;
+  readonly url: string;
+  readonly keys: Uint8Array;
+}
+
+function keyringPackage(name: string, { version, url, keys }: Source, file: string, suite: string): Package {
+  const keyring = `/usr/share/keyrings/${name}.gpg`;
+  return {
+    name,
+    version,
+    architecture: 'all',
+    fields,
+    summary: 'apt source and its signing keys',
+    description: [`Lets apt install packages from ${url}.`],
+    entries: [
+      { path: keyring, text: keys },
+      {
+        path: file,
+        text: `Types: deb\nURIs: ${url}\nSuites: ${suite}\nComponents: main\nSigned-By: ${keyring}\n`,
+        isSetting: true,
+      },
+    ],
+    scripts: {},
+  };
+}
+
+export const ownKeyring = (source: Source) =>
+  keyringPackage('clusteros-archive-keyring', source, releaseSourceFile, 'stable');
+
+/** For the image, which is built without access to the network. */
+export const tailscaleKeyring = (source: Source, suite: string) =>
+  keyringPackage('clusteros-tailscale-keyring', source, '/etc/apt/sources.list.d/tailscale.sources', suite);

@@ -1,0 +1,76 @@
+// Creates invitations, and tells an invited machine what it must check before it joins.
+import { isHere } from '../../integrations/availability/drains.ts';
+import type { ClusterView } from '../../integrations/cluster-view.ts';
+import { textOrEmpty } from '../../integrations/file-text.ts';
+import type { Host } from '../../integrations/host.ts';
+import { settingsIn as k3sSettingsIn } from '../../integrations/k3s/config/settings.ts';
+import { commandTimeoutMs } from '../../integrations/limits.ts';
+import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
+import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
+import { settingsIn as userSettingsIn } from '../../integrations/users/settings.ts';
+import { ticketPrefix } from '../identity/cluster-key.ts';
+import { type ClusterFacts, invitationText } from '../identity/invitation.ts';
+import type { KeyHandlers } from '../peers/key-exchange.ts';
+import { checkTicket, createTicket } from './cluster-key.ts';
+import type { AdminContext, Handler } from './handler.ts';
+
+/** The apt source that the package clusteros-archive-keyring installs. */
+export const releaseSourceFile = '/etc/apt/sources.list.d/clusteros.sources';
+const peersMax = 3;
+/** Keeps the line short enough for a terminal. The machine gets the other users when it reaches a member. */
+const invitedUsersMax = 60;
+
+function factsOf(view: ClusterView): ClusterFacts {
+  const model = controllerNode(view) ?? ownNode(view);
+  const slurmUid = slurmUidOf(model);
+  const accounts = [
+    ...(slurmUid ? [{ name: 'slurm', uid: Number(slurmUid) }] : []),
+    ...(userSettingsIn(view)?.users ?? []),
+  ];
+  const { clusterCidr, serviceCidr } = k3sSettingsIn(view);
+  return {
+    id: view.clusterId,
+    name: view.clusterName,
+    version: view.clusterVersion,
+    atMs: Math.round(view.wallMs),
+    slurm: releaseOf(versionOf(model)) ?? '',
+    users: accounts.map(({ name, uid }) => [name, uid]),
+    ranges: [clusterCidr, serviceCidr],
+    hasKubernetes: view.assignments.some(({ service }) => service === 'k3s'),
+  };
+}
+
+/** The control server of this machine's tailnet; empty for Tailscale's own. */
+async function loginServerOf(host: Host): Promise<string> {
+  const { stdout } = await host.run('tailscale', ['debug', 'prefs'], { timeoutMs: commandTimeoutMs });
+  const [, url = ''] = /"ControlURL": "([^"\s]+)"/.exec(stdout) ?? [];
+  return url.endsWith('.tailscale.com') ? '' : url;
+}
+
+export const invite: Handler<'Invite'> = async (admin, request) => {
+  const { agent, host, tailnetTag } = admin;
+  const { ticket = '', untilMs = 0 } = await createTicket(admin, request);
+  const view = agent.view();
+  const facts = factsOf(view);
+  const rank = ({ id }: { readonly id: string }) => Number(id !== view.self.id);
+  const members = view.nodes.filter(isHere).toSorted((a, b) => rank(a) - rank(b));
+  const invitation = invitationText({
+    ticket: ticket.slice(ticketPrefix.length),
+    untilMs: Number(untilMs),
+    peers: members.slice(0, peersMax).map(({ address }) => address),
+    ...(tailnetTag !== undefined && { tailnet: { tag: tailnetTag, loginServer: await loginServerOf(host) } }),
+    cluster: { ...facts, users: facts.users.slice(0, invitedUsersMax) },
+  });
+  const [, url] = /^URIs: ([\w:/.~%-]+)\/apt$/m.exec(await textOrEmpty(host, releaseSourceFile)) ?? [];
+  const variable = `CLUSTER_TICKET=${invitation}`;
+  const line = url ? `curl -fsSL ${url}/install.sh | ${variable} sh -s join` : `${variable} clusterctl join`;
+  return { invitation, line, untilMs };
+};
+
+/** Describes the cluster to a machine with a valid ticket, without spending the ticket. */
+export const describerOf =
+  ({ agent }: AdminContext): KeyHandlers['describe'] =>
+  (node, keyId) => {
+    checkTicket(agent, node, keyId);
+    return JSON.stringify(factsOf(agent.view()));
+  };

@@ -1,0 +1,18 @@
+// The packages that the cluster itself runs on. Only an upgrade may replace them. Pure.
+
+/** Regular expressions that match the start of a package name, in the syntax that JavaScript and Python share. */
+const patterns = {
+  'the kernel': 'linux-(image|modules|generic|virtual|signed)|(intel|amd64)-microcode$',
+  'a driver': '(lib)?nvidia-(?!container|cuda-)|libcuda1$|cuda-drivers|firmware-nvidia|amdgpu-dkms',
+  SLURM: 'slurm(d|ctld|dbd|-wlm|-client)|libslurm|(lib)?munge[0-9]*$|mariadb-server',
+  'the storage': 'glusterfs-|libglusterfs|libglusterd|libgf(api|rpc|xdr|changelog)',
+  Tailscale: 'tailscale$',
+  ClusterOS: 'clusteros(-machine|-k3s)?$',
+} as const;
+
+export type Part = keyof typeof patterns;
+export const guardedPatterns: readonly string[] = Object.values(patterns);
+
+/** The part of the cluster that a package belongs to; undefined for an ordinary package. */
+export const partOf = (name: string): Part | undefined =>
+  (Object.keys(patterns) as Part[]).find(part => new RegExp(`^(${patterns[part]})`).test(name));

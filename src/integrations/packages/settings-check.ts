@@ -1,0 +1,97 @@
+// Checks a change of the package list before it is saved. Every member that would get a package simulates the installation.
+import { z } from 'zod';
+import { isHere } from '../availability/drains.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { Counterparts } from '../counterparts.ts';
+import type { Host } from '../host.ts';
+import { newerSettings, type SettingsChecker } from '../integration.ts';
+import { serviceErrorFrom } from '../service-error.ts';
+import { readable } from '../settings-file.ts';
+import { refresh } from './apt.ts';
+import { partOf } from './guarded.ts';
+import { missingOn, planInstall } from './install.ts';
+import { type Entry, namesFor, packageName, service, settingsFrom } from './settings.ts';
+import { sourceProblem } from './sources.ts';
+
+export const simulateQuestion = 'simulate';
+/** Enough to download the package lists. */
+const simulateTimeoutMs = 120_000;
+
+/** Answers {@link simulateQuestion} with a reason code and a message; empty if the packages can be installed. */
+export async function simulateAnswer(host: Host, words: readonly string[]): Promise<string> {
+  const names = await missingOn(host, z.array(packageName).parse(words));
+  const attempt = () => planInstall(host, names).then(() => undefined, serviceErrorFrom);
+  if (!(await attempt())) return '';
+  const stale = await refresh(host);
+  const error = await attempt();
+  if (!error) return '';
+  return stale && error.reason === 'unknown-package'
+    ? `${stale.reason} ${error.message}, but ${stale.message}`
+    : `${error.reason} ${error.message}`;
+}
+
+async function refusalOf(
+  view: ClusterView,
+  counterparts: Counterparts,
+  added: readonly Entry[],
+): Promise<string> {
+  const here = view.nodes.filter(isHere);
+  // This member stands in for members that do not exist yet.
+  const unmatched = added.filter(each => here.every(node => namesFor([each], node).length === 0));
+  const asked = here.flatMap(node => {
+    const names = [
+      ...namesFor(added, node),
+      ...(node.id === view.self.id ? unmatched.map(({ name }) => name) : []),
+    ];
+    if (names.length === 0) return [];
+    return counterparts.ask(node, [simulateQuestion, ...names].join(' '), simulateTimeoutMs).then(answer => {
+      const [reason = '', ...words] = (answer ?? 'silent the agent did not respond').split(' ');
+      return { reason, text: `on ${node.name}, ${words.join(' ')}` };
+    });
+  });
+  const answers = await Promise.all(asked);
+  // One member with a broken mirror must not block the others. It reports its own problem later.
+  const objection = answers.find(({ reason }) => reason === 'not-allowed' || reason === 'unknown-package');
+  return (objection ?? (answers.some(({ reason }) => reason === '') ? undefined : answers[0]))?.text ?? '';
+}
+
+const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
+  items.filter(item => !others.some(other => JSON.stringify(other) === JSON.stringify(item)));
+
+function placeOf({ tags }: Entry): string {
+  const pairs = Object.entries(tags).map(pair => pair.join('='));
+  return pairs.length === 0 ? 'all members' : `members with ${pairs.join(' and ')}`;
+}
+
+export const settingsChecker = (counterparts: Counterparts): SettingsChecker => ({
+  onEveryMember: true,
+  inForce: decided => readable(settingsFrom(decided?.settings)),
+  async judge(host, view, wanted) {
+    const [before, after] = [readable(settingsFrom(view.settings[service]?.settings)), settingsFrom(wanted)];
+    if (!before) return { refused: newerSettings };
+    if ('refused' in after) return after;
+    const [added, newSources] = [
+      without(after.packages, before.packages),
+      without(after.sources, before.sources),
+    ];
+    for (const source of newSources) {
+      const problem = await sourceProblem(host, source);
+      if (problem !== '')
+        return { refused: `cannot use the source ${source.name} with this key: ${problem}` };
+    }
+    // A backup brings packages together with their sources, which no member has yet.
+    const refused = newSources.length > 0 ? '' : await refusalOf(view, counterparts, added);
+    if (refused !== '') return { refused };
+    const changes = [
+      ...without(before.sources, after.sources).map(({ name }) => `remove the apt source ${name}`),
+      ...newSources.map(({ name, url }) => `add the apt source ${name} (${url})`),
+      ...without(before.packages, after.packages).map(each =>
+        partOf(each.name)
+          ? `stop installing ${each.name} on new members; it stays where it is, because the cluster may be using it`
+          : `remove ${each.name} from ${placeOf(each)}, where ClusterOS installed it and nothing else needs it`,
+      ),
+      ...added.map(each => `install ${each.name} on ${placeOf(each)}`),
+    ];
+    return { settings: after, changes, harms: [] };
+  },
+});

@@ -1,0 +1,59 @@
+// Contacts the cluster from a machine that is not a member yet.
+import { randomBytes } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import type { ServiceError } from '@grpc/grpc-js';
+import { issueCredentials } from '../agent/identity/certificates.ts';
+import { identityFrom, peekIdentity } from '../agent/identity/identity.ts';
+import { type ClusterFacts, factsFrom, type Invitation } from '../agent/identity/invitation.ts';
+import { channelFor } from '../agent/peers/client.ts';
+import { refusalFrom } from '../agent/peers/refusals.ts';
+import { v1 } from '../api/proto.ts';
+import type { Problem } from '../boot/exit.ts';
+import { clockFix } from './checks.ts';
+
+const answerTimeoutMs = 5000;
+export const inviteFix = 'run "clusterctl invite" on a member, and use the line that it prints';
+
+/** Asks the invitation's members whether its ticket is valid. Resolves with the current facts, or with the problem. */
+export async function describeCluster(
+  { ticket, peers }: Invitation,
+  dataDir: string,
+): Promise<ClusterFacts | (Problem & { readonly isSilent?: true })> {
+  // After an interruption, this machine's own identity may have spent the ticket.
+  const identity = (await peekIdentity(dataDir)) ?? identityFrom(randomBytes(32));
+  const credentials = await issueCredentials(Buffer.from(ticket, 'base64'), identity, Date.now());
+  const clients = peers.map(address => new v1.KeyService(address, ...channelFor(credentials)));
+  const answers = clients.map(
+    client =>
+      new Promise<string>((resolve, reject) => {
+        client.describeCluster({}, { deadline: Date.now() + answerTimeoutMs }, (error, reply) =>
+          reply ? resolve(reply.facts) : reject(error),
+        );
+      }),
+  );
+  try {
+    return await Promise.any(answers.map(answer => answer.then(factsFrom)));
+  } catch (error) {
+    const refusals = (error as AggregateError).errors.map((each: ServiceError) => refusalFrom(each, true));
+    const refused = refusals.find(({ reason }) => reason === 'old-key');
+    if (refused) return { why: refused.detail.replace(/: create a new.*/, ''), fix: inviteFix };
+    if (refusals.some(({ reason }) => reason === 'clock'))
+      return { why: "the clock differs from the cluster's by days", fix: clockFix };
+    const fix =
+      'check that a member is on, that this machine is on the same network or tailnet, and that no firewall blocks the port';
+    return { why: `no member answers at ${peers.join(', ')}`, fix, isSilent: true };
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+/** The address from which this machine would reach `ip`; undefined without a route. Connecting a UDP socket sends nothing (udp(7)). */
+export async function addressTowards(ip: string): Promise<string | undefined> {
+  await using socket = createSocket('udp4');
+  socket.connect(9, ip);
+  return await once(socket, 'connect').then(
+    () => socket.address().address,
+    () => undefined,
+  );
+}

@@ -1,0 +1,247 @@
+// Makes this machine the first member of a new cluster, or a member of an existing one.
+import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { parseDocument } from 'yaml';
+import { hostOf } from '../agent/address.ts';
+import { init } from '../agent/commands/init.ts';
+import { status as agentStatus } from '../agent/commands/status.ts';
+import { type Config, loadConfig } from '../agent/config.ts';
+import { clusterKeyBytes, ticketPrefix } from '../agent/identity/cluster-key.ts';
+import { type Invitation, invitationFrom } from '../agent/identity/invitation.ts';
+import { peerPort } from '../agent/limits.ts';
+import { BootError } from '../boot/exit.ts';
+import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
+import { defaultSettingsFile, settingsFrom } from '../boot/tailnet/settings.ts';
+import { textOf, textOrEmpty } from '../integrations/file-text.ts';
+import { realHost } from '../integrations/host.ts';
+import { keepOriginal } from '../integrations/originals.ts';
+import { agentUnit, systemctl } from '../integrations/systemd.ts';
+import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
+import { type Finding, findingsOf } from './checks.ts';
+import { addressTowards, describeCluster, inviteFix } from './contact.ts';
+import { inspect } from './inspect.ts';
+
+export interface Wish {
+  /** The text of an invitation; undefined for a new cluster. */
+  readonly ticket: string | undefined;
+  /** Whether a new cluster uses Tailscale. */
+  readonly tailscale: boolean;
+  readonly name?: string;
+  readonly clusterName?: string;
+  /** This machine's address in a cluster without Tailscale. */
+  readonly address?: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly say: (text: string) => void;
+}
+
+const host = realHost();
+/** A new tailnet device can need some seconds until its peers know it. */
+const contactAttemptsMax = 12;
+
+export class Enrolment {
+  readonly #wish: Wish;
+  readonly #config: Config;
+  readonly #invitation: Invitation | undefined;
+  readonly #tailnet: Invitation['tailnet'];
+  /** Whether the machine has a cluster key already, rather than a ticket or nothing. */
+  readonly #hasKey: boolean;
+  /** The cluster of the running agent; undefined if there is none. */
+  readonly membership: { readonly clusterId: string; readonly clusterName: string } | undefined;
+
+  private constructor(wish: Wish, config: Config, hasKey: boolean, membership: Enrolment['membership']) {
+    this.#wish = wish;
+    this.#config = config;
+    this.#hasKey = hasKey;
+    this.membership = membership;
+    this.#invitation = invitationFrom(wish.ticket ?? '');
+    if (wish.ticket !== undefined && !this.#invitation)
+      throw BootError.usage('the ticket in CLUSTER_TICKET is missing or incomplete', inviteFix);
+    const own = {
+      tag: config.values['integrations.tailscale.tag'],
+      loginServer: wish.env.TAILSCALE_LOGIN_SERVER ?? '',
+    };
+    const usesTailscale = wish.tailscale && config.values['integrations.tailscale.enabled'] !== false;
+    this.#tailnet = this.#invitation ? this.#invitation.tailnet : usesTailscale ? own : undefined;
+  }
+
+  /** Looks at the machine, and changes nothing. @throws BootError, StartError */
+  static async open(wish: Wish): Promise<Enrolment> {
+    if (process.geteuid?.() !== 0)
+      throw BootError.refused('only root can set up this machine', 'run "sudo -i" first');
+    const flags = [
+      { name: 'name', value: wish.name, flag: '--name' },
+      { name: 'clusterName', value: wish.clusterName, flag: '--cluster-name' },
+    ].filter(({ value }) => value !== undefined);
+    const config = await loadConfig({ file: undefined, environment: {}, flags });
+    const key = await textOf(host, config.values.clusterKey);
+    const running = await agentStatus(config.values['admin.socket']);
+    return new Enrolment(
+      wish,
+      config,
+      key?.startsWith(ticketPrefix) === false,
+      running?.clusterId ? running : undefined,
+    );
+  }
+
+  /** The Debian packages that this machine still needs. */
+  async missingPackages(): Promise<readonly string[]> {
+    if (this.membership) return [];
+    const needed = {
+      slurmd: 'slurm-wlm',
+      munged: 'munge',
+      ...(this.#tailnet && { tailscaled: 'tailscale' }),
+    };
+    const missing: string[] = [];
+    for (const [program, name] of Object.entries(needed))
+      if (!(await host.which(program))) missing.push(name);
+    return missing;
+  }
+
+  /** Runs every check that is possible without changing the machine. @throws BootError for an invalid auth key */
+  async check(): Promise<readonly Finding[]> {
+    const [invitation, { dataDir }] = [this.#invitation, this.#config.values];
+    const startOver =
+      'to start over, run "clusterctl member remove" on another member and "apt-get purge clusteros" here';
+    if (this.membership) {
+      const isOther = invitation !== undefined && invitation.cluster.id !== this.membership.clusterId;
+      return isOther
+        ? [
+            {
+              why: `this machine is a member of another cluster, ${this.membership.clusterName}`,
+              fix: startOver,
+            },
+          ]
+        : [];
+    }
+    const found: Finding[] = [];
+    if (invitation && this.#hasKey)
+      found.push({
+        why: 'this machine already has a cluster key',
+        fix: `to use it, run "systemctl start node-agent"; ${startOver}`,
+      });
+    const tags = await this.#tailnetTags();
+    const { tag } = this.#tailnet ?? {};
+    if (tag !== undefined) settingsFrom(this.#signInText(), 'the environment');
+    if (tag !== undefined && tags?.includes(tag) === false)
+      found.push({
+        why: `this machine is on a tailnet, but does not have ${tag}`,
+        fix: "add the tag to the machine in Tailscale's admin console",
+      });
+    if (tag === undefined && (await this.#address()) === undefined)
+      found.push({
+        why: 'cannot tell which address the cluster should use',
+        fix: `set --address to one of: ${host.addresses().join(', ')}`,
+      });
+    const answer =
+      invitation && (tag === undefined || tags?.includes(tag))
+        ? await describeCluster(invitation, dataDir)
+        : undefined;
+    const fresh = answer && 'id' in answer ? answer : undefined;
+    if (answer && 'why' in answer) found.push(answer);
+    if (invitation && !answer && Date.now() > invitation.untilMs)
+      found.push({ why: "the ticket has expired, or this machine's clock is ahead", fix: inviteFix });
+    const cluster = fresh ?? invitation?.cluster;
+    return [...findingsOf(await inspect(host, dataDir, cluster), cluster, fresh !== undefined), ...found];
+  }
+
+  /** Signs in to the tailnet, if that is needed. Resolves with the results of the checks that had to wait for it. @throws BootError */
+  async signIn(): Promise<readonly Finding[]> {
+    if (!this.#tailnet || (await this.#tailnetTags())) return [];
+    const { tag, loginServer } = this.#tailnet;
+    const { say, env } = this.#wish;
+    say('Signing in to the tailnet.');
+    await systemctl(host, 'enable', '--now', 'tailscaled');
+    const present = await textOf(host, defaultSettingsFile);
+    if (present === undefined || env.TAILSCALE_AUTHKEY)
+      await replaceFile(defaultSettingsFile, this.#signInText(), 0o600);
+    if (/^TAILSCALE_(AUTHKEY|OAUTH_CLIENT_ID)=./m.test(await textOrEmpty(host, defaultSettingsFile)))
+      onTerminal('tailscale-auth');
+    else
+      onTerminal(
+        'tailscale',
+        'up',
+        '--accept-dns=false',
+        '--timeout=30m',
+        `--advertise-tags=${tag}`,
+        ...(loginServer ? [`--login-server=${loginServer}`] : []),
+      );
+    for (let attempt = 1; this.#invitation && attempt < contactAttemptsMax; attempt++) {
+      if (!('isSilent' in (await describeCluster(this.#invitation, this.#config.values.dataDir)))) break;
+      say('Waiting for a member to answer.');
+      await host.pause(1000);
+    }
+    return (await this.check()).filter(({ isWarning }) => !isWarning);
+  }
+
+  /** Writes the settings and the key, and starts the agent. */
+  async start(): Promise<void> {
+    const { say, name, clusterName } = this.#wish;
+    const [invitation, tailnet, { values }] = [this.#invitation, this.#tailnet, this.#config];
+    const settings = {
+      name,
+      clusterName,
+      bind: tailnet ? undefined : `${await this.#address()}:${peerPort}`,
+      peers: tailnet ? undefined : invitation?.peers,
+      'integrations.tailscale.enabled': tailnet ? values['integrations.tailscale.enabled'] || 'auto' : false,
+      'integrations.tailscale.tag': tailnet?.tag,
+    };
+    const changed = Object.entries(settings).filter(
+      ([key, value]) => value !== undefined && !(key.includes('.') && value === Reflect.get(values, key)),
+    );
+    const document = parseDocument(await textOrEmpty(host, nodeSettingsFile));
+    for (const [key, value] of changed) document.setIn(document.has(key) ? [key] : key.split('.'), value);
+    if (changed.length > 0) await replaceFile(nodeSettingsFile, String(document), 0o644);
+    await systemctl(host, 'stop', agentUnit);
+    if (invitation)
+      await host.writeFile(values.clusterKey, `${ticketPrefix}${invitation.ticket}\n`, { mode: 0o600 });
+    else if (this.#hasKey) say(`Using the cluster key in ${values.clusterKey}.`);
+    else {
+      await host.writeFile(values.clusterKey, `${randomBytes(clusterKeyBytes).toString('base64')}\n`, {
+        mode: 0o600,
+      });
+      await init(this.#config, true);
+      say(`Created the cluster key ${values.clusterKey}. Keep a copy: you need it to restore a backup.`);
+    }
+    say('Starting the agent.');
+    await systemctl(host, 'enable', '--now', '--no-block', agentUnit);
+  }
+
+  /** The tags of this device; undefined if it is not on a tailnet. */
+  async #tailnetTags(): Promise<readonly string[] | undefined> {
+    // tailscaled may not be installed yet.
+    const status = await tailscaleLocalApi(this.#config.values['integrations.tailscale.socket'])
+      .status()
+      .catch(() => undefined);
+    return status?.BackendState === 'Running' ? status.Self?.Tags : undefined;
+  }
+
+  #signInText(): string {
+    const { tag = '', loginServer = '' } = this.#tailnet ?? {};
+    return `TAILSCALE_AUTHKEY=${this.#wish.env.TAILSCALE_AUTHKEY ?? ''}\nTAILSCALE_TAGS=${tag}\nTAILSCALE_LOGIN_SERVER=${loginServer}\n`;
+  }
+
+  async #address(): Promise<string | undefined> {
+    const own = host.addresses();
+    const { values, sources } = this.#config;
+    const chosen = this.#wish.address ?? (sources.bind === 'default' ? undefined : hostOf(values.bind));
+    if (chosen !== undefined) return own.find(each => each === chosen);
+    // Without a peer, follow the default route. No network has this address (RFC 5737).
+    const [peer = '192.0.2.1:9'] = this.#invitation?.peers ?? [];
+    return (await addressTowards(hostOf(peer))) ?? (own.length === 1 ? own[0] : undefined);
+  }
+}
+
+async function replaceFile(path: string, text: string, mode: number): Promise<void> {
+  if ((await textOf(host, path)) === text) return;
+  await keepOriginal(host, path);
+  await host.writeFile(path, text, { mode });
+}
+
+/** Runs a program that talks to the user, such as one that prints a login link. */
+function onTerminal(program: string, ...args: readonly string[]): void {
+  if (spawnSync(program, args, { stdio: ['ignore', 2, 2] }).status !== 0)
+    throw BootError.failed(
+      'cannot sign this machine in to the tailnet',
+      'fix the problem above, and run the same command again',
+    );
+}

@@ -1,0 +1,85 @@
+// Writes the settings for a machine that boots the ClusterOS image. Runs the same checks as that machine, which may have no screen.
+import { mkdirSync, mkdtempDisposableSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadConfig } from '../agent/config.ts';
+import { BootError, type Problem } from '../boot/exit.ts';
+import { contentProblem, type ImportedFile, partitionLabel, textFrom } from '../boot/import/files.ts';
+import { realHost } from '../integrations/host.ts';
+
+export type StickFile = ImportedFile;
+
+/** Decodes and validates a settings file. Returns its text, or a problem that never quotes a secret. */
+export async function checkedText(kind: StickFile, bytes: Uint8Array): Promise<string | Problem> {
+  const decoded = textFrom(bytes);
+  if (typeof decoded !== 'string') return decoded;
+  const text =
+    kind === 'tailscale.env' && /^[\w-]+\n$/.test(decoded) ? `TAILSCALE_AUTHKEY=${decoded}` : decoded;
+  return (kind === 'node.yaml' ? await agentProblem(text) : contentProblem(kind, text)) ?? text;
+}
+
+/** Checks node.yaml with the agent's own parser. */
+async function agentProblem(text: string): Promise<Problem | undefined> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'clusteros-usb-'));
+  const file = join(folder.path, 'node.yaml');
+  writeFileSync(file, text, { mode: 0o600 });
+  try {
+    await loadConfig({ file, environment: {}, flags: [] });
+    return undefined;
+  } catch (error) {
+    const why = (error as Error).message.replaceAll(file, 'the file');
+    return { why, fix: 'run "node-agent info" to list all settings' };
+  }
+}
+
+async function run(program: string, ...args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await realHost().run(program, args, { timeoutMs: 60_000 });
+  if (exitCode === 0) return stdout;
+  throw BootError.failed(
+    `${program} failed: ${stderr.trim()}`,
+    `mount the partition ${partitionLabel}, and name its folder instead`,
+  );
+}
+
+/** Returns the settings partition of a stick; undefined if `target` is meant to be a folder. @throws BootError */
+export async function partitionOf(target: string): Promise<string | undefined> {
+  const stats = statSync(target, { throwIfNoEntry: false });
+  if (stats ? stats.isDirectory() : !target.startsWith('/dev/')) return undefined;
+  if (!stats?.isBlockDevice())
+    throw BootError.usage(`${target} is neither a folder nor a disk`, 'run "lsblk" to list the disks');
+  if (process.geteuid?.() !== 0)
+    throw BootError.refused(`only root can write to ${target}`, 'run the command with sudo');
+  for (const path of (await run('lsblk', '--list', '--noheadings', '--output=PATH', target))
+    .trim()
+    .split('\n')) {
+    const { stdout } = await realHost().run(
+      'blkid',
+      ['--probe', '--match-tag=LABEL', '--output=value', path],
+      { timeoutMs: 60_000 },
+    );
+    if (stdout.trim() === partitionLabel) return path;
+  }
+  throw BootError.usage(
+    `${target} has no partition named ${partitionLabel}`,
+    'write the ClusterOS image to the stick first',
+  );
+}
+
+/** Writes the files to a folder, or to the settings partition of a stick. @throws BootError */
+export async function writeStick(target: string, files: ReadonlyMap<StickFile, string>): Promise<void> {
+  const write = (folder: string) => {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    for (const [name, text] of files) writeFileSync(join(folder, name), text, { mode: 0o600, flush: true });
+  };
+  const partition = await partitionOf(target);
+  if (partition === undefined) return write(target);
+  // A desktop mounts a stick by itself, and writing past that mount would damage the file system.
+  const point = (await run('lsblk', '--noheadings', '--output=MOUNTPOINT', partition)).trim();
+  if (point !== '') return write(point);
+  if (!(await realHost().which('mcopy')))
+    throw BootError.failed('mcopy is not installed', 'run "apt-get install mtools"');
+  using folder = mkdtempDisposableSync('/run/clusteros-stick-');
+  write(folder.path);
+  await run('mcopy', '-o', '-i', partition, ...[...files.keys()].map(name => join(folder.path, name)), '::/');
+  await run('sync', partition);
+}

@@ -1,0 +1,61 @@
+// Creates a cluster from a release with real tailscaled and headscale. One machine signs in by the login link, and the others with a key.
+import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
+import { secondsSince } from '../health/observe.ts';
+import { shell } from '../soak/cluster.ts';
+import { ControlServer } from '../tailnet/control-server.ts';
+import { buildTools, missingForTailnet, toolsFolder } from '../tailnet/tools.ts';
+import { testUnless } from '../test-unless.ts';
+import { assertJobOnAll, startCleanMachines, succeeds } from './clean-machines.ts';
+import { missingForFleet } from './site.ts';
+
+const tailscale = {
+  name: 'tailscale',
+  fields: { Depends: 'iptables' },
+  entries: [
+    { path: '/usr/bin/tailscale', copy: `${toolsFolder}/tailscale`, mode: 0o755 },
+    { path: '/usr/sbin/tailscaled', copy: `${toolsFolder}/tailscaled`, mode: 0o755 },
+    { path: '/usr/lib/systemd/system/tailscaled.service', copy: `${toolsFolder}/tailscaled.service` },
+    {
+      path: '/etc/default/tailscaled',
+      text: 'PORT=41641\nFLAGS=--no-logs-no-support\nTS_DEBUG_USE_DERP_HTTP=1\n',
+    },
+  ],
+};
+
+testUnless(missingForFleet() ?? missingForTailnet())(
+  'one line on each machine makes a cluster on a tailnet',
+  async t => {
+    buildTools();
+    const { lab, site, a, b, c, server, initLine } = await startCleanMachines();
+    t.after(async () => {
+      await lab.stop();
+      site.stop();
+    });
+    site.publish('tailscale/debian', [tailscale]);
+    await shell(
+      server,
+      `mkdir -p ${dirname(toolsFolder)}; ln -s /opt/clusteros/build/tailnet/bin ${toolsFolder}`,
+    );
+    const control = new ControlServer(server);
+    await control.start();
+    const key = `export TAILSCALE_AUTHKEY=${await control.createKey({ tags: ['tag:cluster'], isReusable: true })}`;
+    const startMs = performance.now();
+    const first = await succeeds(a, `${key} TAILSCALE_LOGIN_SERVER=${control.url}; ${initLine}`);
+    await succeeds(a, 'srun hostname');
+    t.diagnostic(`first job ${secondsSince(first.installedAtMs)} s after the installation`);
+    let login: Promise<void> | undefined;
+    const followLink = (text: string) => {
+      const [, id] = /\/register\/(\S+)/.exec(text) ?? [];
+      if (id) login ??= control.register(id);
+    };
+    const { stdout: line } = await succeeds(a, 'clusterctl invite');
+    const joins = await Promise.all([succeeds(b, `${key}; ${first.stdout}`), succeeds(c, line, followLink)]);
+    await assertJobOnAll(a);
+    t.diagnostic(
+      `three machines after ${secondsSince(startMs)} s, ${secondsSince(Math.max(...joins.map(each => each.installedAtMs)))} s after the last installation`,
+    );
+    assert.ok(login, 'no login link was shown');
+    assert.equal((await succeeds(a, 'clusterctl members')).stdout.match(/ 100\.64\./g)?.length, 3);
+  },
+);
