@@ -117,12 +117,13 @@ test('an operator can overrule a failing check', async () => {
 });
 
 const multiprocessing = `import multiprocessing, os, time
+def take(lock): lock.acquire()
 if __name__ == "__main__":
     context = multiprocessing.get_context("spawn")
     lock = context.Lock()
     open("/var/tmp/waiting", "w").close()
     while not os.path.exists("/var/tmp/logged-out"): time.sleep(0.2)
-    child = context.Process(target=lock.acquire)
+    child = context.Process(target=take, args=(lock,))
     child.start()
     child.join()
     print("exit code", child.exitcode)

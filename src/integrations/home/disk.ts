@@ -4,7 +4,7 @@ import { logEnd, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
-import { systemctl } from '../systemd.ts';
+import { isBusy } from '../systemd.ts';
 import { files } from './names.ts';
 
 const unit = 'clusteros-home-disk.service';
@@ -128,11 +128,14 @@ export async function checkDisk(
 /** Starts the move in a unit of its own, because the agent cannot mount, and may restart meanwhile. @throws ServiceError */
 export async function startMove(host: Host, memberId: string, path: string, force: boolean): Promise<void> {
   const properties = [
-    `StandardOutput=truncate:${logFile}`,
+    // With "truncate:", the commands of ExecStopPost would empty the log again.
+    `StandardOutput=append:${logFile}`,
     'StandardError=inherit',
     `ExecStopPost=-umount --quiet ${work}/new`,
     `ExecStopPost=rm -f ${copyingFile} ${askingFile}`,
   ].map(each => `--property=${each}`);
+  if (await isBusy(host, unit)) throw refusal('the copy is already moving');
+  await host.removeFile(logFile);
   // The script is a file, because systemd would expand the variables in an argument.
   await host.writeFile(`${work}.sh`, `${script}\n`, { mode: 0o600, isVolatile: true });
   const command = ['sh', '-e', `${work}.sh`, path, uuidOf(memberId), force ? 'force' : 'wait'];
@@ -152,9 +155,7 @@ export async function startMove(host: Host, memberId: string, path: string, forc
 export async function moveStatus(
   host: Host,
 ): Promise<{ state: 'running' | 'done' | 'failed'; text: string }> {
-  const isRunning = !/inactive|failed/.test(
-    await systemctl(host, 'show', '--value', '--property=ActiveState', unit),
-  );
+  const isRunning = await isBusy(host, unit);
   const text = (await logEnd(host, logFile)).trim().split('\n').at(-1) ?? '';
   if (!isRunning)
     return { state: text === 'done' ? 'done' : 'failed', text: text || 'the machine has restarted' };
