@@ -42,7 +42,7 @@ step() {
   "$@" >"$work/log" 2>&1 || code=$?
   kill "$ticker"
   ticker=
-  [ "$code" = 0 ] || tail -n 15 "$work/log" >&2
+  [ "$code" = 0 ] || grep -Ev '^(   |Get:|Hit:)' "$work/log" | tail -n 15 >&2
   return "$code"
 }
 
@@ -58,7 +58,7 @@ make_work_folder() {
 
 download_image() {
   has gpgv || has sqv || fail 'gpgv is not installed' 'install GnuPG'
-  make_work_folder "$PWD"
+  make_work_folder /var/tmp
   for file in SHA256SUMS SHA256SUMS.sig; do curl -fsSL -o "$work/$file" "$url/$file"; done
   verify=$(has gpgv && echo gpgv || echo sqv)
   step 'Checking the signature.' "$verify" --keyring "$work/keys.gpg" "$work/SHA256SUMS.sig" "$work/SHA256SUMS" ||
@@ -67,7 +67,7 @@ download_image() {
   image=$(cut -d ' ' -f 3 "$work/sum")
   curl -fL --progress-bar -o "$work/$image" "$url/$image"
   (cd "$work" && sha256sum -c sum >/dev/null 2>&1) || fail "$image does not match its signed checksum" 'run the same line again'
-  mv "$work/$image" .
+  mv -T "$work/$image" "./$image"
   say "Downloaded and verified $image. Write it to a stick, and then run \"clusterctl stick --help\"."
 }
 
@@ -105,7 +105,9 @@ add_tailscale_source() {
 }
 
 install_packages() {
-  step "Installing $*." apt-get install --yes --quiet --no-install-recommends --no-remove --no-upgrade \
+  # If dpkg cannot finish, --fix-broken fetches what it lacks.
+  [ -z "$(dpkg --audit; ls /var/lib/dpkg/updates)" ] || step 'Finishing an interrupted installation.' dpkg --configure --pending --force-confold || true
+  step "Installing $*." apt-get install --yes --quiet --no-install-recommends --no-remove --fix-broken \
     -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@" ||
     fail 'cannot install the packages' 'fix the problem above, and run the same line again'
   say 'The packages are installed.'
@@ -114,19 +116,23 @@ install_packages() {
 with_secrets() { CLUSTER_TICKET=$ticket TAILSCALE_AUTHKEY=$auth_key "$@"; }
 
 set_up() {
-  if has clusterctl && missing=$(with_secrets clusterctl "$@" --dry-run 2>/dev/null) && [ -z "$missing" ] &&
-    [ -e /etc/apt/sources.list.d/clusteros.sources ]; then
+  if [ -e /etc/apt/sources.list.d/clusteros.sources ] && systemctl --quiet is-active node-agent; then
     with_secrets clusterctl "$@"
     return
+  fi
+  if grep -qs '^deb cdrom:' /etc/apt/sources.list; then
+    fail 'apt would ask for the installation disc; nothing was changed' 'replace the cdrom line in /etc/apt/sources.list with a Debian mirror'
   fi
   read_sources
   unpack_programs
   say 'Checking this machine.'
   missing=$(with_secrets env LD_LIBRARY_PATH="$work/root/usr/lib/$(uname -m)-linux-gnu" "$work/root/usr/bin/clusterctl" "$@" --dry-run)
+  step 'Checking the packages.' apt-get install --simulate --fix-broken --no-remove --no-install-recommends clusteros slurm-wlm munge ||
+    fail 'apt cannot install the packages; nothing was changed' 'fix the problem above, and run the same line again'
   case " $* " in *' --dry-run '*) return ;; esac
   case $missing in *tailscale*) [ -e /etc/apt/sources.list.d/tailscale.list ] || add_tailscale_source ;; esac
   # Debian would start these daemons at once, and they would wait for settings that only the agent writes.
-  case $missing in *slurm-wlm*) systemctl --quiet mask slurmd.service slurmctld.service ;; esac
+  case $missing in *slurm-wlm*) step "Masking SLURM's own units." systemctl mask slurmd.service slurmctld.service ;; esac
   # shellcheck disable=SC2016 # dpkg expands this
   clock=$(dpkg-query --show --showformat='${db:Status-Status} ${Provides}\n' | grep -q '^installed .*time-daemon' || echo systemd-timesyncd)
   # shellcheck disable=SC2086

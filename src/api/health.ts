@@ -53,6 +53,8 @@ export async function askHealth(client: HealthSource): Promise<Health> {
     ...diskChecks(members),
     ...conflictChecks(status),
     operationsCheck(status, operations),
+    ...upgradeChecks(status),
+    ...updateChecks(members),
     ...serviceChecks(members),
   ];
   const healthy = checks.every(({ ok }) => ok);
@@ -117,12 +119,12 @@ function membersCheck(members: readonly Member__Output[]): Check {
   return check('members', phaseOf(first), someOf(texts), drainFix(first));
 }
 
-function drainFix({ name, drainReasons: { operator, reboot, health, slurm } }: Member__Output): string {
+function drainFix({ name, drainReasons: { operator, health, slurm } }: Member__Output): string {
   const resume = `run "clusterctl member resume ${name}"`;
   if (operator === undefined) {
-    if (reboot) return '';
     if (health) return `${name} resumes when its checks pass. To use it before then, ${resume}.`;
-    if (slurm) return `To use ${name} again now, ${resume}.`;
+    // The other owners, such as a reboot or an upgrade, lift their reasons themselves.
+    return slurm ? `To use ${name} again now, ${resume}.` : '';
   }
   return `After maintenance, ${resume}.`;
 }
@@ -183,6 +185,26 @@ function operationsCheck(status: StatusReply__Output, operations: readonly Opera
   return check('operations', 'ok', 'none running');
 }
 
+function upgradeChecks({ upgrade }: StatusReply__Output): Check[] {
+  if (!upgrade || upgrade.state === 'done' || upgrade.state === 'aborted') return [];
+  return [check('upgrade', upgrade.state, upgrade.summary, upgrade.fix)];
+}
+
+/** Updates arrive almost every day, so they are shown without making the cluster unhealthy. */
+function updateChecks(members: readonly Member__Output[]): Check[] {
+  const naming = (has: (member: Member__Output) => unknown, text: string) => {
+    const names = members.filter(has).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${text} on ${listed(names)}`];
+  };
+  const most = Math.max(...members.map(({ securityUpdates }) => securityUpdates));
+  const texts = [
+    ...naming(each => each.securityUpdates, `${countText(most, 'security update')} pending`),
+    ...naming(each => each.needsReboot, 'reboot needed'),
+    ...naming(each => each.updatesUnknown, 'cannot check for updates'),
+  ];
+  return texts.length === 0 ? [] : [check('updates', 'ok', `${texts.join('; ')}: run "clusterctl upgrade"`)];
+}
+
 function serviceChecks(members: readonly Member__Output[]): Check[] {
   // Skip dead members: `membersCheck` already reports them, and their last service reports are stale.
   const reports = members
@@ -228,7 +250,9 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
 
 /** Like `worstReports`, but excludes a service if the member has no role in it or if the service is not installed on the member. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
-  return worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
+  const shown = worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
+  // Upgrades and updates have checks of their own.
+  return shown.filter(({ service, state }) => service !== 'upgrade' || state !== 'ready');
 }
 
 function someOf(texts: readonly string[]): string {

@@ -12,17 +12,20 @@ import { addHome } from './commands/home.ts';
 import { addK3s } from './commands/k3s.ts';
 import { addKey, addTicket } from './commands/key.ts';
 import { addLeader } from './commands/leader.ts';
+import { addLogs } from './commands/logs.ts';
 import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
 import { addOperations } from './commands/operations.ts';
 import { addPackage } from './commands/package.ts';
 import { addSlurm } from './commands/recovered-jobs.ts';
+import { addRun } from './commands/run.ts';
 import { addService } from './commands/service.ts';
 import { addSetup } from './commands/setup.ts';
 import { addStatus } from './commands/status.ts';
 import { addStick } from './commands/stick.ts';
 import { addTailnetKey } from './commands/tailnet-key.ts';
 import { addTop } from './commands/top.ts';
+import { addUpgrade } from './commands/upgrade.ts';
 import { addUser } from './commands/user.ts';
 import { addVersion } from './commands/version.ts';
 import { addVoters } from './commands/voters.ts';
@@ -57,9 +60,9 @@ const groups = {
     addWait,
   ],
   'Service commands:': [addService, addSlurm, addK3s, addUser, addHome],
-  'Software commands:': [addPackage],
+  'Software commands:': [addPackage, addUpgrade, addRun],
   'Access commands:': [addAccess, addCluster],
-  'Troubleshooting commands:': [addDoctor, addOperations, addEvents],
+  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],
   'Key and backup commands:': [addKey, addTicket, addTailnetKey, addBackup],
   'Other commands:': [addVersion, addCompletion],
 };

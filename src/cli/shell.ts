@@ -33,6 +33,10 @@ export function plain(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/\p{Cc}/gu, '?');
 }
 
+/** Like {@link plain}, but keeps lines, spaces and tabs. */
+export const plainLines = (text: string): string =>
+  text.replace(/\r\n?/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '?');
+
 /**
  * Asks the user to confirm a change by typing `expected`, unless `yes` is set.
  * @param what description of the change, in full sentences

@@ -120,7 +120,7 @@ export class Verb extends Command {
         const flags = this.opts<Flags>();
         const work = code({ shell, format, header, timeoutMs, client }, flags, ...args);
         // A watch would run forever, so end it when the reader closes the pipe.
-        const result = await (flags.watch && shell.stdoutClosed
+        const result = await ((flags.watch || flags.follow) && shell.stdoutClosed
           ? Promise.race([work, shell.stdoutClosed])
           : work);
         this.#run.exitCode = result ?? exitCode.done;

@@ -6,8 +6,9 @@ import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
 import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
-import { endedOperationsMax, nodeNameLengthMax, serviceRecordsMax } from './limits.ts';
+import { endedOperationsMax, nodeNameLengthMax, runsMax, serviceRecordsMax } from './limits.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
+import { advanceUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
 
 interface Applied {
   readonly state: ClusterState;
@@ -93,6 +94,14 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return openOperation(state, command, index);
     case 'advance-operation':
       return advanceOperation(state, command);
+    case 'run':
+      return { runs: [...(state.runs ?? []), command.run].slice(-runsMax) };
+    case 'start-upgrade':
+      return startUpgrade(state, command, index);
+    case 'steer-upgrade':
+      return steerUpgrade(state, command, index);
+    case 'advance-upgrade':
+      return advanceUpgrade(state, command, index);
     case 'record-events':
       return withEvents(state, command);
     case 'save-records':

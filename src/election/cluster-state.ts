@@ -9,6 +9,7 @@ import {
   operationKind,
   outcome,
   recordedEvent,
+  run,
   serviceRecord,
   settings,
   step,
@@ -16,6 +17,7 @@ import {
   text,
   texts,
 } from './shapes.ts';
+import { type Upgrade, upgradeShape } from './upgrade.ts';
 import type { VoterOverride } from './voters.ts';
 
 export interface AdmittedNode {
@@ -171,6 +173,10 @@ export interface ClusterState {
   /** `required`: a new node needs an operator's approval or a ticket to join. `nodes`: nodes that are approved but not yet admitted. */
   readonly approval: { readonly required: boolean; readonly nodes: readonly string[] };
   readonly operations: readonly Operation[];
+  /** The latest upgrade; absent before the first. */
+  readonly upgrade?: Upgrade;
+  /** The latest requests of `clusterctl run`. */
+  readonly runs?: readonly z.infer<typeof run>[];
   /** Oldest first. */
   readonly serviceRecords: readonly SavedRecord[];
   /** Oldest first. */
@@ -254,6 +260,8 @@ const stateShape = z.object({
   tickets: table(z.object({ sealed: text, untilMs: count, node: text.exactOptional() })),
   approval: z.object({ required: z.boolean(), nodes: texts }),
   operations: z.array(operation),
+  upgrade: upgradeShape.exactOptional(),
+  runs: z.array(run).exactOptional(),
   serviceRecords: z.array(serviceRecord.extend({ service: text, atMs: count })),
   history: z.array(recordedEvent.extend({ by: text })),
 }) satisfies z.ZodType<ClusterState>;

@@ -10,6 +10,7 @@ import {
   operationKind,
   outcome,
   recordedEvent,
+  run,
   serviceRecord,
   settings,
   step,
@@ -17,6 +18,7 @@ import {
   text,
   texts,
 } from './shapes.ts';
+import { upgradeCommands } from './upgrade.ts';
 
 const voterCount = count.refine(value => [1, 3, 5].includes(value));
 /** A single line that is safe to pass as a command-line argument. */
@@ -106,6 +108,8 @@ const commands = {
   'forget-service': z.object({ service: text, atMs: count }),
   /** Moves an exclusive role to a node if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
+  run: z.object({ run }),
+  ...upgradeCommands,
   /** `argument` is the operation's input, such as the name of a snapshot. */
   'open-operation': z.object({
     operation: operationKind,
@@ -154,6 +158,9 @@ const operatorCommandKinds = [
   'use-ticket',
   'require-approval',
   'approve',
+  'run',
+  'start-upgrade',
+  'steer-upgrade',
 ] as const;
 
 /** Parses a JSON command from an operator or a member. Returns undefined if the command is malformed or not allowed. */

@@ -13,7 +13,8 @@ export const reasonsOf = (drain: Drain | undefined): Reasons =>
   drain ? (drain.reasons ?? { operator: drain.reason }) : {};
 
 /** Whether the node is going to stop, so that its pods and exclusive roles must move. All other owners only keep new work away. */
-export const evacuates = (reasons: Reasons): boolean => 'operator' in reasons || 'reboot' in reasons;
+export const evacuates = (reasons: Reasons): boolean =>
+  ['operator', 'reboot', 'upgrade'].some(owner => owner in reasons);
 
 const summaryOf = (reasons: Reasons) => Object.values(reasons).join('; ');
 

@@ -16,7 +16,14 @@ export function withAction(
 ): Partial<ClusterState> {
   const id = 'node' in command ? command.node : '';
   const member = state.nodes[id]?.name ?? id;
-  const what = by === '' ? '' : actionText(command, member);
+  const targets =
+    command.kind === 'run'
+      ? command.run.nodes
+          .map(each => state.nodes[each]?.name ?? each)
+          .sort()
+          .join(', ')
+      : member;
+  const what = by === '' ? '' : actionText(command, targets);
   if (what === '') return {};
   const entry = {
     atMs,
@@ -69,6 +76,12 @@ function actionText(command: Command, member: string): string {
     case 'open-operation':
       if (command.operation === 'reboot') return `requested a reboot of ${member}`;
       return `started recovering ${command.service} from ${member}`;
+    case 'run':
+      return `ran as root on ${member}: ${JSON.stringify(command.run.script)}`;
+    case 'start-upgrade':
+      return 'started an upgrade';
+    case 'steer-upgrade':
+      return `${command.state === 'running' ? 'resumed' : command.state} the upgrade`;
     case 'restore':
       return 'restored a backup';
     case 'secret':

@@ -13,6 +13,7 @@ import {
 import type { Conflict, MemberAdvice } from './messages.ts';
 import type { Configuration } from './quorum.ts';
 import type { Raft } from './raft.ts';
+import { mayRollBack } from './upgrade.ts';
 import { decideConfiguration, explainVoter, type VoterCandidate, type VoterChoice } from './voters.ts';
 
 export type LeaderAction =
@@ -85,7 +86,7 @@ export class LeaderTasks {
       return { kind: 'propose', command: { kind: 'admit', node, name, ...replaces } };
     }
     const clusterVersion = this.#commonVersion(state);
-    if (clusterVersion > state.clusterVersion)
+    if (clusterVersion > state.clusterVersion && !mayRollBack(state))
       return { kind: 'propose', command: { kind: 'raise-version', clusterVersion } };
     if (raft.replica.reconfiguring) return undefined;
     const candidates = this.#candidates(raft, state, nowMs);

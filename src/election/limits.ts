@@ -122,3 +122,7 @@ export const historyMax = 1000;
 export const recordedEventsMax = 200;
 /** Maximum depth of the JSON in a log entry. The deepest service settings need seven levels. */
 export const nestingMax = 32;
+/** Number of `clusterctl run` requests in the cluster state. A member needs a request only until it has started the command. */
+export const runsMax = 16;
+/** Maximum length of such a command, in characters. */
+export const runScriptLengthMax = 8192;

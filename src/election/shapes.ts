@@ -1,6 +1,6 @@
 // The schemas that log entries and snapshots share.
 import { z } from 'zod';
-import { nestingMax } from './limits.ts';
+import { nestingMax, runScriptLengthMax } from './limits.ts';
 
 export const text = z.string();
 export const count = z.int().min(0);
@@ -54,4 +54,12 @@ export const recordedEvent = z.object({
   level: z.enum(['info', 'warn', 'error']),
   member: text,
   message: text,
+});
+/** A shell command that an administrator wants `nodes` to run as root. */
+export const run = z.object({
+  id: text.regex(/^[0-9a-f]{32}$/),
+  script: text.max(runScriptLengthMax),
+  nodes: texts,
+  timeoutS: count,
+  atMs: count,
 });

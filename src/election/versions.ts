@@ -14,7 +14,12 @@ export function versionNeeded(command: Command): number {
     case 'advance-drain':
       return availabilityVersion;
     case 'configure':
-      return command.service === 'packages' ? 3 : 1;
+      return ['packages', 'upgrade'].includes(command.service) ? 3 : 1;
+    case 'run':
+    case 'start-upgrade':
+    case 'steer-upgrade':
+    case 'advance-upgrade':
+      return 3;
     case 'admit':
     case 'advance-operation':
     case 'approve':

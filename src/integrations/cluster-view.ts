@@ -124,6 +124,53 @@ export interface OperationView {
   readonly reason: string;
 }
 
+/** One member's part in an upgrade. upgrade/README.md describes the steps. */
+export interface UpgradeProgress {
+  readonly step:
+    | 'download'
+    | 'queued'
+    | 'busy'
+    | 'drain'
+    | 'evacuate'
+    | 'install'
+    | 'reboot'
+    | 'check'
+    | 'confirm'
+    | 'rollback'
+    | 'failed'
+    | 'done';
+  /** Whether the member's turn includes a drain and a reboot. */
+  readonly reboots: boolean;
+  /** Why the member has failed, or was skipped. */
+  readonly detail: string;
+  /** The leader's wall-clock time when the step began. */
+  readonly atMs: number;
+  /** Log index of the entry that began the latest download or installation. The member's reports name it. */
+  readonly token: number;
+}
+
+export interface UpgradeView {
+  /** Log index of the entry that started the upgrade. */
+  readonly id: number;
+  readonly atMs: number;
+  readonly state: 'running' | 'paused' | 'failed' | 'aborted' | 'done';
+  /** The frozen versions. `from` is empty for a new package. `members` are the names of the members that found this change. */
+  readonly changes: readonly {
+    readonly name: string;
+    readonly from: string;
+    readonly to: string;
+    /** Such as `debian 13 amd64`. */
+    readonly platform: string;
+    readonly members: readonly string[];
+  }[];
+  /** Where the services have saved their state, for people. */
+  readonly saved: readonly string[];
+  /** Wall-clock time at which the window of a scheduled upgrade closes; otherwise 0. */
+  readonly untilMs: number;
+  /** Keyed by node ID. */
+  readonly members: Readonly<Record<string, UpgradeProgress>>;
+}
+
 /** The only source of cluster state for an integration. The committed parts are identical on all nodes at the same log index. */
 export interface ClusterView {
   readonly clusterId: string;
@@ -153,6 +200,15 @@ export interface ClusterView {
    */
   readonly isCurrent: boolean;
   readonly operations: readonly OperationView[];
+  readonly upgrade?: UpgradeView;
+  /** The latest committed requests of `clusterctl run`. */
+  readonly runs?: readonly {
+    readonly id: string;
+    readonly script: string;
+    readonly nodes: readonly string[];
+    readonly timeoutS: number;
+    readonly atMs: number;
+  }[];
   /** The most recent records of all services, each with the wall-clock time at which it was saved. */
   readonly serviceRecords: readonly (ServiceRecord & { readonly service: string; readonly atMs: number })[];
   /** Names of the encrypted secrets in the log. */
@@ -220,7 +276,13 @@ export type Decision =
       readonly node: string;
       readonly token: number;
       readonly steps: readonly string[];
+      readonly argument?: string;
     }
+  | { readonly kind: 'steer-upgrade'; readonly id: number; readonly state: UpgradeView['state'] }
+  | ({ readonly kind: 'advance-upgrade'; readonly id: number; readonly node: string } & Pick<
+      UpgradeProgress,
+      'step' | 'reboots' | 'detail'
+    >)
   | {
       readonly kind: 'advance-operation';
       readonly id: number;

@@ -1,5 +1,5 @@
 // What an integration declares about itself, and what it receives from the agent.
-import type { ServiceRecord } from './cluster-view.ts';
+import type { ClusterView, ServiceRecord } from './cluster-view.ts';
 import type { Copies } from './copies.ts';
 import type { Counterparts } from './counterparts.ts';
 import type { Host } from './host.ts';
@@ -55,6 +55,8 @@ export interface Context {
   readonly copies: Copies;
   /** Sends requests to this integration on any node, including this one. */
   readonly counterparts: Counterparts;
+  /** Resolves with the current view, for an answer that cannot wait for the next pass. */
+  readonly view: () => Promise<ClusterView>;
   /** Updates this member's capabilities, because software was installed or removed. */
   readonly detectSoftware: () => Promise<void>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */

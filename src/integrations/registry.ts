@@ -23,6 +23,14 @@ export const definitions: readonly Definition[] = [
     name: 'packages',
     create: async context => (await import('./packages/packages.ts')).packagesIntegration(context),
   },
+  {
+    name: 'upgrade',
+    create: async context => (await import('./upgrade/upgrade.ts')).upgradeIntegration(context),
+  },
+  {
+    name: 'console',
+    create: async context => (await import('./console/console.ts')).consoleIntegration(context),
+  },
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',

@@ -99,7 +99,7 @@ function conflictsOf({ slurm, accounts }: Machine, cluster: ClusterFacts): reado
   if (cluster.version > clusterVersionMax)
     found.push({
       why: 'this version of ClusterOS is too old for the cluster',
-      fix: 'run "apt-get install clusteros"',
+      fix: 'run "apt-get update" and "apt-get install clusteros"',
     });
   if (slurm !== '' && cluster.slurm !== '' && !accepts(cluster.slurm, slurm))
     found.push({

@@ -36,6 +36,12 @@ export async function describeCluster(
     return await Promise.any(answers.map(answer => answer.then(factsFrom)));
   } catch (error) {
     const refusals = (error as AggregateError).errors.map((each: ServiceError) => refusalFrom(each, true));
+    const removed = refusals.find(({ reason }) => reason === 'removed');
+    if (removed)
+      return {
+        why: removed.detail,
+        fix: 'run "apt-get purge clusteros" to delete its old identity, and then the same line again',
+      };
     const refused = refusals.find(({ reason }) => reason === 'old-key');
     if (refused) return { why: refused.detail.replace(/: create a new.*/, ''), fix: inviteFix };
     if (refusals.some(({ reason }) => reason === 'clock'))

@@ -1,6 +1,7 @@
 // Makes this machine the first member of a new cluster, or a member of an existing one.
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { mkdtempDisposableSync } from 'node:fs';
 import { parseDocument } from 'yaml';
 import { hostOf } from '../agent/address.ts';
 import { init } from '../agent/commands/init.ts';
@@ -121,7 +122,11 @@ export class Enrolment {
       });
     const tags = await this.#tailnetTags();
     const { tag } = this.#tailnet ?? {};
-    if (tag !== undefined) settingsFrom(this.#signInText(), 'the environment');
+    // Signing in would change the settings of somebody's own Tailscale.
+    if (tag !== undefined && (await this.#tailnetStatus())?.BackendState === 'Stopped')
+      found.push({ why: 'Tailscale is switched off on this machine', fix: 'run "tailscale up"' });
+    if (tag !== undefined)
+      settingsFrom(this.#signInText(this.#wish.env.TAILSCALE_AUTHKEY), 'the environment');
     if (tag !== undefined && tags?.includes(tag) === false)
       found.push({
         why: `this machine is on a tailnet, but does not have ${tag}`,
@@ -151,11 +156,18 @@ export class Enrolment {
     const { say, env } = this.#wish;
     say('Signing in to the tailnet.');
     await systemctl(host, 'enable', '--now', 'tailscaled');
-    const present = await textOf(host, defaultSettingsFile);
-    if (present === undefined || env.TAILSCALE_AUTHKEY)
-      await replaceFile(defaultSettingsFile, this.#signInText(), 0o600);
-    if (/^TAILSCALE_(AUTHKEY|OAUTH_CLIENT_ID)=./m.test(await textOrEmpty(host, defaultSettingsFile)))
-      onTerminal('tailscale-auth');
+    const hasOwnKey = /^TAILSCALE_(AUTHKEY|OAUTH_CLIENT_ID)=./m.test(
+      await textOrEmpty(host, defaultSettingsFile),
+    );
+    // tailscaled stays signed in, so a key that may be reusable need not stay on the disk.
+    if (!hasOwnKey) await replaceFile(defaultSettingsFile, this.#signInText(''), 0o600);
+    if (env.TAILSCALE_AUTHKEY) {
+      using folder = mkdtempDisposableSync('/run/clusteros-sign-in-');
+      await host.writeFile(`${folder.path}/tailscale.env`, this.#signInText(env.TAILSCALE_AUTHKEY), {
+        mode: 0o600,
+      });
+      onTerminal('tailscale-auth', `--settings=${folder.path}/tailscale.env`);
+    } else if (hasOwnKey) onTerminal('tailscale-auth');
     else
       onTerminal(
         'tailscale',
@@ -191,7 +203,8 @@ export class Enrolment {
     const document = parseDocument(await textOrEmpty(host, nodeSettingsFile));
     for (const [key, value] of changed) document.setIn(document.has(key) ? [key] : key.split('.'), value);
     if (changed.length > 0) await replaceFile(nodeSettingsFile, String(document), 0o644);
-    await systemctl(host, 'stop', agentUnit);
+    // On the image, these units have been waiting since the boot, with the old settings.
+    await systemctl(host, 'stop', agentUnit, 'wait-for-tailscale', 'tailscale-auth');
     if (invitation)
       await host.writeFile(values.clusterKey, `${ticketPrefix}${invitation.ticket}\n`, { mode: 0o600 });
     else if (this.#hasKey) say(`Using the cluster key in ${values.clusterKey}.`);
@@ -203,21 +216,42 @@ export class Enrolment {
       say(`Created the cluster key ${values.clusterKey}. Keep a copy: you need it to restore a backup.`);
     }
     say('Starting the agent.');
+    // This fails if the unit has never run, which leaves nothing to reset.
+    await host.run('systemctl', ['reset-failed', agentUnit], { timeoutMs: 10_000 });
     await systemctl(host, 'enable', '--now', '--no-block', agentUnit);
+  }
+
+  /** @throws BootError with the agent's last words if systemd has given up on it */
+  async requireAgent(): Promise<void> {
+    if ((await systemctl(host, 'show', '--value', '--property=ActiveState', agentUnit)).trim() !== 'failed')
+      return;
+    const { stdout } = await host.run(
+      'journalctl',
+      [`_SYSTEMD_UNIT=${agentUnit}`, '--lines=1', '--output=cat'],
+      { timeoutMs: 10_000 },
+    );
+    throw BootError.refused(
+      `the agent has stopped: ${stdout.replace(/^error: /, '')}`,
+      'to start over, run "apt-get purge clusteros"',
+    );
+  }
+
+  /** Undefined if tailscaled is not running, or not installed yet. */
+  #tailnetStatus() {
+    return tailscaleLocalApi(this.#config.values['integrations.tailscale.socket'])
+      .status()
+      .catch(() => undefined);
   }
 
   /** The tags of this device; undefined if it is not on a tailnet. */
   async #tailnetTags(): Promise<readonly string[] | undefined> {
-    // tailscaled may not be installed yet.
-    const status = await tailscaleLocalApi(this.#config.values['integrations.tailscale.socket'])
-      .status()
-      .catch(() => undefined);
+    const status = await this.#tailnetStatus();
     return status?.BackendState === 'Running' ? status.Self?.Tags : undefined;
   }
 
-  #signInText(): string {
+  #signInText(authKey = ''): string {
     const { tag = '', loginServer = '' } = this.#tailnet ?? {};
-    return `TAILSCALE_AUTHKEY=${this.#wish.env.TAILSCALE_AUTHKEY ?? ''}\nTAILSCALE_TAGS=${tag}\nTAILSCALE_LOGIN_SERVER=${loginServer}\n`;
+    return `TAILSCALE_AUTHKEY=${authKey}\nTAILSCALE_TAGS=${tag}\nTAILSCALE_LOGIN_SERVER=${loginServer}\n`;
   }
 
   async #address(): Promise<string | undefined> {

@@ -1,8 +1,18 @@
 // Writes the settings for a machine that boots the ClusterOS image. Runs the same checks as that machine, which may have no screen.
-import { mkdirSync, mkdtempDisposableSync, statSync, writeFileSync } from 'node:fs';
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadConfig } from '../agent/config.ts';
+import { ticketPrefix } from '../agent/identity/cluster-key.ts';
+import { invitationFrom } from '../agent/identity/invitation.ts';
 import { BootError, type Problem } from '../boot/exit.ts';
 import { contentProblem, type ImportedFile, partitionLabel, textFrom } from '../boot/import/files.ts';
 import { realHost } from '../integrations/host.ts';
@@ -29,6 +39,28 @@ async function agentProblem(text: string): Promise<Problem | undefined> {
   } catch (error) {
     const why = (error as Error).message.replaceAll(file, 'the file');
     return { why, fix: 'run "node-agent info" to list all settings' };
+  }
+}
+
+/** Adds an invitation's ticket to the files, and its tailnet settings unless the files have their own. @throws BootError */
+export function addInvitation(files: Map<StickFile, string>, text: string): void {
+  const { ticket, tailnet, peers = [] } = invitationFrom(text) ?? {};
+  files.set('cluster.key', `${ticketPrefix}${ticket}\n`);
+  if (!tailnet && !files.has('node.yaml'))
+    throw BootError.usage(
+      'this cluster does not use Tailscale, so the machine needs its own address',
+      `add --config with a file that contains: { bind: ADDRESS:7443, peers: [ ${peers.join(', ')} ], integrations: { tailscale: { enabled: false } } }`,
+    );
+  if (!tailnet) return;
+  if (!files.has('node.yaml') && tailnet.tag !== 'tag:cluster')
+    files.set('node.yaml', `integrations: { tailscale: { tag: "${tailnet.tag}" } }\n`);
+  for (const [name, value] of [
+    ['TAILSCALE_TAGS', tailnet.tag],
+    ['TAILSCALE_LOGIN_SERVER', tailnet.loginServer],
+  ]) {
+    const env = files.get('tailscale.env');
+    if (env && !new RegExp(`^${name}=`, 'm').test(env))
+      files.set('tailscale.env', `${env}${name}=${value}\n`);
   }
 }
 
@@ -69,7 +101,17 @@ export async function partitionOf(target: string): Promise<string | undefined> {
 export async function writeStick(target: string, files: ReadonlyMap<StickFile, string>): Promise<void> {
   const write = (folder: string) => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    for (const [name, text] of files) writeFileSync(join(folder, name), text, { mode: 0o600, flush: true });
+    // A desktop mounts a stick as its user, but FAT has no links.
+    const isFat = statfsSync(folder).type === 0x4d44;
+    if (!isFat && ![0, process.geteuid?.(), Number(process.env.SUDO_UID)].includes(lstatSync(folder).uid))
+      throw BootError.refused(
+        `${folder} belongs to another user, who could replace the files`,
+        'name a new folder',
+      );
+    for (const [name, text] of files) {
+      rmSync(join(folder, name), { force: true });
+      writeFileSync(join(folder, name), text, { mode: 0o600, flush: true, flag: 'wx' });
+    }
   };
   const partition = await partitionOf(target);
   if (partition === undefined) return write(target);

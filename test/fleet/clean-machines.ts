@@ -10,7 +10,7 @@ import { waitFor } from '../lab/wait-for.ts';
 import { debianPackages, Site } from './site.ts';
 
 const dependencies =
-  'iproute2 iptables libatomic1 libpmix-dev logrotate mtools munge nftables procps slurm-wlm systemd-timesyncd';
+  'iproute2 iptables libatomic1 libpmix-dev logrotate mtools munge nftables passwd procps slurm-wlm systemd-timesyncd';
 
 export async function startCleanMachines() {
   const tree = treeWith('trixie', ['ca-certificates', 'curl', 'systemd']);
@@ -32,7 +32,7 @@ export async function startCleanMachines() {
 
 /** Types a line into root's shell. `installedAtMs` is the time at which its packages were installed. */
 export async function type(host: Host, line: string, onOutput: (text: string) => unknown = () => {}) {
-  const child = await host.spawn(['bash', '-o', 'pipefail'], { input: `cd; ${line}\n` });
+  const child = await host.spawn(['bash', '-o', 'pipefail'], { input: `cd /root; ${line}\n` });
   const text = () => [...child.stderr, ...child.stdout].join('\n');
   let installedAtMs: number | undefined;
   const hasEnded = async () => {

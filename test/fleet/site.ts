@@ -22,9 +22,13 @@ import { Signer } from '../../deploy/release/signer.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { must } from '../command.ts';
 import { untilOutput } from '../health/observe.ts';
+import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
+import { installPackage } from '../lab/installed-package.ts';
+import { Lab } from '../lab/lab.ts';
 import { missingFor } from '../lab/requirements.ts';
-import { missingForSoak } from '../soak/cluster.ts';
+import { untilBooted } from '../lab/systemd-cluster.ts';
+import { missingForSoak, shell } from '../soak/cluster.ts';
 
 export const missingForFleet = () =>
   missingForSoak() ?? missingFor({ gpg: 'gnupg', 'apt-ftparchive': 'apt-utils', python3: 'python3' });
@@ -170,3 +174,41 @@ export function debianPackages(tree: string, names: readonly string[]): readonly
   }
   return globSync(`${folder}/archives/*.deb`);
 }
+
+/** Starts machines with the built package, and a cluster on the first `members`. The first machine serves their mirror. */
+export async function startFleet(hosts: number, members: number, packages: readonly string[] = []) {
+  const lab = await Lab.start({ hosts, tree: debianTree('trixie', packages) });
+  const site = new Site(lab.host('node-a').ip);
+  for (const host of lab.hosts) {
+    await untilBooted(host);
+    site.useAsMirror(host);
+  }
+  await site.serve(lab.host('node-a'));
+  await installPackage(lab.hosts, false);
+  for (const host of lab.hosts.slice(0, members))
+    await shell(host, 'systemctl enable --now --no-block node-agent');
+  await untilOutput(
+    lab.host('node-a'),
+    `clusterctl wait --for healthy --for members=${members} && echo ready`,
+    /^ready/m,
+  );
+  return { lab, site };
+}
+
+/** A package whose postinst runs `script`. */
+export const withPostinst = (name: string, script: string, version = '1') => ({
+  name,
+  version,
+  scripts: { postinst: `#!/bin/sh\n${script}\n` },
+});
+
+/** The installed version of a package on each host; empty where it is not installed. */
+export const versionsOf = (hosts: readonly Host[], name: string) =>
+  Promise.all(
+    hosts.map(
+      async host =>
+        /^Status: install ok installed$.*^Version: (\S+)/ms.exec(
+          (await host.run(['dpkg', '--status', name])).stdout,
+        )?.[1] ?? '',
+    ),
+  );

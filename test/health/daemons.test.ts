@@ -60,10 +60,9 @@ test('the accounting has every one of these jobs', async () => {
 
 test('/home is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
   const [worker] = others;
-  await shell(
-    worker,
-    'systemd-run --quiet --service-type=exec --unit=shell --uid=ada -p WorkingDirectory=/home/ada sleep 900',
-  );
+  // With WorkingDirectory=, systemd would stop the unit together with the mount.
+  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada env --chdir=/home/ada sleep 900');
+  await untilOutput(worker, 'pgrep --uid ada --exact sleep', /\d/);
   await shell(worker, `pkill -KILL ${fuseClient}`);
   await runJobOn(worker);
   await shell(worker, 'systemctl stop shell');

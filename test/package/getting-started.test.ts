@@ -111,7 +111,7 @@ test('shared home folders can be switched off', async () => {
 
 test('an upgrade restarts the agent with the new version', async () => {
   copyTo(member, 'newer/clusteros_*.deb');
-  await guide.follow('Upgrade', onMember, { values });
+  await guide.follow('Upgrade by hand', onMember, { values });
   await guide.follow('apt-get upgrade', onMember);
   assert.equal(JSON.parse(await control(member, 'version', '-o', 'json')).agent.version, newer);
 });

@@ -124,3 +124,18 @@ function build(source: Source): void {
   rmSync(wrapper, { recursive: true, force: true });
   writeFileSync(stampOf(source), JSON.stringify(source));
 }
+
+/** Stands in for Tailscale's own Debian package. */
+export const tailscalePackage = {
+  name: 'tailscale',
+  fields: { Depends: 'iptables' },
+  entries: [
+    { path: '/usr/bin/tailscale', copy: `${toolsFolder}/tailscale`, mode: 0o755 },
+    { path: '/usr/sbin/tailscaled', copy: `${toolsFolder}/tailscaled`, mode: 0o755 },
+    { path: '/usr/lib/systemd/system/tailscaled.service', copy: `${toolsFolder}/tailscaled.service` },
+    {
+      path: '/etc/default/tailscaled',
+      text: 'PORT=41641\nFLAGS=--no-logs-no-support\nTS_DEBUG_USE_DERP_HTTP=1\n',
+    },
+  ],
+};

@@ -8,6 +8,7 @@ import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/setti
 import { shape as packages } from '../../src/integrations/packages/settings.ts';
 import { definitions } from '../../src/integrations/registry.ts';
 import { shape as slurm } from '../../src/integrations/slurm/config/settings.ts';
+import { shape as upgrade } from '../../src/integrations/upgrade/schedule.ts';
 import { shape as users } from '../../src/integrations/users/settings.ts';
 
 /** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
@@ -48,11 +49,12 @@ export const serviceSettings = [
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
   ['packages', rowsOf(packages)],
+  ['upgrade', rowsOf(upgrade)],
   ['firewall', rowsOf(firewall)],
   ['access', rowsOf(access)],
 ] as const;
 assert.deepEqual(
   serviceSettings.map(([name]) => name),
-  definitions.map(({ name }) => name).filter(name => name !== 'health'),
+  definitions.map(({ name }) => name).filter(name => name !== 'health' && name !== 'console'),
   'add the settings of each integration to test/tidy/service-settings.ts',
 );

@@ -17,6 +17,8 @@ export const refusalTexts = {
   'too-large': 'the command is larger than 1 MiB',
   'last-node': 'cannot remove the last node of the cluster',
   'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
+  'upgrade-running': 'an upgrade is in progress: run "clusterctl upgrade status"',
+  'no-upgrade': 'no upgrade is in progress',
   'not-drained': 'the node is not drained',
   'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
   'settings-changed-meanwhile': 'the settings have changed in the meantime: check them and try again',

@@ -11,6 +11,7 @@ import { settingsIn as userSettingsIn } from '../../integrations/users/settings.
 import { ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterFacts, invitationText } from '../identity/invitation.ts';
 import type { KeyHandlers } from '../peers/key-exchange.ts';
+import { KeyRefusal } from '../peers/key-exchange.ts';
 import { checkTicket, createTicket } from './cluster-key.ts';
 import type { AdminContext, Handler } from './handler.ts';
 
@@ -71,6 +72,8 @@ export const invite: Handler<'Invite'> = async (admin, request) => {
 export const describerOf =
   ({ agent }: AdminContext): KeyHandlers['describe'] =>
   (node, keyId) => {
+    if (agent.isRemoved(node))
+      throw new KeyRefusal('an operator has removed this machine from the cluster', true);
     checkTicket(agent, node, keyId);
     return JSON.stringify(factsOf(agent.view()));
   };

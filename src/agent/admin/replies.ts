@@ -8,6 +8,8 @@ import { quorumOf } from '../../election/quorum.ts';
 import { reasonsOf } from '../../integrations/availability/drains.ts';
 import { phaseOf, stopHarms, workLeft } from '../../integrations/availability/phases.ts';
 import type { ClusterView } from '../../integrations/cluster-view.ts';
+import { pendingOf } from '../../integrations/upgrade/marks.ts';
+import { upgradeStatus } from '../../integrations/upgrade/rollout.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
@@ -46,6 +48,7 @@ export function statusOf(agent: Agent): StatusReply {
     operationsRunning: state.operations.filter(({ outcome }) => outcome === 'running').length,
     operationsFailed: standingFailures(state.operations, ({ node }) => node).length,
     decisionsDue: agent.decisionsDue(),
+    upgrade: upgradeStatus(agent.view(), options.integrations) ?? null,
     waitingFor: agent.consensus.waitingFor,
     otherClusters: agent
       .otherClusters()
@@ -75,6 +78,7 @@ export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()
     loss: rttMs === undefined ? 0 : loss,
     // If this agent has never heard from the member, report the time since the agent started.
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
+    ...pendingOf(record.services),
     admitted: agent.isAdmitted(id),
     ...availabilityOf(agent, view, id),
   };

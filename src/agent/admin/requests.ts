@@ -20,6 +20,7 @@ import { changeVoting, showLeader, showVoting, transferLeader } from './leader.t
 import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
+import { runCommand } from './run.ts';
 import { configure, showSettings } from './service-settings.ts';
 import {
   callService,
@@ -31,6 +32,7 @@ import {
 } from './services.ts';
 import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
+import { planUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
 
 /**
  * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
@@ -79,6 +81,10 @@ export const requests: {
   Approval: ['administrator', changeApproval],
   Configure: ['administrator', configure],
   CallService: ['administrator', callService],
+  Run: ['administrator', runCommand],
+  PlanUpgrade: ['administrator', planUpgrade],
+  StartUpgrade: ['administrator', startUpgrade],
+  SteerUpgrade: ['administrator', steerUpgrade],
   RecoverService: ['administrator', recoverService],
   ForgetService: ['administrator', forgetService],
   KeepTailnetClient: ['administrator', keepTailnetClient],

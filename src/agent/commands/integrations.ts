@@ -38,6 +38,7 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
       ask: async (peer, question, timeoutMs) =>
         (await admin).peers.counterpart(peer, service, question, timeoutMs),
     },
+    view: async () => (await admin).agent.view(),
     detectSoftware: async () => (await admin).agent.detectSoftware(),
     record: async records => saveRecords(await admin, service, records),
   };

@@ -16,6 +16,7 @@ import { recordHistory } from '../admin/history.ts';
 import { describerOf } from '../admin/invite.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
 import { peerHandlers } from '../admin/peer-requests.ts';
+import { followSchedule } from '../admin/upgrade.ts';
 import { collectWorkload, reused } from '../admin/workload.ts';
 import { Agent } from '../agent.ts';
 import { type Config, foundingPolicyFrom } from '../config.ts';
@@ -96,6 +97,7 @@ export async function start(config: Config): Promise<number> {
   logEvents(agent, node, failure.reject);
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
   recordHistory(agent);
+  followSchedule(admin);
   onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
   const { close: closePages } = await pages;

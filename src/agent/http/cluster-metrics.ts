@@ -35,6 +35,16 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
       each(({ drain }) => Number(drain !== '')),
     ],
     ['exclusive_role_token', 'Fencing token of an exclusive role. It increases with each failover.', tokens],
+    [
+      'node_security_updates',
+      'Number of pending security updates on the node.',
+      each(member => member.securityUpdates),
+    ],
+    [
+      'node_reboot_needed',
+      '1 if an update needs a reboot of the node, 0 otherwise.',
+      each(member => Number(member.needsReboot)),
+    ],
     ['node_cores', 'Number of cores on the node.', each(member => capabilityOf(member, 'cores'))],
     [
       'node_memory_bytes',

@@ -36,6 +36,7 @@ export function channelFor(
     'grpc.ssl_target_name_override': serverNameOf(keyId),
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_retries': 0,
+    'grpc.enable_http_proxy': 0,
   };
   return [secure, options];
 }

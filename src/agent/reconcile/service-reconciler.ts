@@ -7,6 +7,7 @@ import { decidePhases } from '../../integrations/availability/phases.ts';
 import { decideReboots } from '../../integrations/availability/reboots.ts';
 import type { ClusterView, Decision, ServiceReport } from '../../integrations/cluster-view.ts';
 import { SerialQueue } from '../../integrations/serial.ts';
+import { decideUpgrade } from '../../integrations/upgrade/rollout.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
@@ -117,6 +118,7 @@ export class ServiceReconciler {
       ...integrations.flatMap(integration => integration.decide(view)),
       ...decidePhases(view, integrations),
       ...decideReboots(view, integrations),
+      ...decideUpgrade(view, integrations),
     ];
   }
 
@@ -239,9 +241,11 @@ export class ServiceReconciler {
       case 'assign':
       case 'revoke':
       case 'move':
+      case 'steer-upgrade':
         return decision;
       case 'open-operation':
       case 'advance-operation':
+      case 'advance-upgrade':
         return { ...decision, atMs: environment.wallMs() };
     }
   }

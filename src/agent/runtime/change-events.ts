@@ -78,6 +78,10 @@ export function reportDecisions(log: EventLog, before: ClusterState, after: Clus
   if (before.clusterId === '') return;
   if (after.clusterKey && after.clusterKey.id !== before.clusterKey?.id)
     log.report('key.replaced', 'an operator replaced the cluster key; the old key is no longer valid');
+  const outcome = after.upgrade?.state === before.upgrade?.state ? undefined : after.upgrade?.state;
+  if (outcome === 'done') log.report('upgrade.done', 'the upgrade has finished');
+  if (outcome === 'failed')
+    log.report('upgrade.failed', 'the upgrade has stopped: run "clusterctl upgrade status"');
   const isRequired = after.approval?.required ?? false;
   if (isRequired !== (before.approval?.required ?? false))
     log.report('approval.changed', `new machines ${isRequired ? 'need approval' : 'join automatically'}`);

@@ -45,6 +45,8 @@ import type { Operation as _clusteros_v1_Operation, Operation__Output as _cluste
 import type { OperationStep as _clusteros_v1_OperationStep, OperationStep__Output as _clusteros_v1_OperationStep__Output } from './clusteros/v1/OperationStep.ts';
 import type { OperationsReply as _clusteros_v1_OperationsReply, OperationsReply__Output as _clusteros_v1_OperationsReply__Output } from './clusteros/v1/OperationsReply.ts';
 import type { OperationsRequest as _clusteros_v1_OperationsRequest, OperationsRequest__Output as _clusteros_v1_OperationsRequest__Output } from './clusteros/v1/OperationsRequest.ts';
+import type { PackageChange as _clusteros_v1_PackageChange, PackageChange__Output as _clusteros_v1_PackageChange__Output } from './clusteros/v1/PackageChange.ts';
+import type { PlanUpgradeRequest as _clusteros_v1_PlanUpgradeRequest, PlanUpgradeRequest__Output as _clusteros_v1_PlanUpgradeRequest__Output } from './clusteros/v1/PlanUpgradeRequest.ts';
 import type { RebootMemberReply as _clusteros_v1_RebootMemberReply, RebootMemberReply__Output as _clusteros_v1_RebootMemberReply__Output } from './clusteros/v1/RebootMemberReply.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from './clusteros/v1/RebootMemberRequest.ts';
 import type { RecoverServiceReply as _clusteros_v1_RecoverServiceReply, RecoverServiceReply__Output as _clusteros_v1_RecoverServiceReply__Output } from './clusteros/v1/RecoverServiceReply.ts';
@@ -59,6 +61,8 @@ import type { RestoreRequest as _clusteros_v1_RestoreRequest, RestoreRequest__Ou
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from './clusteros/v1/ResumeMemberRequest.ts';
 import type { RotateKeyReply as _clusteros_v1_RotateKeyReply, RotateKeyReply__Output as _clusteros_v1_RotateKeyReply__Output } from './clusteros/v1/RotateKeyReply.ts';
 import type { RotateKeyRequest as _clusteros_v1_RotateKeyRequest, RotateKeyRequest__Output as _clusteros_v1_RotateKeyRequest__Output } from './clusteros/v1/RotateKeyRequest.ts';
+import type { RunReply as _clusteros_v1_RunReply, RunReply__Output as _clusteros_v1_RunReply__Output } from './clusteros/v1/RunReply.ts';
+import type { RunRequest as _clusteros_v1_RunRequest, RunRequest__Output as _clusteros_v1_RunRequest__Output } from './clusteros/v1/RunRequest.ts';
 import type { ServicePart as _clusteros_v1_ServicePart, ServicePart__Output as _clusteros_v1_ServicePart__Output } from './clusteros/v1/ServicePart.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { SettingsReply as _clusteros_v1_SettingsReply, SettingsReply__Output as _clusteros_v1_SettingsReply__Output } from './clusteros/v1/SettingsReply.ts';
@@ -69,9 +73,13 @@ import type { ShowServiceRequest as _clusteros_v1_ShowServiceRequest, ShowServic
 import type { ShowSettingsRequest as _clusteros_v1_ShowSettingsRequest, ShowSettingsRequest__Output as _clusteros_v1_ShowSettingsRequest__Output } from './clusteros/v1/ShowSettingsRequest.ts';
 import type { StatusReply as _clusteros_v1_StatusReply, StatusReply__Output as _clusteros_v1_StatusReply__Output } from './clusteros/v1/StatusReply.ts';
 import type { StatusRequest as _clusteros_v1_StatusRequest, StatusRequest__Output as _clusteros_v1_StatusRequest__Output } from './clusteros/v1/StatusRequest.ts';
+import type { SteerUpgradeRequest as _clusteros_v1_SteerUpgradeRequest, SteerUpgradeRequest__Output as _clusteros_v1_SteerUpgradeRequest__Output } from './clusteros/v1/SteerUpgradeRequest.ts';
 import type { TagMemberReply as _clusteros_v1_TagMemberReply, TagMemberReply__Output as _clusteros_v1_TagMemberReply__Output } from './clusteros/v1/TagMemberReply.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from './clusteros/v1/TagMemberRequest.ts';
 import type { TransferLeaderRequest as _clusteros_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _clusteros_v1_TransferLeaderRequest__Output } from './clusteros/v1/TransferLeaderRequest.ts';
+import type { UpgradePlan as _clusteros_v1_UpgradePlan, UpgradePlan__Output as _clusteros_v1_UpgradePlan__Output } from './clusteros/v1/UpgradePlan.ts';
+import type { UpgradeStatus as _clusteros_v1_UpgradeStatus, UpgradeStatus__Output as _clusteros_v1_UpgradeStatus__Output } from './clusteros/v1/UpgradeStatus.ts';
+import type { UpgradeStep as _clusteros_v1_UpgradeStep, UpgradeStep__Output as _clusteros_v1_UpgradeStep__Output } from './clusteros/v1/UpgradeStep.ts';
 import type { VersionReply as _clusteros_v1_VersionReply, VersionReply__Output as _clusteros_v1_VersionReply__Output } from './clusteros/v1/VersionReply.ts';
 import type { VersionRequest as _clusteros_v1_VersionRequest, VersionRequest__Output as _clusteros_v1_VersionRequest__Output } from './clusteros/v1/VersionRequest.ts';
 import type { VotingNode as _clusteros_v1_VotingNode, VotingNode__Output as _clusteros_v1_VotingNode__Output } from './clusteros/v1/VotingNode.ts';
@@ -131,6 +139,8 @@ export interface ProtoGrpcType {
       OperationStep: MessageTypeDefinition<_clusteros_v1_OperationStep, _clusteros_v1_OperationStep__Output>
       OperationsReply: MessageTypeDefinition<_clusteros_v1_OperationsReply, _clusteros_v1_OperationsReply__Output>
       OperationsRequest: MessageTypeDefinition<_clusteros_v1_OperationsRequest, _clusteros_v1_OperationsRequest__Output>
+      PackageChange: MessageTypeDefinition<_clusteros_v1_PackageChange, _clusteros_v1_PackageChange__Output>
+      PlanUpgradeRequest: MessageTypeDefinition<_clusteros_v1_PlanUpgradeRequest, _clusteros_v1_PlanUpgradeRequest__Output>
       RebootMemberReply: MessageTypeDefinition<_clusteros_v1_RebootMemberReply, _clusteros_v1_RebootMemberReply__Output>
       RebootMemberRequest: MessageTypeDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberRequest__Output>
       RecoverServiceReply: MessageTypeDefinition<_clusteros_v1_RecoverServiceReply, _clusteros_v1_RecoverServiceReply__Output>
@@ -145,6 +155,8 @@ export interface ProtoGrpcType {
       ResumeMemberRequest: MessageTypeDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_ResumeMemberRequest__Output>
       RotateKeyReply: MessageTypeDefinition<_clusteros_v1_RotateKeyReply, _clusteros_v1_RotateKeyReply__Output>
       RotateKeyRequest: MessageTypeDefinition<_clusteros_v1_RotateKeyRequest, _clusteros_v1_RotateKeyRequest__Output>
+      RunReply: MessageTypeDefinition<_clusteros_v1_RunReply, _clusteros_v1_RunReply__Output>
+      RunRequest: MessageTypeDefinition<_clusteros_v1_RunRequest, _clusteros_v1_RunRequest__Output>
       ServicePart: MessageTypeDefinition<_clusteros_v1_ServicePart, _clusteros_v1_ServicePart__Output>
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       SettingsReply: MessageTypeDefinition<_clusteros_v1_SettingsReply, _clusteros_v1_SettingsReply__Output>
@@ -155,9 +167,13 @@ export interface ProtoGrpcType {
       ShowSettingsRequest: MessageTypeDefinition<_clusteros_v1_ShowSettingsRequest, _clusteros_v1_ShowSettingsRequest__Output>
       StatusReply: MessageTypeDefinition<_clusteros_v1_StatusReply, _clusteros_v1_StatusReply__Output>
       StatusRequest: MessageTypeDefinition<_clusteros_v1_StatusRequest, _clusteros_v1_StatusRequest__Output>
+      SteerUpgradeRequest: MessageTypeDefinition<_clusteros_v1_SteerUpgradeRequest, _clusteros_v1_SteerUpgradeRequest__Output>
       TagMemberReply: MessageTypeDefinition<_clusteros_v1_TagMemberReply, _clusteros_v1_TagMemberReply__Output>
       TagMemberRequest: MessageTypeDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberRequest__Output>
       TransferLeaderRequest: MessageTypeDefinition<_clusteros_v1_TransferLeaderRequest, _clusteros_v1_TransferLeaderRequest__Output>
+      UpgradePlan: MessageTypeDefinition<_clusteros_v1_UpgradePlan, _clusteros_v1_UpgradePlan__Output>
+      UpgradeStatus: MessageTypeDefinition<_clusteros_v1_UpgradeStatus, _clusteros_v1_UpgradeStatus__Output>
+      UpgradeStep: MessageTypeDefinition<_clusteros_v1_UpgradeStep, _clusteros_v1_UpgradeStep__Output>
       VersionReply: MessageTypeDefinition<_clusteros_v1_VersionReply, _clusteros_v1_VersionReply__Output>
       VersionRequest: MessageTypeDefinition<_clusteros_v1_VersionRequest, _clusteros_v1_VersionRequest__Output>
       VotingNode: MessageTypeDefinition<_clusteros_v1_VotingNode, _clusteros_v1_VotingNode__Output>

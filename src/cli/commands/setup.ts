@@ -98,7 +98,9 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
   }
   report(shell, await enrolment.signIn(), 'it is on the tailnet, but not in the cluster');
   await enrolment.start();
-  const state = await untilDone(session, session.timeoutMs, () => progressOf(session));
+  const state = await untilDone(session, session.timeoutMs, () =>
+    enrolment.requireAgent().then(() => progressOf(session)),
+  );
   if (state !== undefined)
     throw new CliError(
       exitCode.timedOut,

@@ -46,7 +46,7 @@ const withoutFile: Partial<Record<StickFile, string>> = {
 };
 
 async function stick({ shell, client }: Session, flags: Flags, target: string): Promise<void> {
-  const { checkedText, partitionOf, writeStick } = await import('../../setup/stick.ts');
+  const { addInvitation, checkedText, partitionOf, writeStick } = await import('../../setup/stick.ts');
   const given: readonly (readonly [StickFile, string | undefined])[] = [
     ['cluster.key', flags.key],
     ['tailscale.env', flags.authKey],
@@ -74,7 +74,7 @@ async function stick({ shell, client }: Session, flags: Flags, target: string): 
   const lifeMs = durationFrom('--ttl', flags.ttl);
   const place = (await partitionOf(target)) ?? target;
   if (flags.dryRun) return note(shell, 'The settings are valid. Nothing was written.');
-  if (flags.ticket) files.set('cluster.key', `${(await client.createTicket({ lifeMs })).ticket}\n`);
+  if (flags.ticket) addInvitation(files, (await client.invite({ lifeMs })).invitation);
   await writeStick(target, files);
   shell.stdout.write(`Wrote ${[...files.keys()].sort().join(', ')} to ${place}.\n`);
   for (const [kind, text] of Object.entries(withoutFile))

@@ -74,10 +74,16 @@ export function decideReboots(view: ClusterView, services: Services): Decision[]
   return [...leftOver, ...waiting, ...progress];
 }
 
+/** Whether an upgrade may restart the node's daemons at any moment. */
+export const isBeingUpgraded = ({ upgrade }: ClusterView, { id }: ViewNode): boolean =>
+  ['evacuate', 'install', 'reboot', 'check', 'confirm'].includes(upgrade?.members[id]?.step ?? '');
+
 /** Returns why the node must not reboot now; empty if it may. */
 export function obstacleTo(view: ClusterView, services: Services, operation: OperationView, node: ViewNode) {
   if (!isHere(node)) return `${node.name} is offline`;
   if (isForced(operation)) return '';
+  const upgrading = view.nodes.find(each => each.id !== node.id && isBeingUpgraded(view, each));
+  if (upgrading) return `${upgrading.name} is being upgraded`;
   return oneLine(
     stopHarms(view, services, node)
       .map(({ text }) => text)
@@ -118,10 +124,11 @@ function progressOf(
 }
 
 /** Returns why the node cannot take work yet; empty if all its roles and checks have been seen working. */
-function problemOf(view: ClusterView, node: ViewNode): string {
+export function problemOf(view: ClusterView, node: ViewNode): string {
   const isFit = passesChecks(view, node);
   const unready = node.reports
-    .filter(({ role }) => !(isFit && role === checksRole))
+    // A package that cannot be installed does not keep a member from running jobs.
+    .filter(({ service, role }) => service !== 'packages' && !(isFit && role === checksRole))
     .find(({ state }) => state === 'starting' || state === 'failing');
   if (unready) return oneLine(`${unready.service} on ${node.name}: ${unready.detail}`);
   const silent = view.assignments.find(each => each.node === node.id && !hasJoined(reportOf([node], each)));

@@ -17,7 +17,7 @@ import { CheckRunner } from './runner.ts';
 import { endUpkeep, upkeepGroup } from './upkeep.ts';
 
 /** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
-const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
+export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
 
 export function healthIntegration({
   dataDir,

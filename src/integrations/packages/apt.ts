@@ -13,6 +13,8 @@ const refreshTimeoutS = 90;
 const query = { timeoutMs: 120_000, env: { LC_ALL: 'C' } };
 /** Disk space that an installation must leave for the Raft log, SLURM's state and the logs. */
 const reserveBytes = 512 * 2 ** 20;
+/** A kernel with its initramfs. */
+const kernelBytes = 120 * 2 ** 20;
 
 /** Prefix of a command that asks no questions. needrestart must not restart the cluster's daemons. */
 export const unattended = [
@@ -83,7 +85,7 @@ const knownErrors: readonly (readonly [RegExp, reason: string, text: (found: str
 /** Names the cause in the output of a failed apt run, and the fix. */
 export function aptError(output: string): ServiceError {
   for (const [pattern, reason, text] of knownErrors) {
-    const found = pattern.exec(output);
+    const found = pattern.exec(output.replaceAll('\r', ''));
     if (found) return new ServiceError(reason, false, text(found[1] ?? ''));
   }
   const line = /^E: (.*)/m.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
@@ -129,8 +131,13 @@ export async function requireRoom(host: Host, changes: readonly Change[]): Promi
   const records = await ask(host, 'apt-cache', 'show', ...changes.map(({ name, to }) => `${name}=${to}`));
   const sum = (field: RegExp) =>
     [...records.matchAll(field)].reduce((all, [, size]) => all + Number(size), 0);
-  const bytes = sum(/^Size: (\d+)/gm) + 1024 * sum(/^Installed-Size: (\d+)/gm) + reserveBytes;
-  for (const folder of ['/usr', '/var/cache/apt/archives'])
+  const total = sum(/^Size: (\d+)/gm) + 1024 * sum(/^Installed-Size: (\d+)/gm) + reserveBytes;
+  const kernels = changes.filter(({ name }) => /^linux-image-\d/.test(name)).length;
+  for (const [folder, bytes] of Object.entries({
+    '/usr': total,
+    '/var/cache/apt/archives': total,
+    '/boot': kernels * kernelBytes,
+  }))
     if (((await host.roomIn(folder)) ?? bytes) < bytes) {
       const detail = `the disk that contains ${folder} needs ${Math.ceil(bytes / 2 ** 20)} MiB of free space: free some space`;
       throw new ServiceError('disk-full', false, detail);

@@ -29,7 +29,11 @@ const source = z.strictObject({
     .describe('Address of the repository.'),
   suite: word.describe('Suite, such as `trixie`. The suite of a flat repository ends in `/`.'),
   components: z.array(word).default([]).describe('Components, such as `main`.'),
-  key: z.base64().min(1).max(40_000).describe('The public key file of the repository, in base64.'),
+  key: z
+    .base64()
+    .min(1)
+    .max(40_000, 'the file is too large: use one that contains only the key of this repository')
+    .describe('The public key file of the repository, in base64.'),
 });
 export const shape = z.strictObject({
   packages: z.array(entry).max(500).default([]).describe('Debian packages that members install.'),

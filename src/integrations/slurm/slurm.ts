@@ -33,6 +33,7 @@ import { LeaseLender } from './controller/handover.ts';
 import { ControllerLease } from './controller/lease.ts';
 import { controllerMaintenance } from './controller/maintenance.ts';
 import { jobsOn } from './controller/node-states.ts';
+import { saveQuestion, saveState } from './controller/saved-state.ts';
 import { type ConfRefusal, pauseController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
 import { cancelAnswer, workloadOn } from './controller/workload.ts';
@@ -124,6 +125,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       if (question === registerQuestion) return registerAgain(host);
       if (question === resumeQuestion)
         return resumeInSlurm(host, parts.foreignDrain.node?.name ?? '').then(() => '');
+      if (question === saveQuestion) return parts.accounting.run(() => saveState(host));
       if (question === usersQuestion) return queueUsers.text;
       if (question === workloadQuestion) return JSON.stringify(await workloadOn(host));
       const answer =

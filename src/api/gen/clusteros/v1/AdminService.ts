@@ -34,6 +34,7 @@ import type { MembersRequest as _clusteros_v1_MembersRequest, MembersRequest__Ou
 import type { MoveServiceRequest as _clusteros_v1_MoveServiceRequest, MoveServiceRequest__Output as _clusteros_v1_MoveServiceRequest__Output } from '../../clusteros/v1/MoveServiceRequest.ts';
 import type { OperationsReply as _clusteros_v1_OperationsReply, OperationsReply__Output as _clusteros_v1_OperationsReply__Output } from '../../clusteros/v1/OperationsReply.ts';
 import type { OperationsRequest as _clusteros_v1_OperationsRequest, OperationsRequest__Output as _clusteros_v1_OperationsRequest__Output } from '../../clusteros/v1/OperationsRequest.ts';
+import type { PlanUpgradeRequest as _clusteros_v1_PlanUpgradeRequest, PlanUpgradeRequest__Output as _clusteros_v1_PlanUpgradeRequest__Output } from '../../clusteros/v1/PlanUpgradeRequest.ts';
 import type { RebootMemberReply as _clusteros_v1_RebootMemberReply, RebootMemberReply__Output as _clusteros_v1_RebootMemberReply__Output } from '../../clusteros/v1/RebootMemberReply.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from '../../clusteros/v1/RebootMemberRequest.ts';
 import type { RecoverServiceReply as _clusteros_v1_RecoverServiceReply, RecoverServiceReply__Output as _clusteros_v1_RecoverServiceReply__Output } from '../../clusteros/v1/RecoverServiceReply.ts';
@@ -47,6 +48,8 @@ import type { RestoreRequest as _clusteros_v1_RestoreRequest, RestoreRequest__Ou
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from '../../clusteros/v1/ResumeMemberRequest.ts';
 import type { RotateKeyReply as _clusteros_v1_RotateKeyReply, RotateKeyReply__Output as _clusteros_v1_RotateKeyReply__Output } from '../../clusteros/v1/RotateKeyReply.ts';
 import type { RotateKeyRequest as _clusteros_v1_RotateKeyRequest, RotateKeyRequest__Output as _clusteros_v1_RotateKeyRequest__Output } from '../../clusteros/v1/RotateKeyRequest.ts';
+import type { RunReply as _clusteros_v1_RunReply, RunReply__Output as _clusteros_v1_RunReply__Output } from '../../clusteros/v1/RunReply.ts';
+import type { RunRequest as _clusteros_v1_RunRequest, RunRequest__Output as _clusteros_v1_RunRequest__Output } from '../../clusteros/v1/RunRequest.ts';
 import type { SettingsReply as _clusteros_v1_SettingsReply, SettingsReply__Output as _clusteros_v1_SettingsReply__Output } from '../../clusteros/v1/SettingsReply.ts';
 import type { ShowMemberReply as _clusteros_v1_ShowMemberReply, ShowMemberReply__Output as _clusteros_v1_ShowMemberReply__Output } from '../../clusteros/v1/ShowMemberReply.ts';
 import type { ShowMemberRequest as _clusteros_v1_ShowMemberRequest, ShowMemberRequest__Output as _clusteros_v1_ShowMemberRequest__Output } from '../../clusteros/v1/ShowMemberRequest.ts';
@@ -55,9 +58,12 @@ import type { ShowServiceRequest as _clusteros_v1_ShowServiceRequest, ShowServic
 import type { ShowSettingsRequest as _clusteros_v1_ShowSettingsRequest, ShowSettingsRequest__Output as _clusteros_v1_ShowSettingsRequest__Output } from '../../clusteros/v1/ShowSettingsRequest.ts';
 import type { StatusReply as _clusteros_v1_StatusReply, StatusReply__Output as _clusteros_v1_StatusReply__Output } from '../../clusteros/v1/StatusReply.ts';
 import type { StatusRequest as _clusteros_v1_StatusRequest, StatusRequest__Output as _clusteros_v1_StatusRequest__Output } from '../../clusteros/v1/StatusRequest.ts';
+import type { SteerUpgradeRequest as _clusteros_v1_SteerUpgradeRequest, SteerUpgradeRequest__Output as _clusteros_v1_SteerUpgradeRequest__Output } from '../../clusteros/v1/SteerUpgradeRequest.ts';
 import type { TagMemberReply as _clusteros_v1_TagMemberReply, TagMemberReply__Output as _clusteros_v1_TagMemberReply__Output } from '../../clusteros/v1/TagMemberReply.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from '../../clusteros/v1/TagMemberRequest.ts';
 import type { TransferLeaderRequest as _clusteros_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _clusteros_v1_TransferLeaderRequest__Output } from '../../clusteros/v1/TransferLeaderRequest.ts';
+import type { UpgradePlan as _clusteros_v1_UpgradePlan, UpgradePlan__Output as _clusteros_v1_UpgradePlan__Output } from '../../clusteros/v1/UpgradePlan.ts';
+import type { UpgradeStatus as _clusteros_v1_UpgradeStatus, UpgradeStatus__Output as _clusteros_v1_UpgradeStatus__Output } from '../../clusteros/v1/UpgradeStatus.ts';
 import type { VersionReply as _clusteros_v1_VersionReply, VersionReply__Output as _clusteros_v1_VersionReply__Output } from '../../clusteros/v1/VersionReply.ts';
 import type { VersionRequest as _clusteros_v1_VersionRequest, VersionRequest__Output as _clusteros_v1_VersionRequest__Output } from '../../clusteros/v1/VersionRequest.ts';
 import type { VotingReply as _clusteros_v1_VotingReply, VotingReply__Output as _clusteros_v1_VotingReply__Output } from '../../clusteros/v1/VotingReply.ts';
@@ -220,6 +226,15 @@ export interface AdminServiceClient extends grpc.Client {
   operations(argument: _clusteros_v1_OperationsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   operations(argument: _clusteros_v1_OperationsRequest, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   
+  PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  planUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  planUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  planUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  planUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
+  
   RebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
   RebootMember(argument: _clusteros_v1_RebootMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
   RebootMember(argument: _clusteros_v1_RebootMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RebootMemberReply__Output>): grpc.ClientUnaryCall;
@@ -292,6 +307,15 @@ export interface AdminServiceClient extends grpc.Client {
   rotateKey(argument: _clusteros_v1_RotateKeyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RotateKeyReply__Output>): grpc.ClientUnaryCall;
   rotateKey(argument: _clusteros_v1_RotateKeyRequest, callback: grpc.requestCallback<_clusteros_v1_RotateKeyReply__Output>): grpc.ClientUnaryCall;
   
+  Run(argument: _clusteros_v1_RunRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  Run(argument: _clusteros_v1_RunRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  Run(argument: _clusteros_v1_RunRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  Run(argument: _clusteros_v1_RunRequest, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  run(argument: _clusteros_v1_RunRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  run(argument: _clusteros_v1_RunRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  run(argument: _clusteros_v1_RunRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  run(argument: _clusteros_v1_RunRequest, callback: grpc.requestCallback<_clusteros_v1_RunReply__Output>): grpc.ClientUnaryCall;
+  
   ShowMember(argument: _clusteros_v1_ShowMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ShowMemberReply__Output>): grpc.ClientUnaryCall;
   ShowMember(argument: _clusteros_v1_ShowMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ShowMemberReply__Output>): grpc.ClientUnaryCall;
   ShowMember(argument: _clusteros_v1_ShowMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ShowMemberReply__Output>): grpc.ClientUnaryCall;
@@ -319,6 +343,15 @@ export interface AdminServiceClient extends grpc.Client {
   showSettings(argument: _clusteros_v1_ShowSettingsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_SettingsReply__Output>): grpc.ClientUnaryCall;
   showSettings(argument: _clusteros_v1_ShowSettingsRequest, callback: grpc.requestCallback<_clusteros_v1_SettingsReply__Output>): grpc.ClientUnaryCall;
   
+  StartUpgrade(argument: _clusteros_v1_UpgradePlan, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  StartUpgrade(argument: _clusteros_v1_UpgradePlan, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  StartUpgrade(argument: _clusteros_v1_UpgradePlan, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  StartUpgrade(argument: _clusteros_v1_UpgradePlan, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  startUpgrade(argument: _clusteros_v1_UpgradePlan, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  startUpgrade(argument: _clusteros_v1_UpgradePlan, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  startUpgrade(argument: _clusteros_v1_UpgradePlan, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  startUpgrade(argument: _clusteros_v1_UpgradePlan, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  
   Status(argument: _clusteros_v1_StatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
   Status(argument: _clusteros_v1_StatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
   Status(argument: _clusteros_v1_StatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
@@ -327,6 +360,15 @@ export interface AdminServiceClient extends grpc.Client {
   status(argument: _clusteros_v1_StatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
   status(argument: _clusteros_v1_StatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
   status(argument: _clusteros_v1_StatusRequest, callback: grpc.requestCallback<_clusteros_v1_StatusReply__Output>): grpc.ClientUnaryCall;
+  
+  SteerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  SteerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  SteerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  SteerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  steerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  steerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  steerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
+  steerUpgrade(argument: _clusteros_v1_SteerUpgradeRequest, callback: grpc.requestCallback<_clusteros_v1_UpgradeStatus__Output>): grpc.ClientUnaryCall;
   
   TagMember(argument: _clusteros_v1_TagMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagMemberReply__Output>): grpc.ClientUnaryCall;
   TagMember(argument: _clusteros_v1_TagMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_TagMemberReply__Output>): grpc.ClientUnaryCall;
@@ -422,6 +464,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   Operations: grpc.handleUnaryCall<_clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply>;
   
+  PlanUpgrade: grpc.handleUnaryCall<_clusteros_v1_PlanUpgradeRequest__Output, _clusteros_v1_UpgradePlan>;
+  
   RebootMember: grpc.handleUnaryCall<_clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberReply>;
   
   RecoverService: grpc.handleUnaryCall<_clusteros_v1_RecoverServiceRequest__Output, _clusteros_v1_RecoverServiceReply>;
@@ -438,13 +482,19 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   RotateKey: grpc.handleUnaryCall<_clusteros_v1_RotateKeyRequest__Output, _clusteros_v1_RotateKeyReply>;
   
+  Run: grpc.handleUnaryCall<_clusteros_v1_RunRequest__Output, _clusteros_v1_RunReply>;
+  
   ShowMember: grpc.handleUnaryCall<_clusteros_v1_ShowMemberRequest__Output, _clusteros_v1_ShowMemberReply>;
   
   ShowService: grpc.handleUnaryCall<_clusteros_v1_ShowServiceRequest__Output, _clusteros_v1_ShowServiceReply>;
   
   ShowSettings: grpc.handleUnaryCall<_clusteros_v1_ShowSettingsRequest__Output, _clusteros_v1_SettingsReply>;
   
+  StartUpgrade: grpc.handleUnaryCall<_clusteros_v1_UpgradePlan__Output, _clusteros_v1_UpgradeStatus>;
+  
   Status: grpc.handleUnaryCall<_clusteros_v1_StatusRequest__Output, _clusteros_v1_StatusReply>;
+  
+  SteerUpgrade: grpc.handleUnaryCall<_clusteros_v1_SteerUpgradeRequest__Output, _clusteros_v1_UpgradeStatus>;
   
   TagMember: grpc.handleUnaryCall<_clusteros_v1_TagMemberRequest__Output, _clusteros_v1_TagMemberReply>;
   
@@ -481,6 +531,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   Members: MethodDefinition<_clusteros_v1_MembersRequest, _clusteros_v1_MembersReply, _clusteros_v1_MembersRequest__Output, _clusteros_v1_MembersReply__Output>
   MoveService: MethodDefinition<_clusteros_v1_MoveServiceRequest, _clusteros_v1_ShowServiceReply, _clusteros_v1_MoveServiceRequest__Output, _clusteros_v1_ShowServiceReply__Output>
   Operations: MethodDefinition<_clusteros_v1_OperationsRequest, _clusteros_v1_OperationsReply, _clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply__Output>
+  PlanUpgrade: MethodDefinition<_clusteros_v1_PlanUpgradeRequest, _clusteros_v1_UpgradePlan, _clusteros_v1_PlanUpgradeRequest__Output, _clusteros_v1_UpgradePlan__Output>
   RebootMember: MethodDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberReply, _clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberReply__Output>
   RecoverService: MethodDefinition<_clusteros_v1_RecoverServiceRequest, _clusteros_v1_RecoverServiceReply, _clusteros_v1_RecoverServiceRequest__Output, _clusteros_v1_RecoverServiceReply__Output>
   RecoveredJobs: MethodDefinition<_clusteros_v1_RecoveredJobsRequest, _clusteros_v1_RecoveredJobsReply, _clusteros_v1_RecoveredJobsRequest__Output, _clusteros_v1_RecoveredJobsReply__Output>
@@ -489,10 +540,13 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   ResumeMember: MethodDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_DrainMemberReply, _clusteros_v1_ResumeMemberRequest__Output, _clusteros_v1_DrainMemberReply__Output>
   RotateClusterKey: MethodDefinition<_clusteros_v1_RotateKeyRequest, _clusteros_v1_RotateKeyReply, _clusteros_v1_RotateKeyRequest__Output, _clusteros_v1_RotateKeyReply__Output>
   RotateKey: MethodDefinition<_clusteros_v1_RotateKeyRequest, _clusteros_v1_RotateKeyReply, _clusteros_v1_RotateKeyRequest__Output, _clusteros_v1_RotateKeyReply__Output>
+  Run: MethodDefinition<_clusteros_v1_RunRequest, _clusteros_v1_RunReply, _clusteros_v1_RunRequest__Output, _clusteros_v1_RunReply__Output>
   ShowMember: MethodDefinition<_clusteros_v1_ShowMemberRequest, _clusteros_v1_ShowMemberReply, _clusteros_v1_ShowMemberRequest__Output, _clusteros_v1_ShowMemberReply__Output>
   ShowService: MethodDefinition<_clusteros_v1_ShowServiceRequest, _clusteros_v1_ShowServiceReply, _clusteros_v1_ShowServiceRequest__Output, _clusteros_v1_ShowServiceReply__Output>
   ShowSettings: MethodDefinition<_clusteros_v1_ShowSettingsRequest, _clusteros_v1_SettingsReply, _clusteros_v1_ShowSettingsRequest__Output, _clusteros_v1_SettingsReply__Output>
+  StartUpgrade: MethodDefinition<_clusteros_v1_UpgradePlan, _clusteros_v1_UpgradeStatus, _clusteros_v1_UpgradePlan__Output, _clusteros_v1_UpgradeStatus__Output>
   Status: MethodDefinition<_clusteros_v1_StatusRequest, _clusteros_v1_StatusReply, _clusteros_v1_StatusRequest__Output, _clusteros_v1_StatusReply__Output>
+  SteerUpgrade: MethodDefinition<_clusteros_v1_SteerUpgradeRequest, _clusteros_v1_UpgradeStatus, _clusteros_v1_SteerUpgradeRequest__Output, _clusteros_v1_UpgradeStatus__Output>
   TagMember: MethodDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberReply, _clusteros_v1_TagMemberRequest__Output, _clusteros_v1_TagMemberReply__Output>
   TransferLeader: MethodDefinition<_clusteros_v1_TransferLeaderRequest, _clusteros_v1_LeaderReply, _clusteros_v1_TransferLeaderRequest__Output, _clusteros_v1_LeaderReply__Output>
   Version: MethodDefinition<_clusteros_v1_VersionRequest, _clusteros_v1_VersionReply, _clusteros_v1_VersionRequest__Output, _clusteros_v1_VersionReply__Output>

@@ -25,6 +25,9 @@ export interface Member {
   'drainPhase'?: (string);
   'workLeft'?: (string)[];
   'stopHarms'?: (string)[];
+  'securityUpdates'?: (number);
+  'needsReboot'?: (boolean);
+  'updatesUnknown'?: (boolean);
 }
 
 export interface Member__Output {
@@ -49,4 +52,7 @@ export interface Member__Output {
   'drainPhase': (string);
   'workLeft': (string)[];
   'stopHarms': (string)[];
+  'securityUpdates': (number);
+  'needsReboot': (boolean);
+  'updatesUnknown': (boolean);
 }

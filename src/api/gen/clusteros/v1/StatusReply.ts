@@ -1,5 +1,6 @@
 // Original file: proto/clusteros/v1/admin.proto
 
+import type { UpgradeStatus as _clusteros_v1_UpgradeStatus, UpgradeStatus__Output as _clusteros_v1_UpgradeStatus__Output } from '../../clusteros/v1/UpgradeStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StatusReply {
@@ -26,6 +27,7 @@ export interface StatusReply {
   'waitingFor'?: (string);
   'decisionsDue'?: (number);
   'otherClusters'?: (string)[];
+  'upgrade'?: (_clusteros_v1_UpgradeStatus | null);
 }
 
 export interface StatusReply__Output {
@@ -52,4 +54,5 @@ export interface StatusReply__Output {
   'waitingFor': (string);
   'decisionsDue': (number);
   'otherClusters': (string)[];
+  'upgrade': (_clusteros_v1_UpgradeStatus__Output | null);
 }

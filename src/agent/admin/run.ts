@@ -1,0 +1,43 @@
+// Commits an administrator's request to run a command on members. src/integrations/console runs it.
+import { runScriptLengthMax } from '../../election/limits.ts';
+import { isHere } from '../../integrations/availability/drains.ts';
+import type { ViewNode } from '../../integrations/cluster-view.ts';
+import { checked, decide, memberNamed } from './decide.ts';
+import type { Handler } from './handler.ts';
+import { invalid, notFound } from './refusal.ts';
+
+const timeoutSMax = 24 * 3600;
+
+export const runCommand: Handler<'Run'> = async (admin, { script, members, tags, timeoutS, dryRun }) => {
+  const { agent } = admin;
+  if (timeoutS < 1 || timeoutS > timeoutSMax)
+    throw invalid('bad-request', 'the time limit must be between 1s and 24h');
+  const named = members.map(name => memberNamed(admin, name).id);
+  const chosen = agent
+    .view()
+    .nodes.filter(
+      node =>
+        (named.length === 0 || named.includes(node.id)) &&
+        Object.entries(tags).every(([key, value]) => node.tags[key] === value),
+    );
+  if (chosen.length === 0) throw notFound('no-such-member', 'no member matches');
+  const id = Buffer.from(agent.secretBytes(16)).toString('hex');
+  const run = {
+    id,
+    script,
+    nodes: chosen.filter(isHere).map(each => each.id),
+    timeoutS,
+    atMs: Math.round(agent.wallMs),
+  };
+  const command = checked(
+    { kind: 'run', run },
+    `the command must have at most ${runScriptLengthMax} characters`,
+  );
+  if (!dryRun && run.nodes.length > 0) await decide(admin, command);
+  const namesOf = (nodes: readonly ViewNode[]) => nodes.map(({ name }) => name).sort();
+  return {
+    id,
+    members: namesOf(chosen.filter(isHere)),
+    offline: namesOf(chosen.filter(each => !isHere(each))),
+  };
+};

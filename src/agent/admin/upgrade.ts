@@ -1,0 +1,128 @@
+// Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/integrations/upgrade.
+import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
+import { isHere } from '../../integrations/availability/drains.ts';
+import type { ViewNode } from '../../integrations/cluster-view.ts';
+import { readyServers } from '../../integrations/k3s/view.ts';
+import { messageOf } from '../../integrations/service-error.ts';
+import { saveQuestion } from '../../integrations/slurm/controller/saved-state.ts';
+import { controllerNode } from '../../integrations/slurm/plan/candidates.ts';
+import { service } from '../../integrations/upgrade/marks.ts';
+import { changeShape, planFrom, surveyShape } from '../../integrations/upgrade/plan.ts';
+import { upgradeStatus } from '../../integrations/upgrade/rollout.ts';
+import { openWindow } from '../../integrations/upgrade/schedule.ts';
+import { noCaller } from './caller.ts';
+import { decide, memberNamed, refusalTexts } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { invalid, rejected } from './refusal.ts';
+
+const scheduleCheckMs = 20_000;
+/** Time between attempts within one window. */
+const scheduleRetryMs = 3_600_000;
+
+const statusOf = ({ agent }: AdminContext) => upgradeStatus(agent.view(), agent.options.integrations) ?? {};
+
+function askMember(
+  { peers }: AdminContext,
+  node: ViewNode,
+  name: string,
+  question: string,
+  what: string,
+): Promise<string> {
+  return peers.callService(node, name, question).catch(error => {
+    throw rejected('member-failed', `cannot ${what} on ${node.name}: ${messageOf(error)}`);
+  });
+}
+
+function refuseWhileRunning({ agent }: AdminContext): void {
+  if (['running', 'paused'].includes(agent.state.upgrade?.state ?? ''))
+    throw rejected('upgrade-running', refusalTexts['upgrade-running']);
+}
+
+export async function planUpgrade(
+  admin: AdminContext,
+  { securityOnly }: { readonly securityOnly: boolean },
+): Promise<UpgradePlan__Output> {
+  const { agent } = admin;
+  refuseWhileRunning(admin);
+  const surveys = agent
+    .view()
+    .nodes.filter(isHere)
+    .map(async node => {
+      const json = await askMember(
+        admin,
+        node,
+        service,
+        securityOnly ? 'survey security' : 'survey',
+        'look for updates',
+      );
+      return [node.name, surveyShape.parse(JSON.parse(json))] as const;
+    });
+  const plan = planFrom(agent.view(), agent.options.integrations, new Map(await Promise.all(surveys)));
+  if (plan.refused !== undefined) throw rejected('version-rule', plan.refused);
+  return plan;
+}
+
+async function saveServices(admin: AdminContext): Promise<readonly string[]> {
+  const view = admin.agent.view();
+  const [controller, [server]] = [controllerNode(view), readyServers(view)];
+  const saved: string[] = [];
+  if (controller) {
+    const path = await askMember(admin, controller, 'slurm', saveQuestion, "save SLURM's state");
+    saved.push(`SLURM's queue and accounting: ${path} on ${controller.name}`);
+  }
+  if (server) {
+    await askMember(admin, server, 'k3s', 'operator snapshot-save before-upgrade', 'save an etcd snapshot');
+    saved.push(`Kubernetes: the snapshot before-upgrade on ${server.name}`);
+  } else if (view.assignments.some(each => each.service === 'k3s'))
+    saved.push('nothing of Kubernetes, because no server is ready');
+  return saved;
+}
+
+async function start(admin: AdminContext, { changes, members }: UpgradePlan__Output, untilMs: number) {
+  refuseWhileRunning(admin);
+  if (!changes.every(each => changeShape.safeParse(each).success))
+    throw invalid('bad-request', 'the plan contains an invalid name or version');
+  const nodes = members.map(name => memberNamed(admin, name).id);
+  const saved = await saveServices(admin);
+  await decide(admin, {
+    kind: 'start-upgrade',
+    changes,
+    nodes,
+    saved,
+    untilMs,
+    atMs: Math.round(admin.agent.wallMs),
+  });
+  return statusOf(admin);
+}
+
+export const startUpgrade: Handler<'StartUpgrade'> = (admin, plan) => start(admin, plan, 0);
+
+export const steerUpgrade: Handler<'SteerUpgrade'> = async (admin, { state }) => {
+  if (state !== 'paused' && state !== 'running' && state !== 'aborted')
+    throw invalid('bad-request', `unknown state ${state}`);
+  await decide(admin, { kind: 'steer-upgrade', id: admin.agent.state.upgrade?.id ?? 0, state });
+  return statusOf(admin);
+};
+
+/** On the leader, starts one upgrade in each weekly window. After a failure, an operator must decide first. */
+export function followSchedule(context: AdminContext): void {
+  const admin = { ...context, caller: { ...noCaller, name: 'the schedule' } };
+  const { agent } = admin;
+  let triedAtMs = Number.NEGATIVE_INFINITY;
+  const check = async () => {
+    const { settings, upgrade } = agent.state;
+    const window = agent.leadership.role === 'leader' && openWindow({ settings, wallMs: agent.wallMs });
+    if (!window || agent.nowMs - triedAtMs < scheduleRetryMs) return;
+    if (
+      upgrade &&
+      (!['done', 'aborted'].includes(upgrade.state) || (upgrade.untilMs > 0 && upgrade.atMs >= window.fromMs))
+    )
+      return;
+    triedAtMs = agent.nowMs;
+    const plan = await planUpgrade(admin, { securityOnly: true });
+    if (plan.members.length > 0) await start(admin, plan, window.untilMs);
+  };
+  const report = (error: unknown) =>
+    agent.events.report('upgrade.not-started', `the scheduled upgrade did not start: ${messageOf(error)}`);
+  setInterval(() => check().catch(report), scheduleCheckMs).unref();
+}

@@ -1,0 +1,18 @@
+// Original file: proto/clusteros/v1/admin.proto
+
+
+export interface PackageChange {
+  'name'?: (string);
+  'from'?: (string);
+  'to'?: (string);
+  'platform'?: (string);
+  'members'?: (string)[];
+}
+
+export interface PackageChange__Output {
+  'name': (string);
+  'from': (string);
+  'to': (string);
+  'platform': (string);
+  'members': (string)[];
+}

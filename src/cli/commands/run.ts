@@ -1,0 +1,136 @@
+// `clusterctl run`: runs a shell command as root on members, and groups identical outputs like `clush -b`.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AdminError } from '../../api/admin-client.ts';
+import { listed, spanText } from '../../api/text.ts';
+import { exitCode } from '../exit.ts';
+import { detailFormats, print } from '../output.ts';
+import { withProgress } from '../progress.ts';
+import { note, plain, plainLines } from '../shell.ts';
+import { collected, type Session, tagsFrom, type Verb } from '../verb.ts';
+
+const examples = `Examples:
+  clusterctl run -- uname -r
+  clusterctl run --tag gpu=yes --timeout 5m -- 'nvidia-smi -L | wc -l'   # one word is a shell script
+
+The exit code is 0 only if the command succeeded on every chosen member.
+Everyone who can see the cluster's history can read the command.
+`;
+const limitMsDefault = 60_000;
+/** How long after the time limit a silent member is given up. */
+const graceMs = 30_000;
+
+interface Flags {
+  readonly tag?: readonly string[];
+  readonly member?: readonly string[];
+  readonly dryRun: boolean;
+}
+interface Result {
+  readonly member: string;
+  /** Null if the command did not run, or its result is unknown. */
+  readonly exitCode: number | null;
+  readonly output: string;
+  readonly note: string;
+}
+
+export function addRun(program: Verb): void {
+  program
+    .verb('run', 'Run a command as root on all members, or on some.', detailFormats, limitMsDefault)
+    .argument('<COMMAND...>', 'the command and its arguments, after --')
+    .passThroughOptions()
+    .option('--tag <KEY=VALUE>', 'only members with this tag; repeatable', collected)
+    .option('--member <NAME>', 'only this member; repeatable', collected)
+    .option('--dry-run', 'show the members, without running anything', false)
+    .addHelpText('before', examples)
+    .run(run);
+}
+
+const quoted = (word: string) =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+
+async function run(
+  session: Session,
+  { tag, member = [], dryRun }: Flags,
+  words: readonly string[],
+): Promise<number> {
+  const script = (words.length === 1 ? words : words.map(quoted)).join(' ');
+  const request = {
+    script,
+    members: member.flatMap(each => each.split(',')),
+    tags: tagsFrom(tag),
+    timeoutS: Math.ceil(session.timeoutMs / 1000),
+    dryRun,
+  };
+  const { id, members, offline } = await session.client.run(request);
+  if (dryRun) {
+    await print(
+      session,
+      { script, members, offline },
+      `Would run on ${members.join(', ') || 'no member'}: ${script}\n`,
+    );
+    if (offline.length > 0) note(session.shell, `Offline: ${listed(offline)}.`);
+    return exitCode.done;
+  }
+  const awaited = new Set(members);
+  const all = Promise.all(
+    members.map(name => resultOn(session, id, name).finally(() => awaited.delete(name))),
+  );
+  const results = [
+    ...(await withProgress(session, all, async () => `waiting for ${listed([...awaited])}`)),
+    ...offline.map(name => ({
+      member: name,
+      exitCode: null,
+      output: '',
+      note: 'offline, so the command did not run',
+    })),
+  ];
+  const groups = Map.groupBy(
+    results,
+    each => `${each.note && `: ${plain(each.note)}`}\n${plainLines(each.output)}`,
+  );
+  await print(
+    session,
+    results,
+    [...groups]
+      .map(
+        ([text, same]) =>
+          `--- ${same.map(each => each.member).join(', ')} (${same.length})${text.replace(/\n?$/, '\n')}`,
+      )
+      .join(''),
+  );
+  return results.every(each => each.exitCode === 0) ? exitCode.done : exitCode.failed;
+}
+
+async function resultOn({ client, timeoutMs }: Session, id: string, member: string): Promise<Result> {
+  const startMs = performance.now();
+  for (
+    let pauseMs = 100;
+    performance.now() - startMs < timeoutMs + graceMs;
+    pauseMs = Math.min(2000, pauseMs * 1.5)
+  ) {
+    try {
+      const { answer } = await client.callService({ service: 'console', verb: 'run', argument: id, member });
+      const {
+        exitCode: code,
+        output = '',
+        isCut,
+      } = JSON.parse(answer) as { exitCode?: number; output?: string; isCut?: boolean };
+      const isLate = (code === 124 || code === 137) && performance.now() - startMs >= timeoutMs;
+      const notes = [
+        isLate ? `stopped after ${spanText(timeoutMs)}` : code !== 0 && `exit code ${code}`,
+        isCut && 'output cut',
+      ];
+      if (code !== undefined)
+        return { member, exitCode: code, output, note: notes.filter(Boolean).join(', ') };
+    } catch (error) {
+      if (!(error instanceof AdminError)) throw error;
+      // Otherwise, an agent is restarting or the network has a gap. Asking again never runs the command twice.
+      if (!isTemporary(error))
+        return { member, exitCode: null, output: '', note: error.detail.replace(`${member}: `, '') };
+    }
+    await sleep(pauseMs);
+  }
+  return { member, exitCode: null, output: '', note: 'no response, so the result is unknown' };
+}
+
+export const isTemporary = ({ reason, detail }: AdminError): boolean =>
+  ['no-agent', 'timed-out', 'unavailable'].includes(reason) || /Call cancelled$/.test(detail);

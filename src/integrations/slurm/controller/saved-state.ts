@@ -1,0 +1,26 @@
+// Saves the queue and the accounting database before an upgrade. Once a newer SLURM has converted them, only such a copy leads back.
+import type { Host } from '../../host.ts';
+import { dumpContent, mariadbd } from '../accounting/database.ts';
+import { pidOf } from '../daemons/daemons.ts';
+import { databaseCopyTimeoutMs } from '../limits.ts';
+import { folders } from '../names.ts';
+
+export const saveQuestion = 'save';
+const folder = '/var/backups/clusteros';
+
+/** Resolves with the path of the archive. Keeps the previous one too. */
+export async function saveState(host: Host): Promise<string> {
+  if ((await pidOf(host, mariadbd)) !== undefined) await dumpContent(host);
+  const archive = `${folder}/slurm-before-upgrade.tar.gz`;
+  await host.ensureFolder(folder, { mode: 0o700 });
+  const { exitCode, stderr } = await host.run(
+    'tar',
+    ['-czf', `${archive}.new`, '-C', folders.stateParent, 'slurmctld'],
+    { timeoutMs: databaseCopyTimeoutMs },
+  );
+  // Exit code 1 means that slurmctld has changed the folder meanwhile. It replaces files whole, so each of them is complete.
+  if (exitCode !== 0 && exitCode !== 1) throw new Error(`cannot write ${archive}: ${stderr}`);
+  await host.rename(archive, `${archive}.1`);
+  await host.rename(`${archive}.new`, archive);
+  return archive;
+}
