@@ -297,7 +297,8 @@ async function run(program: string, args: readonly string[], options: RunOptions
     child.on('error', error => end(codeOf(error) === 'ENOENT' ? 127 : -1, error.message));
     child.on('close', code => end(code ?? -1));
     // A daemon may inherit the pipes of the command that started it, so wait for the command to exit, not for the end of its output.
-    child.on('exit', code => setTimeout(() => end(code ?? -1), outputDrainMs));
+    // After a stall, timers run before pipes are read. setImmediate runs after that, so the output is not lost.
+    child.on('exit', code => setTimeout(() => setImmediate(() => end(code ?? -1)), outputDrainMs));
     child.stdin.on('error', () => {});
     child.stdin.end(input);
   });

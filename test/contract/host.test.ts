@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { realHost } from '../../src/integrations/host.ts';
+import { outputDrainMs } from '../../src/integrations/limits.ts';
 import { trustedFolders } from '../../src/integrations/safe-paths.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { isRoot } from '../lab/requirements.ts';
@@ -132,4 +133,15 @@ asRoot('folders in PATH are ignored if a user can install a program there', asyn
   await chown(theirs, otherId, otherId);
   const path = [ours, open, `${open}/missing`, `${theirs}/bin`, '.', '', '/usr/bin'].join(':');
   assert.deepEqual(trustedFolders(path), [ours, '/usr/bin']);
+});
+
+test('the output of a program is complete even if the agent stalls when the program exits', async () => {
+  const stall = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  // Node collects all exited programs when it handles the exit of one, even those whose output it has not polled for yet.
+  const result = realHost().run('/bin/sh', ['-c', 'sleep 0.5; echo output'], { timeoutMs: 60_000 });
+  const other = spawn('/bin/echo');
+  other.stdout.on('data', () => stall(1000));
+  other.on('exit', () => stall(2 * outputDrainMs));
+  stall(200);
+  assert.equal((await result).stdout, 'output\n');
 });

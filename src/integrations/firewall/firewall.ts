@@ -61,7 +61,7 @@ class FirewallRole implements RoleGroup {
   readonly #table = new Table();
   /** The interface disappears while tailscaled restarts, so keep its name. */
   #device: string | undefined;
-  #daemonIds: readonly number[] | undefined;
+  #slurmId: string | undefined;
 
   constructor(ports: Context['ports']) {
     this.#agentPorts = ports;
@@ -110,9 +110,7 @@ class FirewallRole implements RoleGroup {
     const hasTailnet = /^(100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|fd7a:115c:a1e0:)/.test(ownIp);
     this.#device = host.interfaceWith(ownIp) ?? this.#device ?? (hasTailnet ? 'tailscale0' : undefined);
     // slurmctld and slurmdbd are the only daemons that do not run as root.
-    this.#daemonIds ??= (await entriesOf(host, 'passwd', ['root', 'slurm'])).flatMap(([, , uid]) =>
-      uid ? [Number(uid)] : [],
-    );
+    this.#slurmId ??= (await entriesOf(host, 'passwd', ['slurm']))[0]?.[2];
     const members = (await Promise.all(view.nodes.map(addressesOf))).flat();
     const otherAddresses = view.nodes.flatMap(publishedAddresses);
     return {
@@ -124,7 +122,7 @@ class FirewallRole implements RoleGroup {
       trustedNetworks: settingsIn(view)?.trustedNetworks ?? [],
       guarded: [...ports, ...helperPorts],
       reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
-      daemonIds: this.#daemonIds,
+      daemonIds: [0, Number(this.#slurmId ?? 0)],
       userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
       hasKubernetes: canRun(own, 'k3s'),
     };
