@@ -4,7 +4,7 @@ import { logEnd, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
-import { isBusy } from '../systemd.ts';
+import { isBusy, runUnconfined } from '../systemd.ts';
 import { files } from './names.ts';
 
 const unit = 'clusteros-home-disk.service';
@@ -31,6 +31,14 @@ export const allowStop = (host: Host) => host.rename(askingFile, copyingFile);
 /** Whether the copy has a disk of its own that is not mounted. A new copy must not be started on the system disk then. */
 export async function isDiskMissing(host: Host): Promise<boolean> {
   return hasEntryFor(await textOrEmpty(host, '/etc/fstab')) && !(await hasOwnDisk(host));
+}
+
+/** @throws ServiceError if the disk is missing. Because of the option nofail, mount itself succeeds then */
+export async function mountDisk(host: Host): Promise<void> {
+  await runUnconfined(host, ['mount', files.private]);
+  if (await hasOwnDisk(host)) return;
+  const detail = `"mount ${files.private}" failed, because its disk is missing: connect the disk, or remove its line from /etc/fstab`;
+  throw new ServiceError('copy-offline', false, detail, true);
 }
 
 /**

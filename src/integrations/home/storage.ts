@@ -5,9 +5,9 @@ import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
 import { processesWith } from '../port-holders.ts';
 import { action, type Step, waiting } from '../step.ts';
-import { isActive, runUnconfined } from '../systemd.ts';
+import { isActive } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
-import { allowStop, isDiskMissing, isMovingCopy, wantsToStopCopy } from './disk.ts';
+import { allowStop, isDiskMissing, isMovingCopy, mountDisk, wantsToStopCopy } from './disk.ts';
 import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
@@ -82,8 +82,7 @@ export async function missingStorageStep(
   if (own && (await wantsToStopCopy(host)) && homeHarms(view, own).length === 0)
     return action('copy', 'take the copy offline to move it to another disk', allowStop);
   if (await isMovingCopy(host)) return waiting('copy', 'the copy is moving to another disk');
-  if (await isDiskMissing(host))
-    return action('volume', `mount ${files.private}`, () => runUnconfined(host, ['mount', files.private]));
+  if (await isDiskMissing(host)) return action('volume', `mount ${files.private}`, mountDisk);
   if (!(await hasCertificate(host, view)))
     return action('certificate', 'create the certificate', () => ensureCertificate(host, view));
   if (!(await host.listFolder(dirname(files.copy))).includes(basename(files.copy)))
