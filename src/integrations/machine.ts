@@ -53,13 +53,6 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
   return [...new Set(texts)].slice(0, machineCapabilitiesMax).sort();
 }
 
-/** The distribution and its release, such as `debian 13` (os-release(5)). */
-export async function systemOf(host: Host): Promise<string> {
-  const text = await fileText(host, '/etc/os-release');
-  const field = (name: string) => new RegExp(`^${name}="?([\\w.-]+)`, 'm').exec(text)?.[1];
-  return `${field('ID') ?? 'linux'} ${field('VERSION_ID') ?? field('VERSION_CODENAME') ?? 'unknown'}`;
-}
-
 /** Whether the default route uses a wired or a wireless interface; undefined if unknown. */
 async function linkKind(host: Host): Promise<'wired' | 'wireless' | undefined> {
   const routes = (await fileText(host, '/proc/net/route')).split('\n').map(line => line.split(/\s+/));

@@ -4,7 +4,7 @@ import { isGenerated, textOf, textOrEmpty } from '../integrations/file-text.ts';
 import { entriesOf } from '../integrations/getent.ts';
 import type { Host } from '../integrations/host.ts';
 import { isOthers } from '../integrations/k3s/capabilities.ts';
-import { systemOf } from '../integrations/machine.ts';
+import { systemOf } from '../integrations/os-release.ts';
 import { files } from '../integrations/slurm/names.ts';
 import { hasSystemd } from '../integrations/systemd.ts';
 import type { Machine } from './checks.ts';

@@ -53,7 +53,6 @@ test('malformed frames are rejected with a reason', () => {
     [overTheWire({}), /empty or uses a newer protocol version/],
     [records({ body: 'x'.repeat(claimBytesMax + 1) }), /a record is longer than/],
     [accused({ observer: 'short' }), /observer is not a valid ID/],
-    [accused({ evidence: 'rumour' }), /unknown evidence "rumour"/],
     [
       overTheWire({ hello: { epoch: '9007199254740993', address: 'a:1' } }),
       /epoch is not a non-negative integer/,

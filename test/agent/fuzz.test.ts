@@ -267,6 +267,8 @@ const settings: Readonly<Record<string, object>> = {
     lastId: 2001,
   },
   home: { storage: 'replicated' },
+  packages: { packages: [{ name: 'r-base', tags: { gpu: 'yes' } }] },
+  upgrade: { schedule: 'Sun 03:00', hours: 4, timeZone: 'UTC' },
   firewall: { trustedNetworks: ['10.0.0.0/8'] },
   access: { entries: [{ who: 'ada@example.com', role: 'viewer', account: 'ada' }] },
 };
@@ -274,7 +276,11 @@ const settings: Readonly<Record<string, object>> = {
 // A member can commit settings without any check, and every agent then reads them.
 for (const { name, create } of definitions)
   test(`${name} can read any settings and any member record`, async () => {
-    const integration = await create({ flag: () => false } as unknown as Context);
+    const integration = await create({
+      flag: () => false,
+      wallMs: () => 0,
+      counterparts: { ask: async () => '' },
+    } as unknown as Context);
     const capabilities = [
       'slurm-controller',
       'slurm-worker',

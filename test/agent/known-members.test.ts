@@ -2,8 +2,9 @@
 // connections. A member that signed in to the tailnet again is accepted with its newer record.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { withDevice } from '../../src/agent/identity/device.ts';
 import { recordSignerOf } from '../../src/agent/identity/identity.ts';
-import { type KnownMembers, type PeerGate, withDevice } from '../../src/agent/peers/known-members.ts';
+import type { KnownMembers, PeerGate } from '../../src/agent/peers/known-members.ts';
 import { claimText } from '../../src/membership/claim-codec.ts';
 import type { Claim, MemberRecord } from '../../src/membership/member.ts';
 import { claimOf } from '../membership/records.ts';

@@ -18,16 +18,23 @@ export interface FlashOptions {
   readonly uuid: string;
   /** Raw disk image to write to the stick. Default: the result of `make image`. */
   readonly image?: string;
+  readonly sizeMib?: number;
   /** A second disk, in addition to the stick. */
   readonly second?: MachineDisk;
 }
 
 /** Creates the machine, but does not switch it on. */
-export function flash({ firmware, uuid, image = diskImage, second }: FlashOptions): FlashedMachine {
+export function flash({
+  firmware,
+  uuid,
+  image = diskImage,
+  second,
+  sizeMib = stickMib,
+}: FlashOptions): FlashedMachine {
   const home = watchedFolder('clusteros-flashed-');
   const folder = home.path;
   makeKey(folder);
-  const file = makeDisk(`${folder}/stick.qcow2`, stickMib, image);
+  const file = makeDisk(`${folder}/stick.qcow2`, sizeMib, image);
   const stick: MachineDisk = { file, format: 'qcow2', bus: 'usb', serial: 'STICK' };
   const disks = [stick, ...(second === undefined ? [] : [second])];
   // The folder does not exist yet if the test has built its own image.

@@ -42,6 +42,7 @@ test('the image of a release has no key, and has the apt sources of ClusterOS an
     firmware: 'bios',
     uuid: 'a1f0c0de-1111-4222-8333-444455556670',
     image: `${site.folder}/image`,
+    sizeMib: 8192,
   });
   await flashed.machine.powerOn();
   assert.equal(
@@ -49,7 +50,7 @@ test('the image of a release has no key, and has the apt sources of ClusterOS an
     'clusteros.sources\ntailscale.sources',
   );
   assert.doesNotMatch(await flashed.machine.must('ls /etc/clusteros'), /\.key|\.env/);
-  await flashed.machine.must('clusterctl init --no-tailscale --timeout 15m', long);
+  await flashed.machine.must('clusterctl init --no-tailscale --address 10.0.2.15 --timeout 15m', long);
 });
 
 test('a machine whose new kernel cannot boot comes back on the old one', async t => {

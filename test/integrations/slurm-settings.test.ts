@@ -201,9 +201,9 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
       /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl service configure/,
     ],
     [
-      { colour: 'red' },
+      { failoverSeconds: 'red' },
       'starting',
-      /cannot read the SLURM settings in log entry 40 \(.*colour.*\): upgrade ClusterOS/,
+      /cannot read the SLURM settings in log entry 40 \(.*failoverSeconds.*\): upgrade ClusterOS/,
     ],
   ] as const) {
     bench.settings = { slurm: { version: 40, settings: { partitions: [main], ...change } } };

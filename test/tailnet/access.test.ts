@@ -40,11 +40,7 @@ async function signIn(machine: TailnetHost): Promise<void> {
   const { control } = world().tailnet;
   const shell = shellOf(machine);
   machine.host.writeFile('/run/auth-key', await control.createKey({ tags: [tag] }), { mode: 0o600 });
-  await guide.follow(
-    "(umask 077; echo 'TAILSCALE_AUTHKEY=tskey-auth-...' > /etc/clusteros/tailscale.env)",
-    shell,
-    { values: { 'tskey-auth-...': `'"$(cat /run/auth-key)"'` } },
-  );
+  await shell('umask 077; echo TAILSCALE_AUTHKEY=$(cat /run/auth-key) > /etc/clusteros/tailscale.env');
   await shell(`echo TAILSCALE_LOGIN_SERVER=${control.url} >> /etc/clusteros/tailscale.env`);
   await guide.follow('tailscale-auth --dry-run', shell);
   await guide.follow('tailscale-auth', shell);

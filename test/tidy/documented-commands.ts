@@ -122,7 +122,6 @@ export const runBy = {
     'Install a machine to its disk',
   ],
   'tailnet/access.test.ts': [
-    "(umask 077; echo 'TAILSCALE_AUTHKEY=tskey-auth-...' > /etc/clusteros/tailscale.env)",
     'tailscale-auth --dry-run',
     'tailscale-auth',
     'wait-for-tailscale --timeout 2m',

@@ -7,6 +7,7 @@ import { claimFrom } from '../../membership/claim-codec.ts';
 import { type Claim, compareClaims, type MemberRecord, type SignedClaim } from '../../membership/member.ts';
 import type { Seal } from '../../membership/seal.ts';
 import { hostOf } from '../address.ts';
+import { deviceIn } from '../identity/device.ts';
 import { type Caller, callerOf } from './caller.ts';
 
 /** Checks peers against the tailnet, in addition to the TLS handshake. */
@@ -31,17 +32,6 @@ const openGate: PeerGate = {
   refusalOf: async () => '',
   mismatchOf: () => '',
 };
-
-const prefix = 'tailnet=';
-
-/** Returns `capabilities` with the device entry set to `device` (a Tailscale stable id). Removes the entry if `device` is empty. */
-export function withDevice(capabilities: readonly string[], device: string): string[] {
-  const others = capabilities.filter(each => !each.startsWith(prefix));
-  return [...others, ...(device === '' ? [] : [`${prefix}${device}`])].sort();
-}
-
-export const deviceIn = (claim: Pick<Claim, 'capabilities'> | undefined): string =>
-  claim?.capabilities.find(each => each.startsWith(prefix))?.slice(prefix.length) ?? '';
 
 export interface MemberDirectory {
   record(id: string): MemberRecord | undefined;

@@ -3,8 +3,8 @@
 import { SerialQueue } from '../../integrations/serial.ts';
 import { addressOf } from '../address.ts';
 import type { Agent } from '../agent.ts';
+import { withDevice } from '../identity/device.ts';
 import { moveRetryMs } from '../limits.ts';
-import { withDevice } from '../peers/known-members.ts';
 import type { EventLevel } from '../runtime/event-log.ts';
 import { StartError } from '../start-error.ts';
 import type { TailnetWatcher } from './tailnet-watcher.ts';

@@ -97,9 +97,10 @@ while systemctl is-active --quiet ${aptUnit}; do
 done
 code=0
 if ls ./*.deb; then
+  before=$(agent_run)
   for attempt in 1 2 3 4 5 6; do dpkg --install ${keepSettings.join(' ')} ./*.deb; code=$?; [ $code != 0 ] || break; sleep $((attempt * 10)); done
-  [ ! -e clusteros-k3s.deb ] || stop_k3s
-  systemctl restart --no-block ${agentUnit}
+  [ ! -e clusteros-k3s.deb ] || { stop_k3s; before=$(agent_run); }
+  [ "$before" != "$(agent_run)" ] && systemctl is-active ${agentUnit} || systemctl restart --no-block ${agentUnit}
 fi
 if [ -e ${kernelPin} ]; then
   grub-editenv - unset next_entry

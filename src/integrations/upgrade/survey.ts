@@ -4,7 +4,7 @@ import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { confMark, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import type { RoleGroup } from '../integration.ts';
-import { systemOf } from '../machine.ts';
+import { systemOf } from '../os-release.ts';
 import { ask, refresh, simulate } from '../packages/apt.ts';
 import { guardedPatterns, partOf } from '../packages/guarded.ts';
 import { dpkgMark } from '../packages/packages.ts';
