@@ -1,5 +1,6 @@
 // Saves the queue and the accounting database before an upgrade. Once a newer SLURM has converted them, only such a copy leads back.
 import type { Host } from '../../host.ts';
+import { retryWithBackoff } from '../../reconciler.ts';
 import { dumpContent, mariadbd } from '../accounting/database.ts';
 import { pidOf } from '../daemons/daemons.ts';
 import { databaseCopyTimeoutMs } from '../limits.ts';
@@ -10,7 +11,12 @@ const folder = '/var/backups/clusteros';
 
 /** Resolves with the path of the archive. Keeps the previous one too. */
 export async function saveState(host: Host): Promise<string> {
-  if ((await pidOf(host, mariadbd)) !== undefined) await dumpContent(host);
+  // MariaDB asks for another attempt if slurmdbd alters a table during the dump, which it does after a start.
+  if ((await pidOf(host, mariadbd)) !== undefined)
+    await retryWithBackoff(
+      () => dumpContent(host),
+      error => String(error).includes('please retry transaction'),
+    );
   const archive = `${folder}/slurm-before-upgrade.tar.gz`;
   await host.ensureFolder(folder, { mode: 0o700 });
   const { exitCode, stderr } = await host.run(
