@@ -18,9 +18,6 @@ import { installTimeoutMs, packagesMib, stickMib, targetMib } from './limits.ts'
 const missing = missingForUefi();
 const test = testUnless(missing);
 const guide = new Guide('disk/install.test.ts');
-/** Each boot takes minutes without KVM. With TEST_QUICK_INSTALL=1, as in CI, the installed disk boots only once. */
-const isQuick = process.env.TEST_QUICK_INSTALL === '1';
-const fullTest = testUnless(missing ?? (isQuick ? 'only in "make test-disk"' : undefined));
 let folder: WatchedFolder;
 /** Identity of the system on the stick. The installed system must have a different one. */
 const ofStick = { machineId: '', hostKey: '' };
@@ -139,11 +136,10 @@ async function starts(name: string, firmware: Firmware, variablesOf?: string): P
 }
 
 test('the installed disk boots with Secure Boot', () => starts('secure', 'secure-boot'));
-fullTest('the installed disk boots with UEFI without a boot entry', () => starts('blank', 'uefi'));
-fullTest('the installed disk boots with the boot entry that the installer created', () =>
-  starts('entry', 'uefi', 'stick'),
-);
-fullTest('the installed disk boots with BIOS', () => starts('bios', 'bios'));
+test('the installed disk boots with UEFI without a boot entry', () => starts('blank', 'uefi'));
+test('the installed disk boots with the boot entry that the installer created', () =>
+  starts('entry', 'uefi', 'stick'));
+test('the installed disk boots with BIOS', () => starts('bios', 'bios'));
 
 /** Matches the Debian packages of the kernel, GRUB and shim in the manifest. */
 const bootPackages = /^(linux-image-\d\S*|grub-\S+|grub2-common|shim-signed) (\S+) /gm;
@@ -178,7 +174,7 @@ async function packagesDisk(): Promise<MachineDisk> {
 
 const loaders = '/boot/efi/EFI/BOOT/grubx64.efi /boot/efi/EFI/debian/grubx64.efi';
 
-fullTest('reinstalling the kernel, GRUB and shim replaces the boot loaders for UEFI and BIOS', async () => {
+test('reinstalling the kernel, GRUB and shim replaces the boot loaders for UEFI and BIOS', async () => {
   const machine = new DiskMachine({
     folder: folder.path,
     name: 'apt',
@@ -211,10 +207,7 @@ fullTest('reinstalling the kernel, GRUB and shim replaces the boot loaders for U
     await machine.shutDown();
   });
 });
-fullTest('after the reinstallation, the disk boots with UEFI without a boot entry', () =>
-  starts('apt-blank', 'uefi'),
-);
-fullTest('after the reinstallation, the disk boots with BIOS', () => starts('apt-bios', 'bios'));
-fullTest('after the reinstallation, the disk boots with Secure Boot', () =>
-  starts('apt-secure', 'secure-boot'),
-);
+test('after the reinstallation, the disk boots with UEFI without a boot entry', () =>
+  starts('apt-blank', 'uefi'));
+test('after the reinstallation, the disk boots with BIOS', () => starts('apt-bios', 'bios'));
+test('after the reinstallation, the disk boots with Secure Boot', () => starts('apt-secure', 'secure-boot'));
