@@ -167,10 +167,16 @@ export function debianPackages(tree: string, names: readonly string[]): readonly
       `State::Status=${tree}/var/lib/dpkg/status`,
       `Cache=${work}`,
     ];
-    const options = [...places.map(each => `-oDir::${each}`), '-oAPT::Sandbox::User=root'];
+    // Another test file may be downloading for the same tree. Neither writes to it, and the first result is kept.
+    const options = [
+      ...places.map(each => `-oDir::${each}`),
+      '-oAPT::Sandbox::User=root',
+      '-oDebug::NoLocking=1',
+    ];
     must('apt-get', ['update', '--error-on=any', ...options]);
     must('apt-get', ['install', '--yes', '--download-only', '--no-install-recommends', ...options, ...names]);
-    renameSync(work, folder);
+    if (existsSync(folder)) rmSync(work, { recursive: true });
+    else renameSync(work, folder);
   }
   return globSync(`${folder}/archives/*.deb`);
 }
