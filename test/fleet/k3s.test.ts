@@ -25,12 +25,15 @@ after(async () => {
   site?.stop();
 });
 
-/** The package contains a launcher for the lab's k3s, which needs folders in place of the control groups. */
+/** The package contains a launcher for the lab's k3s, which needs folders in place of the control groups, and cannot stack overlays. */
 function publishK3s(version: string): void {
   labFolder(version);
   for (const host of lab.hosts) must('cp', ['-a', buildFolder(version), host.outside(`/opt/${version}`)]);
   const text = `#!/bin/sh
-case $1 in server | agent) exec unshare --mount sh -c 'mount -t tmpfs none /sys/fs/cgroup; exec "$0" "$@"' /opt/${version}/lab/k3s "$@" ;; esac
+case $1 in server | agent) exec unshare --mount sh -ec 'mount -t tmpfs none /sys/fs/cgroup
+  mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
+  mount --mkdir -t tmpfs none /var/lib/rancher/k3s/agent/containerd
+  exec "$0" "$@"' /opt/${version}/lab/k3s "$@" ;; esac
 exec /opt/${version}/lab/k3s "$@"
 `;
   site.publish('debian', [
@@ -50,7 +53,7 @@ test('one command installs Kubernetes on the present members, and on a later one
       [
         'sh',
         '-c',
-        `until [ "$(clusterctl service show k3s | grep -c ' ${role} .* ready')" = ${count} ]; do sleep 5; done`,
+        `until [ "$(clusterctl service show k3s | grep -c '^${role} .* ready')" = ${count} ]; do sleep 5; done`,
       ],
       600_000,
     );
