@@ -116,9 +116,14 @@ finish rolled-back $code
 export const watchdogUnitText = (script: string) => `${confMark}
 [Unit]
 Description=Rolls back an upgrade of ClusterOS that does not work
+StartLimitIntervalSec=300
+StartLimitBurst=10
 
 [Service]
 ExecStart=/bin/sh ${script}
+# A broken agent cannot restart its watchdog.
+Restart=on-abnormal
+RestartSec=10
 
 [Install]
 WantedBy=multi-user.target
