@@ -59,7 +59,9 @@ test('a broken version stops at the canary, which is rolled back', async t => {
     ['agent/commands/start.ts', 'const node = await openNode(config);', 'process.exit(1);'],
   ]);
   const agents = () =>
-    Promise.all(storage.map(host => shell(host, 'pidof node-agent; cat /var/log/dpkg.log')));
+    Promise.all(
+      storage.map(host => shell(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
+    );
   const before = await agents();
   const { exitCode, text } = await attempt(lab.host('node-a'), 'clusterctl upgrade --yes');
   t.diagnostic(text);
