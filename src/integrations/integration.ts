@@ -125,6 +125,8 @@ export interface Integration {
    * effects.
    */
   removalHarm?(view: ClusterView, node: string): string;
+  /** Whether the present `removalHarm` ends without an operator, so that a removal can wait for that. */
+  isRemovalHarmPassing?(view: ClusterView, node: string): boolean;
   /** Returns the service's work on a node. Empty only if the node is known to have none, and to accept none. Has no side effects. */
   workLeft?(view: ClusterView, node: ViewNode): readonly Work[];
   /** Returns what would break in the service if a reachable node stopped now. Has no side effects. */

@@ -75,7 +75,10 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
   const view = agent.view();
-  const harm = agent.options.integrations.map(each => each.removalHarm?.(view, id)).find(Boolean);
+  const objector = agent.options.integrations.find(each => each.removalHarm?.(view, id));
+  const harm = objector?.removalHarm?.(view, id);
+  if (harm && force && isReachable(state) && objector?.isRemovalHarmPassing?.(view, id))
+    throw rejected('not-yet', harm);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
   if (harm && (isReachable(state) || !force))
     throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);

@@ -1,8 +1,9 @@
 // `clusterctl member remove`: removes a member from the cluster permanently.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { CliError, exitCode } from '../exit.ts';
-import { moveTimeoutMsDefault } from '../limits.ts';
+import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
+import { untilDone } from '../progress.ts';
 import { confirm, hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { newKeyHint } from './key.ts';
@@ -26,7 +27,7 @@ export function addRemove(member: Verb): void {
       'remove',
       'Remove a member permanently. It cannot rejoin with the same ID.',
       detailFormats,
-      moveTimeoutMsDefault,
+      homeTimeoutMsDefault,
     )
     .argument('<NAME>', 'name or ID of the member')
     .option('--force', 'remove the member even if it is online', false)
@@ -69,7 +70,17 @@ async function remove(
     return note(shell, 'Nothing was changed.');
   }
   await confirm(shell, what, name, yes);
-  await client.removeMember({ member: id, force });
+  const obstacle = await untilDone(session, session.timeoutMs, () =>
+    client.removeMember({ member: id, force }).then(
+      () => undefined,
+      error => {
+        if (error instanceof AdminError && error.code === 'not-yet') return `waiting: ${error.detail}`;
+        throw error;
+      },
+    ),
+  );
+  if (obstacle !== undefined)
+    throw new CliError(exitCode.timedOut, `${name} was not removed; still ${obstacle}`, 'increase --timeout');
   const replaced = rotates ? await replaceKeys(client, name, rotate === true) : [];
   const lines = [`Removed ${name} (${id}).`, ...replaced.map(key => `Replaced ${key}.`)];
   await print(session, { id, name, replaced }, lines.map(line => `${line}\n`).join(''));

@@ -60,6 +60,9 @@ export function homeIntegration(
     capabilities,
     decide: decideHome,
     removalHarm,
+    isRemovalHarmPassing: view =>
+      storageMembers(view).filter(each => isHere(each) && storageReport(each)?.state !== 'failing').length >=
+      homeCopies,
     workLeft: homeWork,
     stopHarms: homeHarms,
     commands,
