@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-gpu test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -45,6 +45,10 @@ test-health: node_modules/.installed
 # Install clusters from a release with one line, add packages to them and upgrade them. Takes 30 minutes. Needs root and Go.
 test-fleet: node_modules/.installed
 	@$(NODE) test/run.ts --tier fleet
+
+# Test GPUs with stand-ins, and run the scripts in examples/ with PyTorch, dask and others. Takes 20 minutes. Needs root.
+test-gpu: node_modules/.installed
+	@$(NODE) test/run.ts --tier gpu
 
 # Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed

@@ -21,6 +21,7 @@ export const tierPackages: Readonly<Record<string, readonly string[]>> = {
   soak: [...clusterPackages, ...debianBuilder, ...compiler],
   health: [...clusterPackages, ...debianBuilder, ...compiler],
   fleet: [...clusterPackages, ...debianBuilder, ...compiler, 'apt-utils', 'curl', 'gnupg', 'gpgv'],
+  gpu: [...clusterPackages, ...debianBuilder, ...compiler, 'apt-utils', 'gnupg', 'gpgv'],
   tailnet: clusterPackages,
   image: virtualMachines,
   disk: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

@@ -28,6 +28,7 @@ const tiers = {
   soak: 'test/soak/*.test.ts',
   health: 'test/health/*.test.ts',
   fleet: 'test/fleet/*.test.ts',
+  gpu: 'test/gpu/*.test.ts',
   tailnet: 'test/tailnet/**/*.test.ts',
   image: 'test/image/**/*.test.ts',
   disk: 'test/disk/**/*.test.ts',

@@ -130,6 +130,10 @@ function documents({ root, version, epoch }: ContentOptions, notices: string): E
     'failure-modes.md': 'docs/failure-modes.md',
     'security.md': 'docs/security.md',
     'SECURITY.md': 'SECURITY.md',
+    'first-jobs.md': 'docs/first-jobs.md',
+    ...Object.fromEntries(
+      readdirSync(join(root, 'examples')).map(name => [`examples/jobs/${name}`, `examples/${name}`]),
+    ),
     'examples/tailscale.env': 'deploy/package/files/tailscale.example.env',
     'examples/wifi.env': 'deploy/package/files/wifi.example.env',
   };

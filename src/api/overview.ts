@@ -1,5 +1,6 @@
 // Combines the agent's replies into a single view of the cluster, for the web page and `clusterctl top`. Has no side effects.
 import type { Event__Output } from './gen/clusteros/v1/Event.ts';
+import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
 import type { Member__Output } from './gen/clusteros/v1/Member.ts';
@@ -23,6 +24,7 @@ export interface OverviewMember {
   readonly cores: number;
   readonly memoryMib: number;
   readonly gpus: number;
+  readonly cards: readonly Gpu__Output[];
   /** One-minute load average; 0 if unknown. */
   readonly load: number;
   readonly memoryAvailableMib: number;
@@ -96,7 +98,8 @@ export function overviewOf(
         seenS: state === 'alive' ? 0 : Math.round(seenMs / 1000),
         cores: capabilityOf(member, 'cores'),
         memoryMib: capabilityOf(member, 'memory-mib'),
-        gpus: capabilityOf(member, 'gpus'),
+        gpus: use?.gpus.filter(({ health }) => health !== 'unused').length || capabilityOf(member, 'gpus'),
+        cards: use?.gpus ?? [],
         load: Math.round((use?.load ?? 0) * 100) / 100,
         memoryAvailableMib: use?.memoryAvailableMib ?? 0,
         coresAllocated: use?.coresAllocated ?? 0,

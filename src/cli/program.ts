@@ -8,6 +8,7 @@ import { addCluster } from './commands/cluster.ts';
 import { addCompletion } from './commands/completion.ts';
 import { addDoctor } from './commands/doctor.ts';
 import { addEvents } from './commands/events.ts';
+import { addGpu } from './commands/gpu.ts';
 import { addHome } from './commands/home.ts';
 import { addK3s } from './commands/k3s.ts';
 import { addKey, addTicket } from './commands/key.ts';
@@ -21,6 +22,7 @@ import { addSlurm } from './commands/recovered-jobs.ts';
 import { addRun } from './commands/run.ts';
 import { addService } from './commands/service.ts';
 import { addSetup } from './commands/setup.ts';
+import { addShare } from './commands/share.ts';
 import { addStatus } from './commands/status.ts';
 import { addStick } from './commands/stick.ts';
 import { addTailnetKey } from './commands/tailnet-key.ts';
@@ -59,7 +61,7 @@ const groups = {
     addLeader,
     addWait,
   ],
-  'Service commands:': [addService, addSlurm, addK3s, addUser, addHome],
+  'Service commands:': [addService, addSlurm, addK3s, addGpu, addShare, addUser, addHome],
   'Software commands:': [addPackage, addUpgrade, addRun],
   'Access commands:': [addAccess, addCluster],
   'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],

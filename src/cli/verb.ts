@@ -195,3 +195,9 @@ export function tagsFrom(pairs: readonly string[] = []): Record<string, string> 
     }),
   );
 }
+
+/** Parses a whole number. @throws CliError (usage) */
+export function countFrom(flag: string, text: string): number {
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw usageError(`invalid value "${text}" for ${flag}`, 'use a whole number');
+}

@@ -14,7 +14,7 @@ export function versionNeeded(command: Command): number {
     case 'advance-drain':
       return availabilityVersion;
     case 'configure':
-      return ['packages', 'upgrade'].includes(command.service) ? 3 : 1;
+      return ['packages', 'upgrade', 'shares'].includes(command.service) ? 3 : 1;
     case 'run':
     case 'start-upgrade':
     case 'steer-upgrade':

@@ -301,3 +301,6 @@ export interface ServiceRecord {
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;
 }
+
+/** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
+export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);

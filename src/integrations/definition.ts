@@ -48,6 +48,8 @@ export interface Context {
   readonly configDir: string;
   /** The agent's ports for people: the local web page, unless it is disabled, and the page and admin API on the tailnet. */
   readonly ports: { readonly httpPort: number | undefined; readonly remotePort: number };
+  /** The `peers` of node.yaml, as HOST:PORT. */
+  readonly peers: readonly string[];
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
   readonly wallMs: () => number;

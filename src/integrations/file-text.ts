@@ -1,4 +1,6 @@
 // Reads files on this machine as text.
+
+import { dirname } from 'node:path';
 import type { Host } from './host.ts';
 
 /** Returns the content, or undefined if the file does not exist. */
@@ -34,4 +36,21 @@ export const confMark = '# Written by ClusterOS. Changes will be lost.';
 /** Whether ClusterOS wrote this file. False if the file does not exist. */
 export async function isGenerated(host: Host, path: string): Promise<boolean> {
   return (await textOrEmpty(host, path)).startsWith(confMark);
+}
+
+/** Writes the files that differ, and deletes those whose text is undefined. Resolves with true if anything has changed. */
+export async function keepFiles(
+  host: Host,
+  texts: Readonly<Record<string, string | undefined>>,
+  mode = 0o644,
+): Promise<boolean> {
+  let hasChanged = false;
+  for (const [path, text] of Object.entries(texts)) {
+    if ((await textOf(host, path)) === text) continue;
+    hasChanged = true;
+    if (text !== undefined && !(await host.sizeOf(dirname(path))))
+      await host.ensureFolder(dirname(path), { mode: 0o755 });
+    await (text === undefined ? host.removeFile(path) : host.writeFile(path, text, { mode }));
+  }
+  return hasChanged;
 }

@@ -1,5 +1,7 @@
 // Detects this machine's hardware, kernel and software versions for its member record. Omits values that cannot be read, so that the agent
 // still starts on unusual hardware.
+
+import { gpusOnPci } from './gpu/pci.ts';
 import type { Host } from './host.ts';
 import {
   gpuQueryTimeoutMs,
@@ -31,7 +33,7 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
       definitions.map(async ({ name, software }): Promise<Fact> => [name, await software?.version(host)]),
     ),
     gpusByDriver(host),
-    gpusOnPci(host),
+    gpusOnPci(host).then(all => all.filter(each => !each.isIntegrated)),
   ]);
   const gpus = nvidia.length > 0 ? [...nvidia, ...pci.filter(({ vendor }) => vendor !== 'nvidia')] : pci;
   const facts: Fact[] = [
@@ -76,36 +78,6 @@ async function gpusByDriver(host: Host): Promise<Gpu[]> {
   );
   return names.map(model => ({ vendor: 'nvidia', model }));
 }
-
-async function gpusOnPci(host: Host): Promise<Gpu[]> {
-  const folder = '/sys/bus/pci/devices';
-  const found: Gpu[] = [];
-  // Check the devices one at a time: reading thousands of virtual devices at once would exceed the open file limit.
-  for (const device of await host.listFolder(folder)) {
-    const [, vendorId = '', deviceId, kind = ''] =
-      /^pci:v0000(\w{4})d0000(\w{4})sv.*bc(\w\wsc\w\w)/.exec(
-        await fileText(host, `${folder}/${device}/modalias`),
-      ) ?? [];
-    const vendor = gpuVendors.get(vendorId);
-    // AMD's largest GPUs (MI300) have the PCI class "processing accelerator". Other vendors' devices in this class are not GPUs.
-    const isGpu = ['03sc00', '03sc02', '03sc80'].includes(kind) || (kind === '12sc00' && vendor === 'amd');
-    // Intel's integrated graphics adapter is always at this PCI address.
-    const isIntegrated = vendor === 'intel' && /:00:02\.\d$/.test(device);
-    if (vendor !== undefined && isGpu && !isIntegrated)
-      found.push({ vendor, model: `${vendorId}:${deviceId}`.toLowerCase() });
-  }
-  return found;
-}
-
-/**
- * GPU vendors by PCI ID. Other vendors' devices are plain display adapters for remote consoles (1A03, 102B) or virtual machines (1234,
- * 1AF4, 15AD).
- */
-const gpuVendors: ReadonlyMap<string, string> = new Map([
-  ['10DE', 'nvidia'],
-  ['1002', 'amd'],
-  ['8086', 'intel'],
-]);
 
 /** Content of a file, trimmed; empty if it cannot be read. */
 async function fileText(host: Host, path: string): Promise<string> {

@@ -6,6 +6,7 @@ import { slurm } from './slurm/definition.ts';
 export const definitions: readonly Definition[] = [
   slurm,
   k3s,
+  { name: 'shares', create: async () => (await import('./shares/shares.ts')).sharesIntegration },
   { name: 'users', create: async context => (await import('./users/users.ts')).usersIntegration(context) },
   {
     name: 'home',

@@ -10,6 +10,8 @@ export interface Step {
   readonly summary: string;
   /** Set if the step only waits for other nodes. The pass ends at this step, without an error. */
   readonly waits?: true;
+  /** Set if the step restarts something. After `burst` attempts for the same `goal`, it backs off and reports `hint` (start-limit.ts). */
+  readonly limit?: { readonly goal: string; readonly burst: number; readonly hint: string };
   /** Rejects with a ServiceError or Waiting; any other error is treated as temporary. */
   readonly run: (host: Host) => Promise<unknown>;
 }

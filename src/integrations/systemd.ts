@@ -1,6 +1,6 @@
 // Detects systemd, and runs systemctl.
 import { randomUUID } from 'node:crypto';
-import { logEnd, textOf } from './file-text.ts';
+import { keepFiles, logEnd, textOf } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { ServiceError } from './service-error.ts';
@@ -108,3 +108,20 @@ export const agentUnit = 'node-agent.service';
 
 /** Properties that give a unit priority over users and jobs (deploy/systemd/clusteros.slice). */
 export const controlPlane = ['Slice=clusteros.slice', 'OOMScoreAdjust=-900'] as const;
+
+/** Like {@link keepFiles}, and reloads systemd after a change. @throws ServiceError */
+export async function keepUnits(
+  host: Host,
+  texts: Readonly<Record<string, string | undefined>>,
+): Promise<boolean> {
+  if (!(await keepFiles(host, texts))) return false;
+  await systemctl(host, 'daemon-reload').catch(async error => {
+    // Without the files, the next pass tries again.
+    for (const path of Object.keys(texts)) await host.removeFile(path);
+    throw error;
+  });
+  return true;
+}
+
+export const hasDesktop = async (host: Host) =>
+  (await host.listFolder('/etc/systemd/system')).includes('display-manager.service');

@@ -55,5 +55,5 @@ for (const [pairs, expected] of [
         return { peer: String.fromCharCode(98 + at), toMember: toMember ?? null, toPeer: toPeer ?? null };
       });
     const member = { name: 'ceres', state: 'alive' } as Member__Output;
-    assert.equal(conclusionOf({ member, links, accusers: [] }), expected);
+    assert.equal(conclusionOf({ member, links, shares: [], accusers: [] }), expected);
   });

@@ -9,8 +9,6 @@ import {
   settingsFrom,
 } from '../../src/integrations/slurm/config/settings.ts';
 import { ownKeyIn, slurmConfText } from '../../src/integrations/slurm/config/slurm-conf.ts';
-import { gpuDevices, gresText } from '../../src/integrations/slurm/worker/gpus.ts';
-import { MemoryHost } from './memory-host.ts';
 import { readyCluster, reportOf, states } from './slurm-bench.ts';
 
 const main = { name: 'main', default: true };
@@ -127,7 +125,7 @@ test('a partition with tags becomes a node set with its own feature, which the m
     featuresOf({ capabilities: found, tags }, settings).join();
   assert.equal(
     features({ site: 'east', owner: 'a-b' }, capabilities),
-    'arch_x86_64,gpu_nvidia,link_wired,owner_a_b,partition_fast,site_east',
+    'arch_x86_64,link_wired,owner_a_b,partition_fast,site_east',
   );
   assert.equal(features({ site: 'west' }), 'site_west');
   assert.equal(features({ partition: 'gpu' }), '', 'a tag cannot imitate a partition');
@@ -136,7 +134,7 @@ test('a partition with tags becomes a node set with its own feature, which the m
 test('a job that requests no memory gets the smallest memory per CPU of all workers', () => {
   const assignments = [{ service: 'slurm', role: 'worker', node: 'a', token: 1 }];
   const of = (capabilities: readonly (readonly string[])[], settings = {}) => {
-    const nodes = capabilities.map((each, at) => ({ id: 'ab'[at], capabilities: each }));
+    const nodes = capabilities.map((each, at) => ({ id: 'ab'[at], capabilities: each, tags: {} }));
     return memoryPerCpuMib({ assignments, nodes, settings } as never);
   };
   const large = ['memory-mib=64000', 'cores=8'];
@@ -148,22 +146,6 @@ test('a job that requests no memory gets the smallest memory per CPU of all work
   assert.equal(of([]), 1024);
   const settings = { slurm: { version: 3, settings: { partitions: [main], memoryPerCpuMib: 300 } } };
   assert.equal(of([large], settings), 300);
-});
-
-test('only GPUs with a device file are found', async () => {
-  const host = new MemoryHost();
-  assert.deepEqual(await gpuDevices(host), []);
-  for (const file of ['nvidia10', 'nvidia2', 'nvidiactl', 'nvidia-uvm', 'zero']) host.put(`/dev/${file}`, '');
-  for (const [node, vendor] of Object.entries({ renderD128: '0x8086\n', renderD129: '0x1002\n' })) {
-    host.put(`/dev/dri/${node}`, '');
-    host.put(`/sys/class/drm/${node}/device/vendor`, vendor);
-  }
-  const nvidia = [2, 10].map(number => ({ type: 'nvidia', file: `/dev/nvidia${number}` }));
-  assert.deepEqual(await gpuDevices(host), nvidia, 'a render node counts only with the compute driver');
-  host.put('/dev/kfd', '');
-  const all = await gpuDevices(host);
-  assert.deepEqual(all, [...nvidia, { type: 'amd', file: '/dev/dri/renderD129' }]);
-  assert.equal(gresText(all), 'gpu:nvidia:2,gpu:amd:1');
 });
 
 test('new settings restart slurmctld once, and nodes get their new features and partitions', async () => {
@@ -276,11 +258,12 @@ test('after a GPU is added or removed, the node registers again as soon as it is
   bench.slurms.jobs.set(7, 'borea');
   await bench.settle(a);
   const record = () => a.host.text('/var/lib/slurm/slurmctld/nodes/borea');
-  assert.match(b.host.text('/etc/slurm/gres.conf'), /\nName=gpu Type=nvidia File=\/dev\/nvidia0\n$/);
   assert.match(record(), /Gres=\(null\)/, 'a job is running there');
   bench.slurms.jobs.clear();
   await bench.settle(a);
   assert.match(record(), /Gres=gpu:nvidia:1/);
+  assert.match(record(), /AvailableFeatures=.*gpu_nvidia/);
+  assert.match(b.host.text('/etc/slurm/gres.conf'), /\nName=gpu Type=nvidia File=\/dev\/nvidia0 /);
   b.host.files.delete('/dev/nvidia0');
   await bench.settle(a);
   assert.match(record(), /Gres=\(null\)/);

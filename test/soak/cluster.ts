@@ -85,3 +85,9 @@ export async function controllerStarts({ hosts }: Lab): Promise<number> {
   const lines = await linesOf(hosts, '/var/log/slurm/slurmctld.log');
   return lines.filter(line => /slurmctld version \S+ started/.test(line)).length;
 }
+
+/** Packages of a machine that people log in to. */
+export const loginPackages = ['dbus', 'libpam-systemd', 'python3-venv', 'restic', 'sudo'];
+
+/** Runs a script as the user in the home folder, and resolves with its output. */
+export const atHome = (host: Host, script: string) => done(host, asUser(`set -e; cd; ${script}`), 600_000);

@@ -83,6 +83,9 @@ export const runBy = {
   'fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],
   'fleet/upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
   'fleet/k3s.test.ts': ['clusterctl k3s enable'],
+  'gpu/cards.test.ts': ['Use GPUs', 'clusterctl share set --tag use=course --gpu-shards 4'],
+  'gpu/drivers.test.ts': ['clusterctl gpu enable'],
+  'lab/k3s-shares.test.ts': ['Divide machines between jobs and pods'],
   'lab/k3s.test.ts': ['Use kubectl'],
   'lab/k3s-operations.test.ts': [
     'Add Kubernetes',
@@ -142,7 +145,6 @@ export const runBy = {
 
 /** The commands that no test takes from the pages, each with the reason. */
 export const notRun: Readonly<Record<string, string>> = {
-  'srun --gres=gpu:1 nvidia-smi': 'needs a GPU',
   'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
   poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
   'make image K3S=FILE': 'needs a k3s release; disk/kubernetes.test.ts builds this image without make',

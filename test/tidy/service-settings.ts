@@ -7,6 +7,7 @@ import { shape as home } from '../../src/integrations/home/settings.ts';
 import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/settings.ts';
 import { shape as packages } from '../../src/integrations/packages/settings.ts';
 import { definitions } from '../../src/integrations/registry.ts';
+import { shape as shares } from '../../src/integrations/shares/settings.ts';
 import { shape as slurm } from '../../src/integrations/slurm/config/settings.ts';
 import { shape as upgrade } from '../../src/integrations/upgrade/schedule.ts';
 import { shape as users } from '../../src/integrations/users/settings.ts';
@@ -46,6 +47,7 @@ function rowsOf(type: unknown, fixed: readonly string[] = [], prefix = ''): (rea
 export const serviceSettings = [
   ['slurm', rowsOf(slurm)],
   ['k3s', rowsOf(k3s, fixedKeys)],
+  ['shares', rowsOf(shares)],
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
   ['packages', rowsOf(packages)],

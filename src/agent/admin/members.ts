@@ -3,6 +3,7 @@ import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
 import { isApproved } from '../../election/admission.ts';
+import { sharesText } from '../../integrations/shares/shares.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
@@ -29,8 +30,10 @@ export const showMember: Handler<'ShowMember'> = async (admin, request) => {
     toMember: linkIn(await peers.links(watcher, [member.id]), member.id),
     toPeer: linkIn(await ownLinks, watcher.id),
   }));
+  const view = agent.view();
   return {
     member: memberOf(agent, member),
+    shares: view.nodes.flatMap(node => (node.id === member.id ? sharesText(view, node) : [])),
     links: (await Promise.all(links)).sort((a, b) => (a.peer < b.peer ? -1 : 1)),
     accusers: accusersOf(member.accusations)
       .map(id => agent.nameOf(id))

@@ -10,7 +10,7 @@ import { ownUsage } from './workload.ts';
 export function peerHandlers({ agent, host, keys, copies }: AdminContext, tagStore: TagStore): PeerHandlers {
   const { id, integrations } = agent.options;
   return {
-    usage: async () => ownUsage(),
+    usage: () => ownUsage({ agent, host }),
     links: async ({ members }) => ({ links: members.map(member => linkTo(agent, member)) }),
     tag: async ({ set, remove }) => {
       const tags = await tagStore.change(set, remove);

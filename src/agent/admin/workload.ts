@@ -5,6 +5,7 @@ import { freemem, loadavg } from 'node:os';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
+import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
 import { isReachable } from '../../membership/member.ts';
 import { peerNamed } from './decide.ts';
@@ -14,9 +15,13 @@ import { exclusiveOf } from './services.ts';
 
 type Asking = Pick<AdminContext, 'agent' | 'peers'>;
 
-/** Returns this machine's load average and available memory. */
-export function ownUsage(): Required<UsageReply> {
-  return { load: loadavg()[0] ?? 0, memoryAvailableMib: Math.round(freemem() / 2 ** 20) };
+/** Returns this machine's load average, available memory and GPUs. */
+export async function ownUsage({ agent, host }: Pick<AdminContext, 'agent' | 'host'>): Promise<UsageReply> {
+  return {
+    load: loadavg()[0] ?? 0,
+    memoryAvailableMib: Math.round(freemem() / 2 ** 20),
+    gpus: await gpuUsage(host, agent.view()),
+  };
 }
 
 /** Returns a function that calls `collect` at most once every `lifeMs`, because many clients may be watching the cluster. */

@@ -30,6 +30,7 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
     dataDir: values.dataDir,
     configDir: dirname(values.clusterKey),
     ports: { httpPort: httpPortOf(values), remotePort },
+    peers: values.peers,
     flag: name => values[`integrations.${service}.${name}`] === true,
     retry: retryWithBackoff,
     wallMs,

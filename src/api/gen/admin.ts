@@ -25,6 +25,7 @@ import type { EventsRequest as _clusteros_v1_EventsRequest, EventsRequest__Outpu
 import type { Finding as _clusteros_v1_Finding, Finding__Output as _clusteros_v1_Finding__Output } from './clusteros/v1/Finding.ts';
 import type { ForgetServiceReply as _clusteros_v1_ForgetServiceReply, ForgetServiceReply__Output as _clusteros_v1_ForgetServiceReply__Output } from './clusteros/v1/ForgetServiceReply.ts';
 import type { ForgetServiceRequest as _clusteros_v1_ForgetServiceRequest, ForgetServiceRequest__Output as _clusteros_v1_ForgetServiceRequest__Output } from './clusteros/v1/ForgetServiceRequest.ts';
+import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
 import type { InviteReply as _clusteros_v1_InviteReply, InviteReply__Output as _clusteros_v1_InviteReply__Output } from './clusteros/v1/InviteReply.ts';
 import type { Job as _clusteros_v1_Job, Job__Output as _clusteros_v1_Job__Output } from './clusteros/v1/Job.ts';
 import type { JobCount as _clusteros_v1_JobCount, JobCount__Output as _clusteros_v1_JobCount__Output } from './clusteros/v1/JobCount.ts';
@@ -119,6 +120,7 @@ export interface ProtoGrpcType {
       Finding: MessageTypeDefinition<_clusteros_v1_Finding, _clusteros_v1_Finding__Output>
       ForgetServiceReply: MessageTypeDefinition<_clusteros_v1_ForgetServiceReply, _clusteros_v1_ForgetServiceReply__Output>
       ForgetServiceRequest: MessageTypeDefinition<_clusteros_v1_ForgetServiceRequest, _clusteros_v1_ForgetServiceRequest__Output>
+      Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       InviteReply: MessageTypeDefinition<_clusteros_v1_InviteReply, _clusteros_v1_InviteReply__Output>
       Job: MessageTypeDefinition<_clusteros_v1_Job, _clusteros_v1_Job__Output>
       JobCount: MessageTypeDefinition<_clusteros_v1_JobCount, _clusteros_v1_JobCount__Output>

@@ -51,14 +51,14 @@ export function addShow(member: Verb): void {
 async function show(session: Session, _flags: object, name: string): Promise<void> {
   const { client, shell } = session;
   const reply = await client.showMember({ member: name });
-  const { member, links, accusers } = reply;
+  const { member, links, accusers, shares } = reply;
   if (!member) return;
-  if (isTable(session)) shell.stdout.write(`${sheetOf(member, accusers)}\n\n`);
-  await printList(session, pairNoun, links, { ...member, accusers, links });
+  if (isTable(session)) shell.stdout.write(`${sheetOf(member, reply)}\n\n`);
+  await printList(session, pairNoun, links, { ...member, accusers, shares, links });
   if (isTable(session)) note(shell, conclusionOf(reply));
 }
 
-function sheetOf(member: Member__Output, accusers: readonly string[]): string {
+function sheetOf(member: Member__Output, { accusers, shares }: ShowMemberReply__Output): string {
   const services = worstReports(member).map(
     ({ service, state, detail }) => `${service} ${state}${detail && ` (${detail})`}`,
   );
@@ -73,6 +73,7 @@ function sheetOf(member: Member__Output, accusers: readonly string[]): string {
     'last seen': seenText(member),
     tags: tagsText(member.tags),
     capabilities: member.capabilities.join(', '),
+    shares: shares.join('; '),
     services: services.join(', '),
     drained:
       member.drainPhase === 'draining'

@@ -105,7 +105,7 @@ export function addPackage(program: Verb): void {
 const notListed = (name: string, command: string) =>
   new CliError(exitCode.notFound, `${name} is not on the list`, `run "clusterctl ${command}"`);
 
-const tagsText = (tags: Entry['tags']) =>
+export const tagsText = (tags: Entry['tags']) =>
   Object.entries(tags)
     .map(pair => pair.join('='))
     .sort()

@@ -1,12 +1,13 @@
 // The health integration: each member checks that it can run a job, and takes no work while it cannot.
 
 import { decideHealth, service } from '../availability/checks.ts';
-import type { ClusterView } from '../cluster-view.ts';
+import { isOnLoopback } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
 import { messageOf } from '../service-error.ts';
 import { accountingCheck } from './checks/accounting.ts';
 import { disksCheck, tmpCheck } from './checks/disks.ts';
+import { acceptGpus, gpusCheck, gresCheck } from './checks/gpus.ts';
 import { homeCheck } from './checks/home.ts';
 import { memoryCheck } from './checks/memory.ts';
 import { mungeCheck } from './checks/munge.ts';
@@ -16,13 +17,12 @@ import { rebootGroup } from './reboot.ts';
 import { CheckRunner } from './runner.ts';
 import { endUpkeep, upkeepGroup } from './upkeep.ts';
 
-/** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
-export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
-
 export function healthIntegration({
   dataDir,
   configDir,
-}: Pick<Context, 'dataDir' | 'configDir'>): Integration {
+  peers,
+  view: currentView,
+}: Pick<Context, 'dataDir' | 'configDir' | 'peers' | 'view'>): Integration {
   const builtIn = [
     homeCheck,
     mungeCheck,
@@ -30,10 +30,12 @@ export function healthIntegration({
     disksCheck,
     tmpCheck,
     memoryCheck(dataDir),
+    gpusCheck(dataDir),
+    gresCheck,
     accountingCheck(),
   ];
   const runner = new CheckRunner(async host => [...builtIn, ...(await scriptChecks(host, configDir))]);
-  const upkeep = upkeepGroup();
+  const upkeep = upkeepGroup(peers, currentView);
   let isActive = false;
   const onMember = (group: RoleGroup, rest: Partial<RoleGroup>): RoleGroup => ({
     ...rest,
@@ -57,7 +59,13 @@ export function healthIntegration({
     capabilities: async () => [],
     decide: decideHealth,
     withdraw: async host => (isActive ? endUpkeep(host).then(() => '', messageOf) : ''),
+    commands: {
+      callees: ({ nodes }, verb) =>
+        verb === 'accept-gpus' ? { nodes: nodes.map(({ id }) => id), question: verb } : undefined,
+      idleReason: () => '',
+    },
     async answer(host, question) {
+      if (question === 'accept-gpus') return acceptGpus(host, await currentView(), dataDir).then(() => '');
       if (question !== resumeQuestion) throw new Error(`unknown request "${question}"`);
       await runner.overrule(host);
       return '';

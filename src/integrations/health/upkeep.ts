@@ -3,19 +3,27 @@ import { dirname } from 'node:path';
 import { service } from '../availability/checks.ts';
 import { isEvacuating } from '../availability/drains.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { confMark, isGenerated, textOf } from '../file-text.ts';
+import { confMark, isGenerated, keepFiles, textOf } from '../file-text.ts';
+import { gpusOf } from '../gpu/inventory.ts';
 import type { Host } from '../host.ts';
+import { hostsFile, keepHostNames, writeHosts } from '../host-names.ts';
 import type { RoleGroup } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { maintain } from '../reconciler.ts';
-import { hasSystemd, isActive, systemctl } from '../systemd.ts';
+import { hasSystemd, isActive, runUnconfined, systemctl } from '../systemd.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const upkeepRestMs = 60_000;
 const options = { timeoutMs: commandTimeoutMs };
 
-export function upkeepGroup(): RoleGroup {
+export function upkeepGroup(peers: readonly string[], currentView: () => Promise<ClusterView>): RoleGroup {
   const steps = [
+    {
+      problem: 'member names may not resolve',
+      warns: true,
+      run: (host: Host, view: ClusterView) => keepHostNames(host, view, peers),
+    },
+    { problem: 'users cannot open the AMD GPUs', warns: true, run: openAmdCards },
     { problem: 'cannot limit the size of the logs', warns: true, run: trimLogs },
     { problem: 'jobs can fail when their user logs out', warns: true, run: keepSemaphores },
     { problem: 'cannot prevent suspend', warns: true, run: keepAwake },
@@ -23,6 +31,8 @@ export function upkeepGroup(): RoleGroup {
   return {
     name: 'upkeep',
     restMs: () => upkeepRestMs,
+    watch: async host =>
+      `${(await currentView()).nodes.map(({ ip }) => ip)} ${await textOf(host, hostsFile)}`,
     async pass(host, view) {
       const fine = {
         service,
@@ -39,7 +49,25 @@ export function upkeepGroup(): RoleGroup {
   };
 }
 
+const amdRules = '/etc/udev/rules.d/70-clusteros-amdgpu.rules';
+const amdRulesText = `${confMark}
+KERNEL=="kfd", MODE="0666"
+KERNEL=="renderD*", DRIVERS=="amdgpu", MODE="0666"
+`;
+
+/** Opens AMD's device files to everybody, as NVIDIA's are. SLURM and the limits for logins decide who may use them. */
+async function openAmdCards(host: Host, { wallMs }: ClusterView): Promise<void> {
+  const cards = (await gpusOf(host).cards(wallMs)).filter(
+    ({ vendor, file }) => vendor === 'amd' && file !== '',
+  );
+  if (cards.length === 0 || (await textOf(host, amdRules)) === amdRulesText) return;
+  await runUnconfined(host, ['chmod', '666', '/dev/kfd', ...cards.map(({ file }) => file)]);
+  await keepFiles(host, { [amdRules]: amdRulesText });
+}
+
 export async function endUpkeep(host: Host): Promise<void> {
+  await writeHosts(host, []);
+  await host.removeFile(amdRules);
   if (!(await hasSystemd(host))) return;
   if (await isActive(host, inhibitorUnit)) await systemctl(host, 'stop', inhibitorUnit);
   if (!(await isGenerated(host, logindConf))) return;

@@ -1,5 +1,7 @@
 // Runs the gluster command and parses its output.
+
 import type { Host } from '../host.ts';
+import { addressOf } from '../host-names.ts';
 import { ServiceError } from '../service-error.ts';
 import { glusterTimeoutMs } from './limits.ts';
 import { files, volumeName } from './names.ts';
@@ -44,12 +46,14 @@ export interface Peer {
 
 export async function peersOn(host: Host): Promise<readonly Peer[]> {
   const text = await gluster(host, 'pool list');
-  return text
+  const peers = text
     .split('\n')
     .slice(1)
     .map(line => line.split('\t').map(word => word.trim()))
     .map(([, ip = '', state]) => ({ ip, isConnected: state === 'Connected' }))
     .filter(({ ip }) => ip !== '' && ip !== 'localhost');
+  // glusterd lists the machine that invited it by name, if its address has one.
+  return Promise.all(peers.map(async each => ({ ...each, ip: await addressOf(host, each.ip) })));
 }
 
 /** Returns the number of files that are not yet in sync across all copies, and the addresses of the copies that do not respond. */

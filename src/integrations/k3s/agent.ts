@@ -32,7 +32,7 @@ export class K3sAgent {
   async next(host: Host, view: ClusterView, assignment: Assignment): Promise<Step | undefined> {
     const { counterparts, restarts, markFile } = this.#means;
     if (!view.secret(caSecret)) throw new Waiting('admission', 'waiting for the first server');
-    const own = await inspect(host, view, markFile, 'agent');
+    const own = await inspect(host, view, this.#means, 'agent');
     const { running, traces, mark, config } = own;
     const [server] = readyServers(view);
     const isLeaving = leaveOf(view, view.self.id) !== undefined;

@@ -13,6 +13,7 @@ import { withdrawK3s } from './datastore/release-role.ts';
 import { k3sHarms, k3sWork } from './leader/availability.ts';
 import { decideK3s, forgetHarm, removalHarm } from './leader/decide.ts';
 import { caSecret, recoverParts, roles, serverToken, service } from './names.ts';
+import { PodShare } from './node/pod-share.ts';
 import { Restarts } from './node/restarts.ts';
 import { NodeRoles } from './node-roles.ts';
 import { calleesOf, operatorAnswer } from './operator-requests.ts';
@@ -40,7 +41,12 @@ export function k3sIntegration(
   const markFile = `${dataDir}/k3s.json`;
   const fence = fenceIn(`${dataDir}/fencing-k3s.json`);
   const coordinator = new Coordinator(kube, fence, wallMs);
-  const nodeRoles = new NodeRoles({ counterparts, markFile, restarts: new Restarts() }, kube, fence, retry);
+  const nodeRoles = new NodeRoles(
+    { counterparts, markFile, restarts: new Restarts(), podShare: new PodShare(dataDir) },
+    kube,
+    fence,
+    retry,
+  );
   return {
     name: service,
     keys: [serverToken],
@@ -63,6 +69,8 @@ export function k3sIntegration(
           return JSON.stringify(await workloadOf(kube));
         case 'node':
           return JSON.stringify(await coordinator.statusOf(asker));
+        case 'booking':
+          return JSON.stringify(await kube.bookingOn(argument));
         case 'admit':
           return JSON.stringify(await coordinator.admit(host, asker, argument));
         case 'role':

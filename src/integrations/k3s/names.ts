@@ -70,6 +70,8 @@ export const files = {
    * installation/packaged-components).
    */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
+  gpuManifest: `${data}/server/manifests/clusteros-gpus.yaml`,
+  podSlice: '/etc/systemd/system/kubepods.slice.d/40-clusteros.conf',
   /** Manifest of the storage provisioner that is bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,
   /** This file exists once a server has accepted the node. */
@@ -82,6 +84,9 @@ export const files = {
 
 /** Node label that holds the member ID. */
 export const memberLabel = 'clusteros.io/member';
+/** Evidence that a member's pods may use its GPUs, and the node label that follows from it. */
+export const podGpusMark = 'gpus-for-pods';
+export const podGpusLabel = 'clusteros.io/pod-gpus';
 /** Prefix of the labels that hold a member's tags. */
 export const tagPrefix = 'tag.clusteros.io/';
 /** Kubernetes' standard label for a node's zone. It holds the member's `site` tag. */

@@ -18,6 +18,7 @@ import type { Means } from './node/local-k3s.ts';
 import { syncFiles } from './node/power-cut.ts';
 import { isRunning, stopWithContainers } from './node/service-unit.ts';
 import { evidence, reportWith } from './reports.ts';
+import { offerDevicePlugin } from './server/device-plugin.ts';
 import { offerHomeStorage } from './server/home-storage.ts';
 import { recover } from './server/recover.ts';
 import { K3sServer } from './server/server.ts';
@@ -60,7 +61,9 @@ export class NodeRoles implements RoleGroup {
       const mark = await this.#markOf(host, view);
       if (!assignment) {
         this.#last = undefined;
-        return (await released(host, view, mark)) ?? (await absence(host, view, this.#means.markFile));
+        const reports = await released(host, view, mark);
+        if (reports?.[0]?.state !== 'failing') await this.#means.podShare.release(host);
+        return reports ?? (await absence(host, view, this.#means.markFile));
       }
       // If k3s is still running in its previous role, stop it before starting it in the new role.
       if (mark && mark.kind !== assignment.role && (await isRunning(host, mark.kind)))
@@ -101,11 +104,11 @@ export class NodeRoles implements RoleGroup {
       onReport,
     });
     if (this.#last.state !== 'ready') return this.#last;
-    const report = {
+    const report = await this.#means.podShare.confirm(host, view, counterparts, {
       ...this.#last,
       ...(isServer && (await serverFacts(host, view, markFile))),
       ...(nodeOf(view, view.self.id)?.drain && drainProgress(await ownStatus(view, counterparts))),
-    };
+    });
     if (report.state !== 'ready' || report.detail !== '') return report;
     const detail = await certificateProblem(host, isServer ? 'server' : 'agent', view.wallMs);
     return detail === '' ? report : { ...report, reason: 'certificates-end', detail };
@@ -136,6 +139,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
   const keyId = view.secretId(serverToken.name);
   const hasNewToken = secretIn(token) === view.secret(serverToken.name)?.toHex();
   const isCurrent = mark?.startedWith === startedWithOf(await textOrEmpty(host, files.config), token);
+  await offerDevicePlugin(host, view);
   // The server stays ready even if the home folders are unavailable, because most pods do not need them.
   const homeProblem = await offerHomeStorage(host, view);
   return {

@@ -17,13 +17,13 @@ import {
 import { partOf } from './guarded.ts';
 
 /** Returns why the package list must not make these changes; empty if it may. Pure. */
-export function objectionTo(changes: readonly Change[]): string {
+export function objectionTo(changes: readonly Change[], mayAddDriver = false): string {
   const removed = changes.filter(({ to }) => to === '').map(({ name }) => name);
   if (removed.length > 0) return `apt would remove ${removed.slice(0, 5).join(', ')}`;
   for (const { name, from } of changes) {
     const part = partOf(name);
     // A new kernel or driver takes over at the next boot, even though it replaces no package.
-    if (part && (from !== '' || part === 'the kernel' || part === 'a driver'))
+    if (part && (from !== '' || part === 'the kernel' || (part === 'a driver' && !mayAddDriver)))
       return `apt would change ${part} (${name}), which only "clusterctl upgrade" may do`;
   }
   return '';
@@ -35,14 +35,25 @@ export async function missingOn(host: Host, names: readonly string[]): Promise<r
   return names.filter(name => installed.get(name)?.state !== 'installed');
 }
 
-/** Simulates the installation of missing packages. @throws ServiceError `not-allowed`, or that of apt */
-export async function planInstall(host: Host, names: readonly string[]): Promise<readonly Change[]> {
-  const changes = await simulate(host, 'install', ...names);
+/** A driver recommends a whole desktop. */
+const flagsFor = (isDriver: boolean) => (isDriver ? ['--no-install-recommends'] : []);
+
+/**
+ * Simulates the installation of missing packages.
+ * @param isDriver set for the first driver of a machine, which no job can be using
+ * @throws ServiceError `not-allowed`, or that of apt
+ */
+export async function planInstall(
+  host: Host,
+  names: readonly string[],
+  isDriver = false,
+): Promise<readonly Change[]> {
+  const changes = await simulate(host, 'install', ...flagsFor(isDriver), ...names);
   const installed = await installedOn(host);
   const alias = names.find(name => !installed.has(name) && !changes.some(each => each.name === name));
   const objection = alias
     ? `${alias} is a virtual package: name the package that provides it`
-    : objectionTo(changes);
+    : objectionTo(changes, isDriver);
   if (objection !== '') throw new ServiceError('not-allowed', true, objection);
   return changes;
 }
@@ -62,8 +73,17 @@ export class Installer {
     this.#onProgress = onProgress;
   }
 
-  /** Installs `wanted`, and removes what is no longer wanted. Resolves with one message for each problem. */
-  async match(wanted: readonly string[]): Promise<readonly string[]> {
+  /** The packages that ClusterOS has installed on purpose. */
+  async listed(): Promise<readonly string[]> {
+    return (await this.#owned()).listed;
+  }
+
+  /**
+   * Installs the packages, and removes what is no longer wanted. Resolves with one message for each problem.
+   * @param drivers packages for the GPUs, each of which needs those before it
+   */
+  async match(packages: readonly string[], drivers: readonly string[] = []): Promise<readonly string[]> {
+    const wanted = [...new Set([...packages, ...drivers])];
     const host = this.#host;
     const unwanted = (await this.#owned()).listed.filter(name => !wanted.includes(name));
     if (unwanted.length === 0 && (await missingOn(host, wanted)).length === 0) return [];
@@ -78,18 +98,18 @@ export class Installer {
       await this.#remove(unwanted, wanted).catch(noted(`cannot remove ${unwanted.join(', ')}`));
     // One at a time, so that a broken package does not keep the others away.
     for (const name of await missingOn(host, wanted)) {
-      const error = await this.#install(name).catch(serviceErrorFrom);
+      const error = await this.#install(name, drivers.includes(name)).catch(serviceErrorFrom);
       if (!error) continue;
       noted(`cannot install ${name}`)(error.reason === 'unknown-package' && stale ? stale : error);
-      if (error.reason === 'apt-locked') break;
+      if (error.reason === 'apt-locked' || drivers.includes(name)) break;
     }
     return problems;
   }
 
-  async #install(name: string): Promise<undefined> {
+  async #install(name: string, isDriver: boolean): Promise<undefined> {
     const host = this.#host;
     this.#onProgress(`installing ${name}`);
-    const changes = await planInstall(host, [name]);
+    const changes = await planInstall(host, [name], isDriver);
     await requireRoom(host, changes);
     const before = await this.#owned();
     const added = changes.filter(({ from }) => from === '').map(each => each.name);
@@ -97,7 +117,7 @@ export class Installer {
     await this.#save({ listed: [...before.listed, name], all: [...before.all, ...added] });
     try {
       await this.#undoingFailure(() =>
-        change(host, [...aptGet, 'install', '--no-remove', '--no-upgrade', name]),
+        change(host, [...aptGet, 'install', '--no-remove', '--no-upgrade', ...flagsFor(isDriver), name]),
       );
     } finally {
       await this.#forgetAbsent([]);

@@ -8,6 +8,7 @@ import { sizeOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
 import { messageOf, oneLine } from '../service-error.ts';
+import { prepareDrivers } from './gpu-drivers.ts';
 import { Installer } from './install.ts';
 import { lacksPackages, namesFor, service, settingsIn } from './settings.ts';
 import { settingsChecker, simulateAnswer, simulateQuestion } from './settings-check.ts';
@@ -60,7 +61,11 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       if (settingsVersion === undefined || !own) return [];
       const settings = settingsIn(view);
       const wanted = namesFor(settings?.packages ?? [], own);
-      const goal = `${settingsVersion} ${wanted}`;
+      const goal = JSON.stringify([
+        settingsVersion,
+        wanted,
+        settings?.gpuDrivers && [view.settings.shares?.version, own.tags],
+      ]);
       const dpkgBefore = await dpkgMark(host);
       const isNew = goal !== last?.goal;
       if (last && !isNew && last.report.state === 'ready' && last.dpkg === dpkgBefore) return [last.report];
@@ -70,10 +75,22 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
       const installer = new Installer(host, `${configDir}/packages.json`, detail => {
         if (isNew) onReport({ ...base, state: 'starting', detail: oneLine(detail) });
       });
+      let summary = '';
       const apply = async () => {
         if (!settings)
           return ['the package list was written by a newer version of ClusterOS: upgrade this member'];
-        return [...(await matchSources(host, settings.sources)), ...(await installer.match(wanted))];
+        const {
+          sources = [],
+          packages = [],
+          note = '',
+        } = settings.gpuDrivers
+          ? await prepareDrivers(host, view, own, settings.gpuDrivers, await installer.listed())
+          : {};
+        summary = `${counted(wanted.length + packages.length, 'package')} installed${note && `; ${note}`}`;
+        return [
+          ...(await matchSources(host, [...settings.sources, ...sources])),
+          ...(await installer.match(wanted, packages)),
+        ];
       };
       const problems = await apply().catch(error => [messageOf(error)]);
       const dpkg = await dpkgMark(host);
@@ -84,7 +101,7 @@ function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
               ...base,
               settingsVersion,
               state: 'ready',
-              detail: `${counted(wanted.length, 'package')} installed`,
+              detail: summary,
             }
           : {
               ...base,

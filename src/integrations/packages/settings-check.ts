@@ -7,6 +7,7 @@ import type { Host } from '../host.ts';
 import { newerSettings, type SettingsChecker } from '../integration.ts';
 import { serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
+import { placeOf } from '../tags.ts';
 import { refresh } from './apt.ts';
 import { partOf } from './guarded.ts';
 import { missingOn, planInstall } from './install.ts';
@@ -58,11 +59,6 @@ async function refusalOf(
 const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
   items.filter(item => !others.some(other => JSON.stringify(other) === JSON.stringify(item)));
 
-function placeOf({ tags }: Entry): string {
-  const pairs = Object.entries(tags).map(pair => pair.join('='));
-  return pairs.length === 0 ? 'all members' : `members with ${pairs.join(' and ')}`;
-}
-
 export const settingsChecker = (counterparts: Counterparts): SettingsChecker => ({
   onEveryMember: true,
   inForce: decided => readable(settingsFrom(decided?.settings)),
@@ -79,10 +75,20 @@ export const settingsChecker = (counterparts: Counterparts): SettingsChecker => 
       if (problem !== '')
         return { refused: `cannot use the source ${source.name} with this key: ${problem}` };
     }
+    const { url, key } = after.gpuDrivers ?? {};
+    const changesDrivers = JSON.stringify(before.gpuDrivers) !== JSON.stringify(after.gpuDrivers);
+    const problem =
+      changesDrivers &&
+      key &&
+      (await sourceProblem(host, { name: 'nvidia', url: `${url}/x86_64`, suite: './', components: [], key }));
+    if (problem) return { refused: `cannot use NVIDIA's repository with this key: ${problem}` };
     // A backup brings packages together with their sources, which no member has yet.
     const refused = newSources.length > 0 ? '' : await refusalOf(view, counterparts, added);
     if (refused !== '') return { refused };
     const changes = [
+      ...(changesDrivers
+        ? [url ? 'install a driver on each member whose GPUs have none' : 'stop installing GPU drivers']
+        : []),
       ...without(before.sources, after.sources).map(({ name }) => `remove the apt source ${name}`),
       ...newSources.map(({ name, url }) => `add the apt source ${name} (${url})`),
       ...without(before.packages, after.packages).map(each =>

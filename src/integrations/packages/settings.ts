@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import { readable, settingsError, textual, withoutUnknown } from '../settings-file.ts';
+import { hasTags } from '../tags.ts';
 
 export const service = 'packages';
 
@@ -12,7 +13,7 @@ export const packageName = z.string().regex(/^[a-z0-9][a-z0-9+.-]{0,98}[a-z0-9+]
 const word = z.string().regex(/^[\w./+-]{1,100}$/, 'must be a single word, such as "trixie" or "./"');
 
 const entry = z.strictObject({
-  name: packageName.describe('Name of the package.'),
+  name: textual.pipe(packageName).describe('Name of the package.'),
   tags: z
     .record(z.string(), textual)
     .default({})
@@ -38,6 +39,13 @@ const source = z.strictObject({
 export const shape = z.strictObject({
   packages: z.array(entry).max(500).default([]).describe('Debian packages that members install.'),
   sources: z.array(source).max(16).default([]).describe('Additional apt sources of all members.'),
+  gpuDrivers: z
+    .strictObject({
+      url: source.shape.url.describe("Address of NVIDIA's repository, without the architecture."),
+      key: source.shape.key.optional().describe('Its public key file, in base64.'),
+    })
+    .optional()
+    .describe('If set, each member installs the drivers for its GPUs.'),
 });
 
 export type PackageSettings = z.infer<typeof shape>;
@@ -62,9 +70,7 @@ export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): Package
 
 /** The sorted names of the packages that a member must have. */
 export function namesFor(entries: readonly Entry[], node: Pick<ViewNode, 'tags'>): readonly string[] {
-  const own = entries.filter(({ tags }) =>
-    Object.entries(tags).every(([key, value]) => node.tags[key] === value),
-  );
+  const own = entries.filter(({ tags }) => hasTags(node, tags));
   return [...new Set(own.map(({ name }) => name))].sort();
 }
 

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Host } from '../host.ts';
 import { outputBytesMax } from '../limits.ts';
+import { numbersIn } from '../shares/processors.ts';
 import { errorFrom } from './errors.ts';
 import { slurmQueryTimeoutMs } from './limits.ts';
 
@@ -76,6 +77,8 @@ export interface SlurmNode {
   /** Generic resources such as `gpu:nvidia:2`; empty if there are none. */
   readonly gres: string;
   readonly memoryMib: number;
+  /** Number of processors that jobs do not get. */
+  readonly reservedCores: number;
   readonly address: string;
 }
 
@@ -113,6 +116,7 @@ export function nodesFrom(text: string): SlurmNode[] {
       partitions: listIn('Partitions'),
       gres: wordIn(line, 'Gres'),
       memoryMib: Number(wordIn(line, 'RealMemory')),
+      reservedCores: numbersIn(wordIn(line, 'CPUSpecList')).length,
       address: wordIn(line, 'NodeAddr'),
     };
   });

@@ -48,12 +48,6 @@ export const stopPollMs = 50;
 export const registrationTimeoutMs = 5000;
 /** Polling interval while waiting for slurmd to register. */
 export const registrationPollMs = 250;
-/** Fraction of a worker's memory reserved for the operating system and the agent. */
-export const memoryReserveShare = 0.05;
-/** Minimum memory that a worker reserves for the operating system and the agent, in MiB. */
-export const memoryReserveMib = 512;
-/** A node re-registers with SLURM if its memory differs from the registered value by more than this fraction. A kernel update changes the reported memory slightly, but by less than this tolerance. */
-export const memoryToleranceShare = 1 / 16;
 /** Default memory per CPU for a job, in MiB. The default is lowered if any worker has less memory per CPU. */
 export const memoryPerCpuMibDefault = 1024;
 /** The default memory per CPU is rounded down to a multiple of this many MiB. Without rounding, every small change would restart slurmctld. */
@@ -90,8 +84,6 @@ export const accountsLastWriteMs = 1500;
 export const accountsWriteMs = 15_000;
 /** Minimum interval between accounting dumps, per MiB of records. A dump takes about 0.15 s per MiB, so the controller spends at most 5% of its time writing dumps. */
 export const accountsWriteMsPerMib = 3000;
-/** Maximum number of GPUs in a machine. The largest servers have 16. */
-export const gpusPerMachineMax = 64;
 /** Timeout for a new controller to fetch a newer copy of the queue from another standby node. This is enough to transfer several megabytes over a slow relay. */
 export const takeOverTimeoutMs = 20_000;
 /** Maximum number of controller candidates, including the current controller. SLURM commands try them in order, and a job step only knows about the controllers that were configured when it started. */

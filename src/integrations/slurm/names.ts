@@ -31,6 +31,8 @@ export const files = {
   cgroupConf: '/etc/slurm/cgroup.conf',
   /** Script that runs as root before each job. */
   prolog: '/etc/slurm/clusteros-prolog',
+  /** Script that runs as root after each job. */
+  epilog: '/etc/slurm/clusteros-epilog',
   /** Script that runs before each task of a job. */
   taskProlog: '/etc/slurm/clusteros-task-prolog',
   /** Specifies how slurmd runs containers. SLURM requires this file name. */
@@ -45,7 +47,7 @@ export const files = {
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
   controllerPid: '/run/slurmctld/slurmctld.pid',
   controllerLease: '/run/clusteros-slurmctld.lease',
-  /** Exists if slurmd has run since this machine booted. */
+  /** Exists if slurmd has run since this machine booted. Contains the gres.conf that it started with. */
   workerBooted: '/run/clusteros-slurmd.started',
   /** The recovered jobs, for users, who cannot ask the agent. */
   recoveredJobs: '/run/clusteros-recovered-jobs.json',
@@ -64,6 +66,8 @@ export const folders = {
   spool: '/var/spool/slurmd',
   log: '/var/log/slurm',
   conf: '/etc/slurm',
+  /** Has a file for each running job with GPUs, which contains SLURM's numbers of these GPUs. */
+  gpuJobs: '/run/clusteros-gpu-jobs',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
   requests: '/var/lib/slurm/slurmctld/requests',
   /** Jobs that slurmctld acknowledged but did not save. They are in the state folder, so standby nodes copy them too. */
@@ -74,3 +78,6 @@ export const folders = {
 
 /** The supervisor writes this message to slurmctld's log, so that both the log and `clusterctl` show why slurmctld stopped. */
 export const leaseEndText = 'ClusterOS stopped slurmctld because its lease was not renewed';
+
+/** The kinds of generic resources. SLURM hides only listed devices from jobs, so the cards that jobs must not use are listed as `withheld`. */
+export const gresTypes = ['gpu', 'shard', 'withheld'];

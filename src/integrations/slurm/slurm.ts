@@ -1,16 +1,21 @@
 // Assembles the SLURM integration from its components.
 
+import { dirname } from 'node:path';
 import { idleMark } from '../availability/drains.ts';
 import { isForced, rebootsIn } from '../availability/reboots.ts';
 import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
+import { gpusOf } from '../gpu/inventory.ts';
 import type { Host } from '../host.ts';
 import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { maintain, reconcile } from '../reconciler.ts';
 import { SerialQueue } from '../serial.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
+import { Ledger } from '../shares/ledger.ts';
+import { shrinkMark } from '../shares/shares.ts';
+import { StartLimit } from '../start-limit.ts';
 import type { MaintenanceStep, Step } from '../step.ts';
 import { agentUnit, isRestarting } from '../systemd.ts';
 import { workloadQuestion } from '../workload.ts';
@@ -153,8 +158,13 @@ function passesWith({ fencingFile, retry }: SlurmOptions) {
   const fence = fenceIn(fencingFile);
   return (role: string, missingStep: MissingStep) => {
     let before: ServiceReport | undefined;
+    const limit = new StartLimit();
     return async (assignment: Assignment, ...[host, view, onReport]: Parameters<RoleGroup['pass']>) => {
-      const next = () => missingStep(host, view, assignment);
+      const next = async () => {
+        const step = await missingStep(host, view, assignment);
+        if (!step) limit.succeeded(view.wallMs);
+        return step && limit.apply(step, view.wallMs, before);
+      };
       before = await reconcile(next, {
         host,
         assignment,
@@ -205,8 +215,11 @@ function controllerGroup(parts: Parts): RoleGroup {
 
 function workerGroup(parts: Parts): RoleGroup {
   const { mutex, counterparts, passOf, foreignDrain } = parts;
+  const ledger = new Ledger(dirname(parts.takenFile), 'jobs');
+  let pending = 'none';
   const pass = passOf('worker', (host, view) =>
-    missingWorkerStep(host, view, parts, node => {
+    missingWorkerStep(host, view, { ...parts, ledger }, (node, change) => {
+      pending = change;
       foreignDrain.node = node;
     }),
   );
@@ -218,30 +231,41 @@ function workerGroup(parts: Parts): RoleGroup {
     warns: true,
     run: (host, view) => foreignDrain.keep(host, view),
   };
+  const reportsOf: RoleGroup['pass'] = async (host, view, onReport) => {
+    const assignment = view.assignments.find(
+      each => each.service === service && each.role === 'worker' && each.node === view.self.id,
+    );
+    if (!assignment) return absence(host, view);
+    const report = await pass(assignment, host, view, onReport);
+    const cause = await mungeCause(host, view, report);
+    const drains = ownNode(view)?.drain !== undefined;
+    if (report.state !== 'ready') {
+      const idle = drains && (await cannotHaveJobs(host, view, report)) && { evidence: [idleMark] };
+      return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
+    }
+    const ready = await maintain([keepDrain], host, view, withKey(view, report));
+    // Until slurmctld has drained the node, an empty list of jobs says nothing.
+    if (drains && foreignDrain.holds())
+      return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];
+    return [
+      withConfinement(view, ready.reason === '' ? await maintain([checkUsers], host, view, ready) : ready),
+    ];
+  };
   return {
     name: 'worker',
-    watch: host => pidsOf(host, [munged, slurmd]),
-    async pass(host, view, onReport) {
-      const assignment = view.assignments.find(
-        each => each.service === service && each.role === 'worker' && each.node === view.self.id,
-      );
-      if (!assignment) return absence(host, view);
-      const report = await pass(assignment, host, view, onReport);
-      const cause = await mungeCause(host, view, report);
-      const drains = ownNode(view)?.drain !== undefined;
-      if (report.state !== 'ready') {
-        const idle = drains && (await cannotHaveJobs(host, view, report)) && { evidence: [idleMark] };
-        return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
-      }
-      const ready = await maintain([keepDrain], host, view, withKey(view, report));
-      // Until slurmctld has drained the node, an empty list of jobs says nothing.
-      if (drains && foreignDrain.holds())
-        return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];
-      return [
-        withConfinement(view, ready.reason === '' ? await maintain([checkUsers], host, view, ready) : ready),
-      ];
-    },
+    watch: async host =>
+      `${await pidsOf(host, [munged, slurmd])} ${gpusOf(host).latest.map(({ file, problem }) => file + problem)}`,
+    pass: async (...given) => (await reportsOf(...given)).map(report => withResize(report, pending)),
   };
+}
+
+/** Adds to a worker's report that its resources change when it is idle. */
+function withResize(report: ServiceReport, change: string): ServiceReport {
+  if (change === 'shrinks') return { ...report, evidence: [...(report.evidence ?? []), shrinkMark] };
+  const isNews = change === 'grows' && report.state === 'ready' && report.reason === '';
+  return isNews
+    ? { ...report, detail: 'jobs get the new resources once the node is idle: to hurry that, drain it' }
+    : report;
 }
 
 function accountingGroup(parts: Parts): RoleGroup {

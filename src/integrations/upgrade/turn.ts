@@ -5,6 +5,7 @@ import type { ClusterView, ServiceReport, UpgradeProgress, UpgradeView } from '.
 import { counted } from '../counted.ts';
 import type { Context } from '../definition.ts';
 import { logEnd, textOf } from '../file-text.ts';
+import { gpusOf } from '../gpu/inventory.ts';
 import type { Host } from '../host.ts';
 import type { RoleGroup } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
@@ -244,6 +245,7 @@ export class Turn implements RoleGroup {
       await host.rename(upgradeLog, `${upgradeLog}.1`);
       await host.writeFile(upgradeLog, '', { mode: 0o600 });
       await this.#write(host, 'watchdog', watchdogScript(running));
+      await this.#write(host, 'gpus', String(await workingGpus(host, view)));
       await this.#write(host, 'token', String(token));
       await host.writeFile(unitFile, watchdogUnitText(`${this.#folder}/watchdog`), { mode: 0o644 });
     }
@@ -269,6 +271,8 @@ export class Turn implements RoleGroup {
     if (kernel !== undefined && kernel !== running)
       return [['failed'], `the kernel ${kernel} did not boot, so the machine came back with ${running}`];
     if (Math.abs(this.#parts.wallMs() - this.#startedAtMs) < settleMs) return [[], 'watching the new agent'];
+    const [gpus, formerGpus] = [await workingGpus(host, view), Number(await this.#read(host, 'gpus'))];
+    if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
     const problem = await jobProblem(host, view);
     if (problem !== '') return [[], `the test job failed: ${problem}`];
     return [['passed']];
@@ -307,6 +311,9 @@ async function withoutDrain(host: Host, all: readonly string[]) {
     ? { targets, changes }
     : { targets: [], changes: [] };
 }
+
+const workingGpus = async (host: Host, { wallMs }: ClusterView) =>
+  (await gpusOf(host).cards(wallMs, settleMs)).filter(({ problem }) => problem === '').length;
 
 const hasFailedKernel = async (host: Host) =>
   (await textOf(host, kernelPin))?.includes(failedKernelMark) === true;

@@ -1,7 +1,7 @@
 // The upgrade integration: reports pending updates, and takes this member's turn in an upgrade. The leader's part is in rollout.ts.
 import type { ClusterView } from '../cluster-view.ts';
+import { isOnLoopback } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
-import { isOnLoopback } from '../health/health.ts';
 import type { Host } from '../host.ts';
 import { type Integration, resumeQuestion } from '../integration.ts';
 import { messageOf } from '../service-error.ts';

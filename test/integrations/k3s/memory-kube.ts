@@ -121,6 +121,8 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
     return { pressures: [], ...node, ready, why: ready ? '' : why, leaseAgeMs: nowMs - node.leaseAtMs };
   };
   return {
+    // The fake has no resources. lab/k3s-shares.test.ts uses the real scheduler.
+    bookingOn: async () => ({ cores: 0, memoryMib: 0, gpus: false }),
     async readyz() {
       api();
       return '';

@@ -17,6 +17,18 @@ test('a task uses the network of the members, unless its environment selects ano
   assert.ok(prolog);
   const run = (env: NodeJS.ProcessEnv) => spawnSync('sh', ['-c', prolog.text], { env, encoding: 'utf8' });
   assert.match(run({}).stdout, /^export OMPI_MCA_btl_tcp_if_include=100\.64\.0\.0\/10$/m);
-  const own = run({ OMPI_MCA_btl_tcp_if_exclude: 'lo', UCX_NET_DEVICES: 'eth1' });
-  assert.deepEqual([own.stdout, own.stderr, own.status], ['', '', 0]);
+  const chosen = {
+    UCX_NET_DEVICES: 'eth1',
+    GLOO_SOCKET_IFNAME: 'eth1',
+    NCCL_SOCKET_IFNAME: 'eth1',
+    TP_SOCKET_IFNAME: 'eth1',
+  };
+  const own = run({ OMPI_MCA_btl_tcp_if_exclude: 'lo', ...chosen });
+  assert.deepEqual([own.stdout, own.stderr, own.status], ['export CLUSTEROS_INTERFACE=tailscale0\n', '', 0]);
+  const inherited = run({ ...chosen, CLUSTEROS_INTERFACE: 'eth1' });
+  assert.match(
+    inherited.stdout,
+    /^export GLOO_SOCKET_IFNAME=tailscale0$/m,
+    "another node's default is replaced",
+  );
 });

@@ -7,15 +7,20 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	goruntime "runtime"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
+	cadvisorapi "github.com/google/cadvisor/info/v1"
 	"github.com/k3s-io/k3s/pkg/daemons/config"
 	"github.com/k3s-io/k3s/pkg/daemons/executor"
 	"github.com/k3s-io/k3s/pkg/executor/embed"
 	"github.com/k3s-io/k3s/pkg/signals"
 	"go.opentelemetry.io/otel/trace/noop"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	remote "k8s.io/cri-client/pkg"
@@ -55,17 +60,45 @@ func (s *simulatedNode) CNI(ctx context.Context, wg *sync.WaitGroup, node *confi
 // KubeProxy starts nothing: no pod is there to forward traffic to.
 func (s *simulatedNode) KubeProxy(context.Context, []string) error { return nil }
 
-func (s *simulatedNode) Kubelet(ctx context.Context, _ []string) error {
+// realSize makes the node report the processors and the memory of this machine.
+type realSize struct{ *cadvisortest.Fake }
+
+func (realSize) MachineInfo() (*cadvisorapi.MachineInfo, error) {
+	var system syscall.Sysinfo_t
+	err := syscall.Sysinfo(&system)
+	return &cadvisorapi.MachineInfo{NumCores: goruntime.NumCPU(), MemoryCapacity: system.Totalram * uint64(system.Unit)}, err
+}
+
+// reserving applies --system-reserved, which the hollow kubelet would ignore.
+type reserving struct {
+	cm.ContainerManager
+	args []string
+}
+
+func (r reserving) GetNodeAllocatableReservation() v1.ResourceList {
+	reserved := v1.ResourceList{}
+	for _, arg := range r.args {
+		if list, found := strings.CutPrefix(arg, "--system-reserved="); found {
+			for _, pair := range strings.Split(list, ",") {
+				name, amount, _ := strings.Cut(pair, "=")
+				reserved[v1.ResourceName(name)] = resource.MustParse(amount)
+			}
+		}
+	}
+	return reserved
+}
+
+func (s *simulatedNode) Kubelet(ctx context.Context, args []string) error {
 	go func() {
 		<-s.APIServerReadyChan()
-		if err := s.runKubelet(ctx); err != nil {
+		if err := s.runKubelet(ctx, args); err != nil {
 			signals.RequestShutdown(err)
 		}
 	}()
 	return nil
 }
 
-func (s *simulatedNode) runKubelet(ctx context.Context) error {
+func (s *simulatedNode) runKubelet(ctx context.Context, args []string) error {
 	agent := s.node.AgentConfig
 	registered, _, err := taints.ParseTaints(agent.NodeTaints)
 	if err != nil {
@@ -113,8 +146,8 @@ func (s *simulatedNode) runKubelet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	kubemark.NewHollowKubelet(flags, settings, client, heartbeats, &cadvisortest.Fake{NodeName: agent.NodeName},
-		runtime.ImageService, service, cm.NewStubContainerManager()).Run(ctx)
+	kubemark.NewHollowKubelet(flags, settings, client, heartbeats, realSize{&cadvisortest.Fake{NodeName: agent.NodeName}},
+		runtime.ImageService, service, reserving{cm.NewStubContainerManager(), args}).Run(ctx)
 	return nil
 }
 

@@ -1,4 +1,6 @@
 // Checks that the machine still has all its memory. The firmware disables a broken module without a word.
+
+import type { ClusterView } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import type { HealthCheck } from '../check.ts';
@@ -11,18 +13,30 @@ const memoryMib = async (host: Host) =>
     Number(/^MemTotal:\s+(\d+) kB/m.exec(await textOrEmpty(host, '/proc/meminfo'))?.[1] ?? 0) / 1024,
   );
 
+/** Returns the highest value so far. The file also names the hardware that had it, because a USB stick can move to another machine. */
+export async function highWaterMark(
+  host: Host,
+  { nodes, self }: ClusterView,
+  file: string,
+  present: number,
+): Promise<number> {
+  const machine =
+    nodes.find(({ id }) => id === self.id)?.capabilities.find(each => each.startsWith('machine=')) ?? '';
+  const [saved, savedMachine = ''] = (await textOrEmpty(host, file)).split(' ');
+  const most = savedMachine === machine ? Number(saved) || 0 : 0;
+  if (present > most) await host.writeFile(file, `${present} ${machine}`, { mode: 0o600 });
+  return Math.max(present, most);
+}
+
 export function memoryCheck(dataDir: string): HealthCheck {
-  /** Contains the most memory seen so far, and the hardware that had it, because a USB stick can move to another machine. */
   const file = `${dataDir}/memory-mib`;
   return {
     name: 'memory',
     effect: 'drain',
-    async run(host, { nodes, self }) {
-      const machine =
-        nodes.find(({ id }) => id === self.id)?.capabilities.find(each => each.startsWith('machine=')) ?? '';
-      const [saved, savedMachine = ''] = (await textOrEmpty(host, file)).split(' ');
-      const [present, most] = [await memoryMib(host), savedMachine === machine ? Number(saved) || 0 : 0];
-      if (present > most) await host.writeFile(file, `${present} ${machine}`, { mode: 0o600 });
+    async run(host, view) {
+      const { self } = view;
+      const present = await memoryMib(host);
+      const most = await highWaterMark(host, view, file, present);
       if (present >= most * shareMin) return '';
       return `the machine has ${present} MiB of memory instead of ${most}: check its modules, or accept that with "clusterctl member resume ${self.name}"`;
     },

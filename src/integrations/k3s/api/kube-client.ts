@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { messageOf, oneLine, ServiceError } from '../../service-error.ts';
 import { apiTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
+import { bookingFrom, nodeResources, podResources } from './booking.ts';
 
 const strings = z.record(z.string(), z.string()).default({});
 const taint = z.object({ key: z.string(), value: z.string().default(''), effect: z.string() });
@@ -110,6 +111,14 @@ export const kubeClient = (root = '') => ({
   ...kubernetesCalls(root),
   ...healthCalls(root),
   ...datastoreCalls(root),
+  /** What Kubernetes offers or uses on a node, whichever is more. */
+  async bookingOn(node: string) {
+    const get = <Value>(path: string, shape: z.ZodType<Value>) =>
+      ask(() => administratorIn(root), `GET /api/v1/${path}`, { shape, body: undefined });
+    const running = encodeURIComponent(`spec.nodeName=${node},status.phase!=Failed,status.phase!=Succeeded`);
+    const offer = await get(`nodes/${encodeURIComponent(node)}`, nodeResources);
+    return bookingFrom(offer, (await get(`pods?fieldSelector=${running}`, listOf(podResources))).items);
+  },
 });
 
 /** Requests to the Kubernetes API. */

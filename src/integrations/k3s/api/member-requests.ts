@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
+import { shareShape } from '../../shares/ledger.ts';
 import { coordinatorOf, isHere, nodeOf } from '../view.ts';
 
 const admission = z.discriminatedUnion('kind', [
@@ -35,6 +36,10 @@ export const askForAdmission = (view: ClusterView, counterparts: Counterparts, r
 /** The status of this member's node, according to the coordinator; undefined when the coordinator does not respond. */
 export const ownStatus = (view: ClusterView, counterparts: Counterparts) =>
   askCoordinator(view, counterparts, 'node', nodeStatus);
+
+/** What Kubernetes offers or uses on this member; undefined when the coordinator does not respond. */
+export const ownBooking = (view: ClusterView, counterparts: Counterparts) =>
+  askCoordinator(view, counterparts, `booking ${view.self.name}`, shareShape);
 
 async function askCoordinator<Value>(
   view: ClusterView,

@@ -1,11 +1,22 @@
 // Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves changes made outside ClusterOS. Also describes
 // which pods block a drain. All functions are pure.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
+import { hasJoined } from '../../joins.ts';
 import { oneLine } from '../../service-error.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
 import { settingsIn } from '../config/settings.ts';
 import { heldPodsShownMax, leaseGoneMs } from '../limits.ts';
-import { drainAnnotation, memberLabel, tagPrefix, taintsAnnotation, zoneLabel } from '../names.ts';
+import {
+  drainAnnotation,
+  memberLabel,
+  podGpusLabel,
+  podGpusMark,
+  roles,
+  service,
+  tagPrefix,
+  taintsAnnotation,
+  zoneLabel,
+} from '../names.ts';
 import { labelsOf, taintsOf } from '../node/config-file.ts';
 import { leaveOf } from '../view.ts';
 
@@ -55,7 +66,18 @@ function cordonChange(node: KubeNode, draining: Draining | undefined): NodeChang
 
 /** Keeps the labels for a member's tags and hardware up to date, because a kubelet sets them only when it first registers. */
 function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
-  const wanted: Readonly<Record<string, string | null>> = labelsOf(member);
+  // While k3s restarts, its report says nothing about the GPUs.
+  const reports = member.reports.filter(
+    each => each.service === service && each.role !== roles.coordinator && hasJoined(each),
+  );
+  const hasGpus =
+    reports.length === 0
+      ? podGpusLabel in node.labels
+      : reports.some(each => each.evidence?.includes(podGpusMark));
+  const wanted: Readonly<Record<string, string | null>> = {
+    ...labelsOf(member),
+    ...(hasGpus && { [podGpusLabel]: 'true' }),
+  };
   // An operator may have set the zone label. ClusterOS manages this label only if its value matches the label for the site tag.
   const isOurZone = node.labels[zoneLabel] === node.labels[`${tagPrefix}site`];
   const isOurs = (key: string) =>

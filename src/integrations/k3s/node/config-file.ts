@@ -2,8 +2,10 @@
 // come from the cluster state. k3s reads this file first, and then any files that the operator has added to the same folder. Pure.
 import { stringify } from 'yaml';
 import type { ViewNode } from '../../cluster-view.ts';
+import type { Share } from '../../shares/division.ts';
+import { hasTags, numberOf } from '../../tags.ts';
 import type { K3sSettings, TaintRule } from '../config/settings.ts';
-import { apiPort, files, folders, memberLabel, tagPrefix, zoneLabel } from '../names.ts';
+import { apiPort, files, folders, memberLabel, podGpusMark, tagPrefix, zoneLabel } from '../names.ts';
 
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
@@ -12,12 +14,14 @@ export const configMark =
 export interface Place {
   readonly member: ViewNode;
   readonly device: string;
+  /** What pods may use; undefined for the whole machine. */
+  readonly share?: Share | undefined;
 }
 
 /** @param joins URL of a server to join, or `found` for the first server, which creates the cluster */
 export function serverConfig(place: Place, settings: K3sSettings, joins: string): string {
   const { ip, name } = place.member;
-  return textOf({
+  return textOf(place, {
     ...(joins === 'found' ? { 'cluster-init': true } : { server: joins }),
     'token-file': files.serverToken,
     ...common(place, settings),
@@ -39,7 +43,7 @@ export function serverConfig(place: Place, settings: K3sSettings, joins: string)
 }
 
 export function agentConfig(place: Place, settings: K3sSettings, server: string): string {
-  return textOf({ server, 'token-file': files.joinToken, ...common(place, settings) });
+  return textOf(place, { server, 'token-file': files.joinToken, ...common(place, settings) });
 }
 
 function common({ member, device }: Place, settings: K3sSettings): Record<string, unknown> {
@@ -56,7 +60,20 @@ function common({ member, device }: Place, settings: K3sSettings): Record<string
   };
 }
 
-const textOf = (values: Record<string, unknown>) => configMark + stringify(values);
+const textOf = (place: Place, values: Record<string, unknown>) =>
+  configMark + stringify(values) + shareLine(place);
+
+/** "+" adds to the operator's list. The comment is there to restart k3s when the GPUs change sides. */
+function shareLine({ member, share }: Place): string {
+  if (!share) return '';
+  const [cores, mib] = [
+    Math.max(0, numberOf(member, 'cores') - share.cores),
+    numberOf(member, 'memory-mib') - share.memoryMib,
+  ];
+  return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusMark}` : ''}\n`;
+}
+
+export const shareLineOf = (text: string): string | undefined => /^kubelet-arg\+: .*/m.exec(text)?.[0];
 
 /** The URL of the Kubernetes API on a server. */
 export const urlOf = (ip: string) => `https://${ip}:${apiPort}`;
@@ -106,5 +123,5 @@ export function taintsOf(
   { tags }: Pick<ViewNode, 'tags'>,
   rules: readonly TaintRule[],
 ): readonly TaintRule[] {
-  return rules.filter(rule => Object.entries(rule.tags).every(([key, value]) => tags[key] === value));
+  return rules.filter(rule => hasTags({ tags }, rule.tags));
 }

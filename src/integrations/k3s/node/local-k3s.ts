@@ -10,6 +10,7 @@ import { files, folders } from '../names.ts';
 import { nodeOf } from '../view.ts';
 import type { Place } from './config-file.ts';
 import { foreignK3s, isForeign, type Mark, readMark, type Traces, tracesOf } from './installation-record.ts';
+import type { PodShare } from './pod-share.ts';
 import type { Restarts } from './restarts.ts';
 import { isRunning, type Kind, missingK3s } from './service-unit.ts';
 
@@ -18,6 +19,7 @@ export interface Means {
   /** File that stores this machine's installation record. Its folder must exist. */
   readonly markFile: string;
   readonly restarts: Restarts;
+  readonly podShare: PodShare;
 }
 
 /** The state of k3s on this machine. */
@@ -30,13 +32,18 @@ export interface OwnK3s extends Place {
 }
 
 /** @throws ServiceError when this machine cannot run k3s for the cluster */
-export async function inspect(host: Host, view: ClusterView, markFile: string, kind: Kind): Promise<OwnK3s> {
+export async function inspect(
+  host: Host,
+  view: ClusterView,
+  { markFile, podShare }: Means,
+  kind: Kind,
+): Promise<OwnK3s> {
   if ((await host.which('k3s')) === undefined) throw missingK3s();
   const mark = await readMark(host, markFile);
   const traces = await tracesOf(host);
   if (isForeign(traces, mark, view)) throw foreignK3s();
   const [running, config] = [await isRunning(host, kind), await textOrEmpty(host, files.config)];
-  return { ...placeOf(host, view), mark, traces, running, config };
+  return { ...placeOf(host, view), share: await podShare.claim(host, view), mark, traces, running, config };
 }
 
 /** @throws ServiceError if no interface has this member's address */

@@ -13,7 +13,7 @@ import { settingsIn } from '../config/settings.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
 import { k3sHarms } from '../leader/availability.ts';
 import { apiPort, caSecret, files, folders, roles, serverToken, service } from '../names.ts';
-import { essenceOf, joinLineOf, serverConfig, urlOf } from '../node/config-file.ts';
+import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';
 import { writeMark } from '../node/installation-record.ts';
@@ -23,6 +23,9 @@ import { logOf, startK3s, stopK3s } from '../node/service-unit.ts';
 import { evidence } from '../reports.ts';
 import { coordinatorOf, holdersOf, leaveOf, readyServers } from '../view.ts';
 import { formerTokens, secretIn, startedWithOf, tokenFrom, writeServerFiles } from './server-files.ts';
+
+/** Time for a report to reach all members. */
+const announceMs = 5000;
 
 /** The server's state at the start of a pass. */
 interface Pass extends OwnK3s {
@@ -45,6 +48,8 @@ export class K3sServer {
   readonly #flannel = new FlannelWatch();
   /** Label of the datastore backup for a pending reset. */
   #asideLabel = '';
+  /** Since when this server has been running with an outdated share, on the wall clock. */
+  #resizeSinceMs: number | undefined;
 
   constructor(means: Means, kube: Kube) {
     this.#means = means;
@@ -56,14 +61,14 @@ export class K3sServer {
    * @throws Waiting, ServiceError
    */
   async next(host: Host, view: ClusterView, assignment: Assignment): Promise<Step | undefined> {
-    const { counterparts, markFile } = this.#means;
+    const { counterparts } = this.#means;
     const token = tokenFrom(view);
     const isFirst = !view.secret(caSecret);
     const isCoordinator = coordinatorOf(view)?.node === view.self.id;
     if (token === undefined) throw new Waiting('admission', 'waiting for the server token');
     if (isFirst && !isCoordinator)
       throw new Waiting('admission', 'waiting for the first server, which creates the cluster');
-    const own = await inspect(host, view, markFile, 'server');
+    const own = await inspect(host, view, this.#means, 'server');
     const { running, traces, config } = own;
     if (!running && !(await isRoleConfirmed(view, counterparts, assignment.token)))
       throw new Waiting('start', 'waiting for a leader to confirm that this node is still a server');
@@ -138,7 +143,11 @@ export class K3sServer {
     const token = (await textOrEmpty(host, files.serverToken)).trim();
     const startedWith = startedWithOf(text, token);
     // Keep the old settings until it is this server's turn to restart, because the other servers restart only while this one is ready.
-    if (running && mark?.startedWith !== startedWith && isOwnTurn(view))
+    const resizes = running && shareLineOf(mark?.startedWith ?? '') !== shareLineOf(text);
+    this.#resizeSinceMs = resizes ? (this.#resizeSinceMs ?? view.wallMs) : undefined;
+    // A share changes without a new version of the settings. So the others must first hear that this server is outdated.
+    const isAnnounced = !resizes || Math.abs(view.wallMs - (this.#resizeSinceMs ?? 0)) >= announceMs;
+    if (running && mark?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
     if (node?.ready) {

@@ -12,7 +12,15 @@ import { action, failure, type Step, waiting } from '../../step.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { settingsIn } from '../config/node-resources.ts';
 import type { Accounting } from '../config/settings.ts';
-import { asUser, awaitAnswer, pidOf, slurmdbd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import {
+  asUser,
+  awaitAnswer,
+  pidOf,
+  slurmdbd,
+  startDaemon,
+  startLimitOf,
+  stopDaemon,
+} from '../daemons/daemons.ts';
 import { ensureLog } from '../daemons/folders.ts';
 import { accountingUnits, maskUnits } from '../daemons/packaged-units.ts';
 import { missingProgram } from '../errors.ts';
@@ -80,7 +88,10 @@ export async function missingAccountingStep(
       }),
     );
   if (!(await registration.isSeen(host)) && !(await databaseAnswers(host)))
-    return step('database', 'start the database', () => startDatabase(host));
+    return {
+      ...step('database', 'start the database', () => startDatabase(host)),
+      limit: startLimitOf(mariadbd, String(token)),
+    };
   if ((await contentMark(host)) !== assignmentMark(view.clusterId, token))
     return step('database', 'load the accounting data', async () => {
       await stopDaemon(host, slurmdbd);
@@ -90,7 +101,10 @@ export async function missingAccountingStep(
   const conf = `${accountingConfText(settingsIn(view).accounting)}${versionComment(ownNode(view))}`;
   const isRunning = (await pidOf(host, slurmdbd)) !== undefined;
   if (!isRunning || (await textOrEmpty(host, files.accountingConf)) !== conf)
-    return step('slurmdbd', 'start slurmdbd', () => startAccounting(host, conf));
+    return {
+      ...step('slurmdbd', 'start slurmdbd', () => startAccounting(host, conf)),
+      limit: startLimitOf(slurmdbd, `${token} ${conf}`),
+    };
   const listens = () => accountingListens(host);
   if (await listens()) return registration.missingStep(host, view);
   return step('slurmdbd', 'wait for slurmdbd to respond', () =>

@@ -1,7 +1,7 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../file-text.ts';
 import { clientPattern, files as homeFiles } from '../../home/names.ts';
-import { files } from '../names.ts';
+import { files, folders } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
 
 /**
@@ -16,6 +16,7 @@ export function jobFiles(
 ): readonly GeneratedFile[] {
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
+    { path: files.epilog, text: epilog, mode: 0o755 },
     { path: files.taskProlog, text: taskProlog(ips, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
     { path: files.containerConf, text: containerConf, mode: 0o644 },
@@ -30,6 +31,7 @@ export function jobFiles(
 const prolog = `#!/bin/sh
 ${confMark}
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
+[ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 ${folders.gpuJobs} && echo "$SLURM_JOB_GPUS" >"${folders.gpuJobs}/$SLURM_JOB_ID"; }
 unit=${homeFiles.mountUnit}
 grep -qs '^${confMark}' $unit || exit 0
 for _ in $(seq 40); do
@@ -51,21 +53,49 @@ ConstrainRAMSpace=yes
 ConstrainDevices=yes
 `;
 
+/** The Epilog script. It must not fail, because SLURM would drain the node. */
+const epilog = `#!/bin/sh
+${confMark}
+PATH=/usr/sbin:/usr/bin:/sbin:/bin
+rm -f "${folders.gpuJobs}/$SLURM_JOB_ID"
+exit 0
+`;
+
 /**
- * The TaskProlog script (slurm.conf(5)), which SLURM runs before each task. It makes MPI use the network that all members share. Otherwise,
- * Open MPI would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
+ * The TaskProlog script (slurm.conf(5)), which SLURM runs before each task. It makes MPI, gloo and NCCL use the network that all members
+ * share. Otherwise, they would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
  */
 function taskProlog(ips: readonly string[], device: string | undefined): string {
-  // If the machine has InfiniBand, do not set a device list, because that would stop UCX from using InfiniBand.
-  const ucx = `[ -n "$UCX_NET_DEVICES" ] || [ -e /sys/class/infiniband ] || echo "export UCX_NET_DEVICES=${device}"\n`;
+  const interfaces = `# srun passes on the defaults of the job's first node, whose interface may have another name.
+interface() { [ -n "$2" ] && [ "$2" != "$CLUSTEROS_INTERFACE" ] || echo "export $1=${device}"; }
+interface GLOO_SOCKET_IFNAME "$GLOO_SOCKET_IFNAME"
+interface NCCL_SOCKET_IFNAME "$NCCL_SOCKET_IFNAME"
+interface TP_SOCKET_IFNAME "$TP_SOCKET_IFNAME"
+# A device list would stop UCX from using InfiniBand.
+[ -e /sys/class/infiniband ] || interface UCX_NET_DEVICES "$UCX_NET_DEVICES"
+echo "export CLUSTEROS_INTERFACE=${device}"
+`;
   return `#!/bin/sh
 ${confMark}
+PATH=/usr/bin:/bin
 # A job may have its own settings.
 [ -n "$OMPI_MCA_btl_tcp_if_include$OMPI_MCA_btl_tcp_if_exclude" ] ||
   echo "export OMPI_MCA_btl_tcp_if_include=${networkOf(ips)}"
-${device === undefined ? '' : ucx}exit 0
+${device === undefined ? '' : interfaces}${gpuLines}exit 0
 `;
 }
+
+const gpuLines = `renumber() {
+  [ -z "$2" ] || awk -v name="$1" -v own="$2" '/^# numbers / {
+    count = split(own, at, ","); for (i = 1; i <= count; i++) list = list "," $(at[i] + 3); print "export " name "=" substr(list, 2) }' ${files.gresConf}
+}
+if [ -n "$SLURM_JOB_GPUS$SLURM_STEP_GPUS" ]; then
+  # CUDA would number the fastest card first.
+  [ -n "$CUDA_DEVICE_ORDER" ] || echo "export CUDA_DEVICE_ORDER=PCI_BUS_ID"
+  renumber CUDA_VISIBLE_DEVICES "$CUDA_VISIBLE_DEVICES"
+  renumber ROCR_VISIBLE_DEVICES "$ROCR_VISIBLE_DEVICES"
+fi
+`;
 
 /** The smallest IPv4 network that contains all the given addresses, such as 100.64.0.0/10. */
 export function networkOf(ips: readonly string[]): string {

@@ -1,12 +1,9 @@
 // Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
 import { withoutUnknown } from '../../settings-file.ts';
-import {
-  memoryPerCpuMibDefault,
-  memoryPerCpuMibStep,
-  memoryReserveMib,
-  memoryReserveShare,
-} from '../limits.ts';
+import { sharesOf } from '../../shares/division.ts';
+import { hasTags } from '../../tags.ts';
+import { memoryPerCpuMibDefault, memoryPerCpuMibStep } from '../limits.ts';
 import { service } from '../names.ts';
 import { type Partition, type SlurmSettings, settingsFrom, settingsOf, shape } from './settings.ts';
 
@@ -20,15 +17,6 @@ export function unreadableSettings({ settings }: ClusterView): string {
   const read = decided && settingsFrom(withoutUnknown(shape, decided.settings));
   if (!read || !('refused' in read)) return '';
   return `cannot read the SLURM settings in log entry ${decided.version} (${read.refused}): upgrade ClusterOS on this node, or apply the settings again`;
-}
-
-/** Memory for jobs in MiB; undefined when the machine does not report its memory. */
-export function jobMemoryMib(node: Pick<ViewNode, 'capabilities'> | undefined): number | undefined {
-  const total = numberOf(node, 'memory-mib');
-  if (total === 0) return undefined;
-  // Never reserve more than half of the memory, even on a small machine.
-  const reserve = Math.min(Math.max(memoryReserveMib, total * memoryReserveShare), total / 2);
-  return Math.floor(total - reserve);
 }
 
 /**
@@ -47,9 +35,8 @@ export function memoryPerCpuMib(view: ClusterView): number {
   const shares = view.nodes
     .filter(({ id }) => workers.has(id))
     .flatMap(node => {
-      const memory = jobMemoryMib(node);
-      // If the number of CPUs is unknown, assume one, so that at least one job with the default amount of memory fits.
-      return memory === undefined ? [] : [memory / Math.max(1, numberOf(node, 'cores'))];
+      const { jobs } = sharesOf(view, node) ?? {};
+      return jobs?.cores ? [jobs.memoryMib / jobs.cores] : [];
     });
   const least = Math.min(memoryPerCpuMibDefault, ...shares);
   // Round down to a multiple of `memoryPerCpuMibStep`, so that small differences between machines do not change the value.
@@ -62,7 +49,7 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
 }
 
 /**
- * Returns a machine's features, sorted. They include hardware features such as `arch_x86_64`, `link_wired` and `gpu_nvidia`, and an
+ * Returns a machine's features, sorted. They include hardware features such as `arch_x86_64` and `link_wired`, and an
  * operator's tags (for example, rack=a1 becomes rack_a1). There is also one feature for each partition that selects the machine by its
  * tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become `_`.
  */
@@ -73,12 +60,15 @@ export function featuresOf(
   const facts = capabilities.flatMap(each => {
     const [key = '', value = ''] = each.split('=', 2);
     if (key === 'arch' || key === 'link') return [`${key}_${value}`];
-    return key === 'gpu' ? [`gpu_${value.split(':', 1)[0]}`] : [];
+    // The worker adds the vendors of the cards that it offers. It offers none of Intel's.
+    return each.startsWith('gpu=intel') ? ['gpu_intel'] : [];
   });
   const labels = Object.entries(tags).map(([key, value]) => `${key}_${value}`);
   // The `partition_` prefix is reserved. Otherwise, a tag such as partition=gpu would put the machine into a partition.
   const words = [...facts, ...labels].map(featureWord).filter(each => !each.startsWith('partition_'));
-  const places = partitions.filter(each => selectsByTags(each) && isIn(each, tags)).map(partitionFeature);
+  const places = partitions
+    .filter(each => selectsByTags(each) && hasTags({ tags }, each.tags))
+    .map(partitionFeature);
   return [...new Set(words), ...places].toSorted();
 }
 
@@ -86,18 +76,8 @@ export function selectsByTags({ tags }: Pick<Partition, 'tags'>): boolean {
   return Object.keys(tags).length > 0;
 }
 
-function isIn({ tags: wanted }: Pick<Partition, 'tags'>, tags: Readonly<Record<string, string>>): boolean {
-  return Object.entries(wanted).every(([key, value]) => tags[key] === value);
-}
-
 function featureWord(text: string): string {
   return text.replace(/[^A-Za-z0-9_.]/g, '_');
-}
-
-/** The value of a numeric capability, such as 8 for `cores=8`; 0 if the machine does not report it. */
-function numberOf(node: Pick<ViewNode, 'capabilities'> | undefined, key: string): number {
-  const text = node?.capabilities.find(each => each.startsWith(`${key}=`));
-  return Number(text?.slice(key.length + 1) ?? 0);
 }
 
 /** How long the controller must be unreachable before its role moves, in milliseconds. */

@@ -3,7 +3,7 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../file-text.ts';
 import { messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
-import { accountingPort, controllerPort, files, folders, workerPort } from '../names.ts';
+import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
 import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';
 
@@ -64,7 +64,7 @@ SlurmdPidFile=${files.workerPid}
 SlurmctldLogFile=${files.controllerLog}
 SlurmdLogFile=${files.workerLog}
 MpiDefault=none
-${unlessSet('Prolog', files.prolog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, accountingHost !== undefined)}${accountingLines(accountingHost)}SelectType=select/cons_tres
+${unlessSet('Prolog', files.prolog)}${unlessSet('Epilog', files.epilog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, accountingHost !== undefined)}${accountingLines(accountingHost)}SelectType=select/cons_tres
 SelectTypeParameters=CR_Core_Memory
 # By default, an idle scheduler runs only once a minute, which is too slow after a failover.
 SchedulerParameters=sched_interval=3,bf_interval=3,nohold_on_prolog_fail
@@ -84,14 +84,14 @@ InactiveLimit=${settings.keepJobsMinutes * 60}
 MaxNodeCount=${slurmNodesMax}
 # Dynamic nodes are not in this file, so slurmctld sends messages to each node directly.
 TreeWidth=65533
-GresTypes=gpu
-${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for this machine only.
+# By default, slurmd runs on the cores that jobs do not get, and unconfined jobs would inherit them.
+${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTypes.join())}${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for this machine only.
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|Prolog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
@@ -130,6 +130,7 @@ function accountingLines(host: string | undefined): string {
   return `AccountingStorageType=accounting_storage/slurmdbd
 AccountingStorageHost=${host}
 AccountingStoragePort=${accountingPort}
+AccountingStorageTRES=gres/gpu,gres/shard
 `;
 }
 

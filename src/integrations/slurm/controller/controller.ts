@@ -19,7 +19,7 @@ import { operatorLines } from '../config/node-conf.ts';
 import { failoverMs, memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
 import { plainSettings } from '../config/settings.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
-import { killDaemon, pidOf, slurmctld } from '../daemons/daemons.ts';
+import { killDaemon, pidOf, slurmctld, startLimitOf } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
 import { silentCopyTimeoutMs, takeOverTimeoutMs, workerKeyPollMs, workerKeyTimeoutMs } from '../limits.ts';
 import { hasKey, missingMungeStep, noKeyText, restartMunged, runsWithKey } from '../machine/munge.ts';
@@ -98,12 +98,14 @@ export async function missingControllerStep(
   const first =
     (await missingMungeStep(host, key, mutex)) ?? (await missingStateStep(host, view, assignment, parts));
   if (first) return first;
-  if (pid === undefined)
-    return action('slurmctld', 'start slurmctld', async () => {
+  if (pid === undefined) {
+    const step = action('slurmctld', 'start slurmctld', async () => {
       await start(usable, plain);
       await claimState();
       await pauseScheduling(host, view.wallMs);
     });
+    return { ...step, limit: startLimitOf(slurmctld, `${assignment.token} ${usable}`) };
+  }
   // The step above is interrupted if slurmctld is slow to start or the agent crashes. Complete that step here, or accounting will never
   // start.
   if ((await takenBy(host, takenFile)) < assignment.token)

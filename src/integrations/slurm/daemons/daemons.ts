@@ -45,6 +45,9 @@ export const slurmdbd: Daemon = {
   ports: [accountingPort],
 };
 
+/** The `limit` of a step that starts a daemon. @param goal changes when an earlier failure no longer says anything */
+export const startLimitOf = ({ log }: Daemon, goal = '') => ({ goal, burst: 5, hint: `see ${log}` });
+
 /** Process ID of a daemon; undefined if it is not running. */
 export function pidOf(host: Host, { pidFile, program }: Daemon): Promise<number | undefined> {
   return host.runningPid(pidFile, program);

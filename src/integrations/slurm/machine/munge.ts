@@ -6,7 +6,7 @@ import { commandTimeoutMs } from '../../limits.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { action, failure, type Step } from '../../step.ts';
 import { outputOf } from '../commands.ts';
-import { munged, pidOf, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { munged, pidOf, startDaemon, startLimitOf, stopDaemon } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
 import { files } from '../names.ts';
 
@@ -30,9 +30,10 @@ export async function missingMungeStep(
   if ((await host.which('munged')) === undefined)
     return failure('munge', 'munged is not installed', missingProgram('munged', 'munge'));
   if ((await hasKey(host, key)) && (await mungeAnswers(host))) return undefined;
-  return action('munge', "start munged with the cluster's key", () =>
+  const start = action('munge', "start munged with the cluster's key", () =>
     mutex.run(() => restartMunged(host, key)),
   );
+  return { ...start, limit: startLimitOf(munged, key.toHex()) };
 }
 
 /** Restarts munged with `key`, unless it is already running with that key. */

@@ -1,5 +1,7 @@
 // Requeues a node's jobs as soon as the node has rebooted. SLURM would keep them until SlurmdTimeout, and it never notices that a job has
 // lost a node other than its first.
+
+import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { drainMark, isDrained, isOurDrain, nodesFrom, scontrol } from '../commands.ts';
 import { files } from '../names.ts';
@@ -8,8 +10,11 @@ export async function hasRunSinceBoot(host: Host): Promise<boolean> {
   return (await host.readFile(files.workerBooted)) !== undefined;
 }
 
-export function markRun(host: Host): Promise<void> {
-  return host.writeFile(files.workerBooted, '', { mode: 0o600, isVolatile: true });
+/** The gres.conf that slurmd has read; empty if unknown. */
+export const gresAtStart = (host: Host) => textOrEmpty(host, files.workerBooted);
+
+export function markRun(host: Host, gresConf: string): Promise<void> {
+  return host.writeFile(files.workerBooted, gresConf, { mode: 0o600, isVolatile: true });
 }
 
 /** Tells slurmctld that the jobs on the node `name` are gone. Call this before slurmd starts. @throws ServiceError */

@@ -7,20 +7,13 @@ import { waitUntil } from '../../wait-until.ts';
 import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol } from '../commands.ts';
 import { registerAgain } from '../controller/ended-jobs.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';
-import { memoryToleranceShare, registrationPollMs, registrationTimeoutMs } from '../limits.ts';
+import { registrationPollMs, registrationTimeoutMs } from '../limits.ts';
+import { files } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
 import { duplicateJobReason, restartDuplicateJobs } from './duplicate-jobs.ts';
-
-/** The resources that a node registers with slurmctld. */
-export interface Resources {
-  /** Memory for jobs; undefined when the machine does not report its memory. */
-  readonly memoryMib: number | undefined;
-  /** SLURM features, sorted. */
-  readonly features: readonly string[];
-  /** Generic resources such as `gpu:nvidia:2`; empty if there are none. */
-  readonly gres: string;
-}
+import { changeOf, type Offer } from './offer.ts';
+import { gresAtStart } from './reboot.ts';
 
 /** States in which a node runs jobs or accepts new ones (sinfo(1), NODE STATE CODES). */
 const usable = /^(idle|mixed|allocated|completing|planned|reserved|allocated\+)$/;
@@ -35,8 +28,8 @@ const needsOperator = /^(fail|down|maintenance)/;
 export async function missingRegistrationStep(
   host: Host,
   view: ClusterView,
-  resources: Resources & { readonly isGresOurs: boolean },
-  onNode: (node: SlurmNode) => void,
+  offer: Offer,
+  onNode: (node: SlurmNode, change: ReturnType<typeof changeOf>) => Promise<void>,
 ): Promise<Step | undefined> {
   const { id, name, ip } = view.self;
   const step = (summary: string, run: Step['run']) => action('registered', summary, run);
@@ -46,17 +39,23 @@ export async function missingRegistrationStep(
   // If slurmctld does not respond, the `awaitUse` step reports the problem.
   const node = await registeredNode(host, name).catch(() => undefined);
   if (!node) return awaitUse;
-  onNode(node);
+  const change = changeOf(node, offer, await gresAtStart(host));
+  await onNode(node, change);
   if (node.address !== ip)
     return step(`update the address of ${name} in slurmctld to ${ip}`, () => update(`nodeaddr=${ip}`));
   const isBusy = node.words.some(word => /^(allocated|mixed|completing)$/.test(word));
-  if (!isBusy && hasOtherResources(node, resources))
-    return step(`register ${name} again, because its memory or GPUs have changed`, async () => {
-      // SLURM 22.05 cannot change the memory or generic resources of an existing dynamic node, so the node must register again.
+  // Registering again would undo a drain that an operator has made in SLURM.
+  const isHeld = stateOf(node) === 'drain' && !isOurDrain(node);
+  if (!isBusy && !isHeld && (change !== 'none' || stateOf(node) === 'invalid_reg')) {
+    const again = step(`register ${name} again with other resources`, async () => {
+      // SLURM cannot change the memory, the cores or the generic resources of an existing node.
       await scontrol(host, ['delete', `nodename=${name}`]);
       await stopDaemon(host, slurmd);
     });
-  const features = resources.features.join(',');
+    const hint = `check ${files.gresConf} and "scontrol show node ${name}"`;
+    return { ...again, limit: { goal: JSON.stringify(offer), burst: 2, hint } };
+  }
+  const features = offer.features.join(',');
   if (node.features.toSorted().join(',') !== features)
     return step(`update the features of ${name} in slurmctld`, () =>
       update(`availablefeatures=${features}`, `activefeatures=${features}`),
@@ -81,20 +80,6 @@ export async function missingRegistrationStep(
   return drains ? waiting('registered', `waiting for the controller to drain ${name}`) : undefined;
 }
 
-/** Whether the node's memory or GPUs have changed since it registered. slurmctld rejects a node that has fewer resources than before. */
-function hasOtherResources(
-  node: SlurmNode,
-  { memoryMib, gres, isGresOurs }: Resources & { readonly isGresOurs: boolean },
-): boolean {
-  const state = stateOf(node);
-  if (state === 'invalid_reg') return true;
-  // Re-registering deletes the node first, which would undo a drain that an operator requested.
-  if (state === 'drain' && !isOurDrain(node)) return false;
-  if (isGresOurs && node.gres !== gres) return true;
-  if (memoryMib === undefined || node.memoryMib === 0) return false;
-  return Math.abs(memoryMib - node.memoryMib) > node.memoryMib * memoryToleranceShare;
-}
-
 /** Waits until the controller can use the node. @throws ServiceError with the reason if the controller cannot use the node */
 async function awaitRegistration(host: Host, name: string): Promise<void> {
   const times = { timeoutMs: registrationTimeoutMs, pollMs: registrationPollMs };
@@ -104,6 +89,13 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
     if (!node) return false;
     const state = stateOf(node);
     if (usable.test(state) || state === 'drain' || isOurDrain(node)) return true;
+    if (state === 'invalid_reg')
+      throw new ServiceError(
+        'node-not-usable',
+        false,
+        `the controller rejects the resources of ${name} (${node.reason}): it registers again when it is idle`,
+        true,
+      );
     const fix = `check the reason with "scontrol show node ${name}", then run "scontrol update nodename=${name} state=resume"`;
     const detail = `the controller reports ${name} as ${state}: ${fix}`;
     throw new ServiceError('node-not-usable', needsOperator.test(state), detail);

@@ -1,30 +1,30 @@
 // The worker role: runs slurmd as a dynamic node with the member's name.
 import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import { counted } from '../../counted.ts';
 import type { Counterparts } from '../../counterparts.ts';
-import { textOrEmpty } from '../../file-text.ts';
+import { keepFiles, textOrEmpty } from '../../file-text.ts';
 import { isMounted } from '../../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../../home/settings.ts';
 import type { Host } from '../../host.ts';
 import { lacksPackages } from '../../packages/settings.ts';
 import type { SerialQueue } from '../../serial.ts';
 import { ServiceError } from '../../service-error.ts';
+import type { Ledger } from '../../shares/ledger.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
-import type { SlurmNode } from '../commands.ts';
+import { drainMark, type SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines, nodeConfText } from '../config/node-conf.ts';
-import { featuresOf, jobMemoryMib, settingsIn } from '../config/node-resources.ts';
 import { keepOriginals } from '../config/originals.ts';
-import { pidOf, slurmctld, slurmd, startDaemon, stopDaemon } from '../daemons/daemons.ts';
+import { pidOf, slurmctld, slurmd, startDaemon, startLimitOf } from '../daemons/daemons.ts';
 import { protectFolders } from '../daemons/folders.ts';
 import { missingProgram } from '../errors.ts';
 import { hasKey, missingMungeStep, mungeAnswers, noKeyText, runsWithKey } from '../machine/munge.ts';
 import { controllerPort, files, folders, mungeKey } from '../names.ts';
+import { ownReasons } from '../plan/availability.ts';
 import { controllerNode, isServing, ownNode, uidProblem } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
-import { gpuDevices, gresConfText, gresText } from './gpus.ts';
-import { giveUpJobs, hasRunSinceBoot, markRun } from './reboot.ts';
-import { missingRegistrationStep, type Resources } from './registration.ts';
+import { type changeOf, nodeLine, type Offer, offerOf } from './offer.ts';
+import { giveUpJobs, gresAtStart, hasRunSinceBoot, markRun } from './reboot.ts';
+import { missingRegistrationStep } from './registration.ts';
 
 /**
  * The next step needed before jobs can run on this node; undefined if none is needed.
@@ -34,8 +34,12 @@ import { missingRegistrationStep, type Resources } from './registration.ts';
 export async function missingWorkerStep(
   host: Host,
   view: ClusterView,
-  { mutex, counterparts }: { readonly mutex: SerialQueue; readonly counterparts: Counterparts },
-  onNode: (node: SlurmNode) => void,
+  {
+    mutex,
+    counterparts,
+    ledger,
+  }: { readonly mutex: SerialQueue; readonly counterparts: Counterparts; readonly ledger: Ledger },
+  onNode: (node: SlurmNode, change: ReturnType<typeof changeOf>) => void,
 ): Promise<Step | undefined> {
   const key = view.secret(mungeKey.name);
   if (!key) return waiting('munge', noKeyText);
@@ -58,29 +62,24 @@ export async function missingWorkerStep(
   if (first) return first;
   // Leave a running slurmd alone, because it may be running jobs.
   const isRunning = (await pidOf(host, slurmd)) !== undefined;
-  if (isRunning && !(await hasRunSinceBoot(host))) await markRun(host);
   const blocker = isRunning ? undefined : await startBlocker(host, view, controller);
-  if (blocker) return blocker;
-  const gpus = await gpuDevices(host);
-  const gresConf = gresConfText(gpus);
-  const present = (await textOrEmpty(host, files.gresConf)) || gresConfText([]);
-  if (isOurs(present) && present !== gresConf)
-    return action('slurmd', `write ${files.gresConf} with ${counted(gpus.length, 'GPU')}`, async () => {
-      // Stop slurmd first, because it does not detect new GPUs while running and exits if a configured GPU is missing. Job steps keep
-      // running without slurmd.
-      await stopDaemon(host, slurmd);
-      await host.writeFile(files.gresConf, gresConf, { mode: 0o644 });
-    });
-  const resources = {
-    memoryMib: jobMemoryMib(own),
-    features: own ? featuresOf(own, settingsIn(view)) : [],
-    gres: gresText(gpus),
-  };
-  if (isRunning)
-    return missingRegistrationStep(host, view, { ...resources, isGresOurs: isOurs(present) }, onNode);
-  return action('slurmd', `start slurmd with the controller at ${controller.ip}:${controllerPort}`, () =>
-    startWorker(host, view, resources),
-  );
+  if (blocker || !own) return blocker;
+  const offer = await offerOf(host, view, own, ledger);
+  if (!isRunning) {
+    const start = action(
+      'slurmd',
+      `start slurmd with the controller at ${controller.ip}:${controllerPort}`,
+      () => startWorker(host, view, offer),
+    );
+    return { ...start, limit: startLimitOf(slurmd, JSON.stringify(offer)) };
+  }
+  // An older agent has started slurmd.
+  if ((await gresAtStart(host)) === '')
+    await markRun(host, (await textOrEmpty(host, files.gresConf)) || offer.gresConf);
+  return missingRegistrationStep(host, view, offer, async (node, change) => {
+    onNode(node, change);
+    if (change !== 'shrinks' && offer.share) await ledger.hold(host, offer.share);
+  });
 }
 
 /** Returns a step that explains why slurmd must not start yet; undefined if it can start. */
@@ -107,20 +106,19 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
   return undefined;
 }
 
-async function startWorker(
-  host: Host,
-  view: ClusterView,
-  { memoryMib, features, gres }: Resources,
-): Promise<void> {
+async function startWorker(host: Host, view: ClusterView, offer: Offer): Promise<void> {
   const { name } = view.self;
   if (!(await hasRunSinceBoot(host))) await giveUpJobs(host, name);
-  await markRun(host);
+  if (isOurs(offer.gresConf)) await keepFiles(host, { [files.gresConf]: offer.gresConf });
+  await markRun(host, offer.gresConf);
   await host.ensureFolder(folders.spool, { mode: 0o755 });
   await protectFolders(host);
+  // A drained member must not get a job in the moment after it has registered again. SLURM 22.05 would drop the reason.
+  const startsDrained =
+    ownReasons(ownNode(view)) !== '' && (releaseOf(versionOf(ownNode(view))) ?? '') >= '24.11';
   const shape = [
-    ...(memoryMib === undefined ? [] : [`RealMemory=${memoryMib}`]),
-    ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),
-    ...(gres === '' ? [] : [`Gres=${gres}`]),
+    ...nodeLine(offer),
+    ...(startsDrained ? [`State=DRAIN Reason="${drainMark}registering"`] : []),
   ];
   const conf = shape.length === 0 ? [] : ['--conf', shape.join(' ')];
   // Only a slurmd that confines jobs moves them out of its own control group.

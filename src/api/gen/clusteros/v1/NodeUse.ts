@@ -1,5 +1,6 @@
 // Original file: proto/clusteros/v1/admin.proto
 
+import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from '../../clusteros/v1/Gpu.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeUse {
@@ -11,6 +12,7 @@ export interface NodeUse {
   'gpusAllocated'?: (number);
   'kubernetes'?: (string);
   'pods'?: (string)[];
+  'gpus'?: (_clusteros_v1_Gpu)[];
 }
 
 export interface NodeUse__Output {
@@ -22,4 +24,5 @@ export interface NodeUse__Output {
   'gpusAllocated': (number);
   'kubernetes': (string);
   'pods': (string)[];
+  'gpus': (_clusteros_v1_Gpu__Output)[];
 }

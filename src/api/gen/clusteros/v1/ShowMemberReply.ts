@@ -7,10 +7,12 @@ export interface ShowMemberReply {
   'member'?: (_clusteros_v1_Member | null);
   'links'?: (_clusteros_v1_LinkPair)[];
   'accusers'?: (string)[];
+  'shares'?: (string)[];
 }
 
 export interface ShowMemberReply__Output {
   'member': (_clusteros_v1_Member__Output | null);
   'links': (_clusteros_v1_LinkPair__Output)[];
   'accusers': (string)[];
+  'shares': (string)[];
 }

@@ -1,13 +1,16 @@
 // Original file: proto/clusteros/v1/peer.proto
 
+import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from '../../clusteros/v1/Gpu.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface UsageReply {
   'load'?: (number | string);
   'memoryAvailableMib'?: (number | string | Long);
+  'gpus'?: (_clusteros_v1_Gpu)[];
 }
 
 export interface UsageReply__Output {
   'load': (number);
   'memoryAvailableMib': (number);
+  'gpus': (_clusteros_v1_Gpu__Output)[];
 }

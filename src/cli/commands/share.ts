@@ -1,0 +1,95 @@
+// `clusterctl share`: divides the members between jobs, pods and people.
+import { CliError, exitCode, usageError } from '../exit.ts';
+import { moveTimeoutMsDefault } from '../limits.ts';
+import { detailFormats, formats, printList } from '../output.ts';
+import { type ChangeFlags, changeSettings, settingsOf } from '../settings.ts';
+import { collected, countFrom, type Session, tagsFrom, type Verb } from '../verb.ts';
+import { tagsText } from './package.ts';
+
+const service = 'shares';
+
+const examples = `Examples:
+  clusterctl share set --pod-cores 4 --pod-memory 16G   # give pods more of every member
+  clusterctl share set --tag use=serving --gpus pods    # give these members' GPUs to Kubernetes
+  clusterctl share set --tag use=course --gpu-shards 4  # let four jobs share each GPU
+  clusterctl member show atlas                          # show the shares of one member
+`;
+
+interface Rule {
+  readonly tags: Readonly<Record<string, string>>;
+}
+interface Settings {
+  readonly rules: readonly Rule[];
+}
+type Flags = ChangeFlags & { readonly tag?: readonly string[] };
+
+function mibFrom(flag: string, text: string): number {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)([MGT])I?B?$/.exec(text.toUpperCase()) ?? [];
+  if (count === undefined)
+    throw usageError(`invalid value "${text}" for ${flag}`, 'use a size such as 512M or 4G');
+  return Math.round(Number(count) * 1024 ** 'MGT'.indexOf(unit));
+}
+
+export function addShare(program: Verb): void {
+  const noun = program
+    .command('share')
+    .description('Divide the members between jobs, pods and people.')
+    .addHelpText('before', examples);
+  const changing = (name: string, about: string) =>
+    noun
+      .verb(name, about, detailFormats, moveTimeoutMsDefault)
+      .option('--tag <KEY=VALUE>', 'only for members with this tag; repeatable', collected)
+      .option('--dry-run', 'show what would change, without changing anything', false)
+      .option('--yes', 'do not ask for confirmation', false);
+  const set = changing('set', 'Set shares. Jobs get the rest of each machine.');
+  const amounts = [
+    ['--pod-cores', 'N', 'cores for pods (default: one physical core)'],
+    ['--pod-memory', 'SIZE', 'memory for pods (default: 1G)'],
+    ['--desktop-cores', 'N', 'cores for the desktop of a workstation or laptop (default: a quarter)'],
+    ['--desktop-memory', 'SIZE', 'memory for that desktop (default: a quarter, and at least 4G)'],
+    ['--login-memory', 'SIZE', 'memory for all logins together (default: a tenth, from 1G to 8G)'],
+    ['--gpu-shards', 'N', 'number of jobs that can share a GPU with --gres=shard:1 (default: 0)'],
+  ] as const;
+  for (const [flag, kind, about] of amounts)
+    set.option(`${flag} <${kind}>`, about, text => (kind === 'N' ? countFrom : mibFrom)(flag, text));
+  set
+    .option('--gpus <SIDE>', 'who gets the GPUs: jobs, pods or none (default: jobs)')
+    .option('--integrated-gpus', 'also offer graphics built into an AMD processor')
+    .option('--no-integrated-gpus', 'do not offer them (default)')
+    .run(setShares);
+  changing('reset', 'Remove the rule for these tags.').run((session, flags: Flags) =>
+    changeRule(session, flags, former => {
+      if (!former)
+        throw new CliError(exitCode.notFound, 'there is no such rule', 'run "clusterctl share list"');
+      return [];
+    }),
+  );
+  noun.verb('list', 'List the rules.', formats).run(async session => {
+    const columns = [
+      { title: 'MEMBERS', cell: ({ tags }: Rule) => tagsText(tags) || 'all' },
+      { title: 'SHARES', cell: ({ tags: _tags, ...values }: Rule) => tagsText(values) },
+    ];
+    await printList(session, { columns }, (await settingsOf<Settings>(session, service)).rules);
+  });
+}
+
+function setShares(session: Session, flags: Flags): Promise<number> {
+  const given = Object.entries(flags).filter(([key]) => /^(pod|desktop|login|gpu|integrated)/.test(key));
+  if (given.length === 0) throw usageError('no share was given', 'run "clusterctl share set --help"');
+  const values = Object.fromEntries(
+    given.map(([key, value]) => [key.replace(/Memory$/, 'MemoryMib'), value]),
+  );
+  return changeRule(session, flags, former => [{ ...former, ...values, tags: tagsFrom(flags.tag) }]);
+}
+
+function changeRule(
+  session: Session,
+  flags: Flags,
+  edit: (former: Rule | undefined) => readonly Rule[],
+): Promise<number> {
+  const isMeant = ({ tags }: Rule) => tagsText(tags) === tagsText(tagsFrom(flags.tag));
+  const edited = ({ rules }: Settings) => ({
+    rules: [...rules.filter(each => !isMeant(each)), ...edit(rules.find(isMeant))],
+  });
+  return changeSettings(session, service, edited, { ...flags, showsResults: true });
+}

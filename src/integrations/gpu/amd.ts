@@ -1,0 +1,51 @@
+// Reads AMD's cards from sysfs (docs.kernel.org/gpu/amdgpu).
+import type { Host } from '../host.ts';
+import { oneLine } from '../service-error.ts';
+import { type Card, measured } from './card.ts';
+import { isApu, type PciGpu, sysfsText } from './pci.ts';
+
+const noDriver =
+  'amdgpu is not running: run "clusterctl gpu enable" for its firmware, then "clusterctl member reboot"';
+
+/** Lists AMD's cards, including those that do not work. A card computes through /dev/kfd and its render node. */
+export async function amdCards(host: Host, onPci: readonly PciGpu[]): Promise<readonly Card[]> {
+  const nodes = (await host.listFolder('/dev')).includes('kfd') ? await host.listFolder('/dev/dri') : [];
+  const cards: Card[] = [];
+  for (const node of nodes.filter(name => /^renderD\d+$/.test(name))) {
+    const card = await cardAt(host, node);
+    if (card) cards.push(card);
+  }
+  const missing = onPci.filter(
+    ({ vendor, bus }) => vendor === 'amd' && !cards.some(each => [bus, ''].includes(each.bus)),
+  );
+  return [
+    ...cards,
+    ...missing.map((each): Card => ({ ...each, vendor: 'amd', file: '', problem: noDriver })),
+  ];
+}
+
+async function cardAt(host: Host, node: string): Promise<Card | undefined> {
+  const folder = `/sys/class/drm/${node}/device`;
+  const read = (name: string) => sysfsText(host, `${folder}/${name}`);
+  const uevent = await read('uevent');
+  if ((await read('vendor')) !== '0x1002' || uevent.includes('DRIVER=radeon')) return undefined;
+  const hex = async (name: string) => /^0x(\w+)$/.exec(await read(name))?.[1] ?? '';
+  const id = await hex('device');
+  const names = await sysfsText(host, '/usr/share/libdrm/amdgpu.ids');
+  const name = new RegExp(`^${id},\\s*${await hex('revision')},\\s*(.*)`, 'im').exec(names)?.[1];
+  const [sensor] = await host.listFolder(`${folder}/hwmon`);
+  const memoryMib = measured(await read('mem_info_vram_total'), 2 ** 20);
+  return {
+    vendor: 'amd',
+    bus: /^PCI_SLOT_NAME=(\S+)/m.exec(uevent)?.[1] ?? '',
+    model: oneLine(name || (await read('product_name')) || `1002:${id}`),
+    file: `/dev/dri/${node}`,
+    memoryMib,
+    usedMib: measured(await read('mem_info_vram_used'), 2 ** 20),
+    busyPercent: measured(await read('gpu_busy_percent')),
+    celsius: measured(await read(`hwmon/${sensor}/temp1_input`), 1000),
+    // A processor that is newer than `isApu` still has only a small window of video memory.
+    isIntegrated: isApu(`1002:${id}`) || (memoryMib !== undefined && memoryMib <= 1024),
+    problem: '',
+  };
+}

@@ -1,0 +1,77 @@
+// Keeps pods within their share of this machine (../../shares/README.md).
+import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
+import type { Counterparts } from '../../counterparts.ts';
+import { confMark, textOrEmpty } from '../../file-text.ts';
+import type { Host } from '../../host.ts';
+import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../shares/division.ts';
+import { Ledger } from '../../shares/ledger.ts';
+import { processorsInOrder } from '../../shares/processors.ts';
+import { hasSystemd, keepUnits } from '../../systemd.ts';
+import { ownBooking } from '../api/member-requests.ts';
+import { files, podGpusMark } from '../names.ts';
+import { nodeOf } from '../view.ts';
+
+export class PodShare {
+  readonly #ledger: Ledger;
+  /** What pods may have now; undefined if the machine does not report its size. */
+  #granted: Share | undefined;
+  /** The share that Kubernetes was last seen to keep to. */
+  #confirmed = '';
+
+  constructor(dataDir: string) {
+    this.#ledger = new Ledger(dataDir, 'pods');
+  }
+
+  /** Call this before the configuration is rendered. */
+  async claim(host: Host, view: ClusterView): Promise<Share | undefined> {
+    const own = nodeOf(view, view.self.id);
+    const share = own && (await this.#ledger.claim(host, view, own));
+    if (share && share.cores !== this.#granted?.cores && (await hasSystemd(host))) {
+      // kubelet limits the memory of its slice, but gives it only a CPU weight.
+      const cpus = (await processorsInOrder(host)).slice(0, share.cores || 1);
+      await keepUnits(host, { [files.podSlice]: `${confMark}\n[Slice]\nAllowedCPUs=${cpus.join(' ')}\n` });
+    }
+    this.#granted = share;
+    // k3s looks for NVIDIA's runtime only when it starts.
+    return (
+      share && { ...share, gpus: share.gpus && (await host.which('nvidia-container-runtime')) !== undefined }
+    );
+  }
+
+  /** Call this when k3s and its pods have stopped. */
+  release(host: Host): Promise<void> {
+    this.#confirmed = '';
+    return this.#ledger.hold(host, noShare);
+  }
+
+  /** Releases what Kubernetes no longer offers or uses. Returns the report of the ready role, with what is left to say about the share. */
+  async confirm(
+    host: Host,
+    view: ClusterView,
+    counterparts: Counterparts,
+    report: ServiceReport,
+  ): Promise<ServiceReport> {
+    const [granted, own] = [this.#granted, nodeOf(view, view.self.id)];
+    if (!granted || !own) return report;
+    const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusMark);
+    const marked = hasRuntime ? { ...report, evidence: [...(report.evidence ?? []), podGpusMark] } : report;
+    const warning = (reason: string, detail: string) =>
+      report.state === 'ready' && report.detail === '' ? { ...marked, reason, detail } : marked;
+    const booked =
+      this.#confirmed === JSON.stringify(granted) ? undefined : await ownBooking(view, counterparts);
+    if (booked) {
+      await this.#ledger.hold(host, unionOf(granted, booked));
+      this.#confirmed = fitsIn(booked, granted) ? JSON.stringify(granted) : '';
+      if (this.#confirmed === '')
+        return warning(
+          'share-exceeded',
+          'Kubernetes still books more than its share. If this lasts, delete the pods that use a GPU here, and write "kubelet-arg+" in your own k3s settings',
+        );
+    }
+    if (!fitsIn(sharesOf(view, own)?.pods ?? granted, granted))
+      return warning('share-pending', 'pods get their whole share when the running jobs have ended');
+    if (granted.gpus && !hasRuntime && own.capabilities.some(each => each.startsWith('gpu=nvidia')))
+      return warning('no-gpu-runtime', 'pods cannot use the GPUs yet: run "clusterctl gpu enable"');
+    return marked;
+  }
+}

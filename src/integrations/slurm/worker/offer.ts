@@ -1,0 +1,129 @@
+// Works out what this node offers to jobs, and compares that with what slurmctld has registered.
+import type { ClusterView, ViewNode } from '../../cluster-view.ts';
+import { textOrEmpty } from '../../file-text.ts';
+import { type Card, memoryFeatures, whyWithheld } from '../../gpu/card.ts';
+import { gpusOf } from '../../gpu/inventory.ts';
+import type { Host } from '../../host.ts';
+import { commandTimeoutMs } from '../../limits.ts';
+import { Waiting } from '../../reconciler.ts';
+import { ServiceError } from '../../service-error.ts';
+import type { Share } from '../../shares/division.ts';
+import type { Ledger } from '../../shares/ledger.ts';
+import { ruleFor } from '../../shares/settings.ts';
+import { numberOf } from '../../tags.ts';
+import type { SlurmNode } from '../commands.ts';
+import { isOurs } from '../config/generated-files.ts';
+import { confines } from '../config/node-conf.ts';
+import { featuresOf, settingsIn } from '../config/node-resources.ts';
+import { files, gresTypes } from '../names.ts';
+import { comparable, type GresLine, gresConfText, gresLines, gresText } from './gres.ts';
+
+export interface Offer {
+  /** Undefined if the machine does not report its size. */
+  readonly share: Share | undefined;
+  /** Number of processors, counted from the first, that jobs do not get. */
+  readonly reservedCores: number;
+  /** Sorted. */
+  readonly features: readonly string[];
+  /** Such as `gpu:a6000:2`; empty if there are none. */
+  readonly gres: string;
+  /** Either generated, or the operator's. */
+  readonly gresConf: string;
+}
+
+const detects = (gresConf: string) => /^[^#\n]*AutoDetect=(?!off)/im.test(gresConf);
+
+/** @throws ServiceError if the operator's gres.conf cannot work; Waiting */
+export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledger: Ledger): Promise<Offer> {
+  const share = await ledger.claim(host, view, own);
+  if (share?.cores === 0 || share?.memoryMib === 0)
+    throw new Waiting('slurmd', 'waiting for Kubernetes to release the share of jobs');
+  const { gpuShards: shards = 0, integratedGpus } = ruleFor(view, own);
+  const cards = await gpusOf(host).cards(view.wallMs);
+  const working = share?.gpus === false ? [] : cards.filter(each => whyWithheld(each, integratedGpus) === '');
+  const present = await textOrEmpty(host, files.gresConf);
+  const isOperators = present !== '' && !isOurs(present);
+  const gresConf = isOperators
+    ? present
+    : gresConfText({ cards, offered: working, shards, confines: confines(view) });
+  const all = isOperators
+    ? await operatorsLines(host, view, gresConf, working)
+    : gresLines(gresConf, own.name);
+  const lines = all.filter(({ name }) => share?.gpus !== false || !['gpu', 'shard', 'mps'].includes(name));
+  const offered = cards.filter(({ file }) =>
+    lines.some(each => each.name === 'gpu' && each.files.includes(file)),
+  );
+  const gpuFeatures = [...offered.map(({ vendor }) => `gpu_${vendor}`), ...memoryFeatures(offered)];
+  return {
+    share,
+    reservedCores: share ? Math.max(0, numberOf(own, 'cores') - share.cores) : 0,
+    features: [...new Set([...featuresOf(own, settingsIn(view)), ...gpuFeatures])].sort(),
+    gres: gresText(lines),
+    gresConf,
+  };
+}
+
+async function operatorsLines(
+  host: Host,
+  view: ClusterView,
+  text: string,
+  working: readonly Card[],
+): Promise<readonly GresLine[]> {
+  const lines = gresLines(text, view.self.name);
+  const known =
+    settingsIn(view)
+      .extra.findLast(line => /^GresTypes=/i.test(line))
+      ?.toLowerCase()
+      .split(/[=,]/) ?? gresTypes;
+  const unknown = lines.find(({ name }) => !known.includes(name));
+  if (unknown) {
+    const fix = `add GresTypes=${gresTypes},${unknown.name} to "extra" with "clusterctl service configure slurm"`;
+    throw new ServiceError('bad-gres', true, `${files.gresConf} lists an unknown resource: ${fix}`);
+  }
+  if (!detects(text) || lines.some(({ name }) => name === 'gpu')) return lines;
+  const isDivided = gpusOf(host).latest.some(each => each.isDivided && each.problem === '');
+  const listed = isDivided
+    ? (await host.run('nvidia-smi', ['-L'], { timeoutMs: commandTimeoutMs })).stdout
+    : '';
+  const count = working.length + (listed.match(/^ +MIG /gm)?.length ?? 0);
+  return count === 0
+    ? lines
+    : [{ name: 'gpu', type: '', files: working.map(({ file }) => file), count }, ...lines];
+}
+
+/** The node's line of slurm.conf(5), for `slurmd --conf`. */
+export function nodeLine({ share, reservedCores, features, gres }: Offer): readonly string[] {
+  return [
+    ...(share ? [`RealMemory=${share.memoryMib}`] : []),
+    ...(reservedCores === 0 ? [] : [`CpuSpecList=0-${reservedCores - 1}`]),
+    ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),
+    ...(gres === '' ? [] : [`Gres=${gres}`]),
+  ];
+}
+
+/** The memory that the kernel reports changes a little from one boot to the next. The system's share absorbs that. */
+const toleranceMib = 16;
+
+/**
+ * Compares the registered node with the offer. `shrinks` means that a new job could get something that it must not have. Pure.
+ * @param startedWith the gres.conf that slurmd has read
+ */
+export function changeOf(node: SlurmNode, offer: Offer, startedWith: string): 'none' | 'grows' | 'shrinks' {
+  const gainMib = offer.share && node.memoryMib > 0 ? offer.share.memoryMib - node.memoryMib : 0;
+  const cardsIn = (text: string) =>
+    gresLines(text, node.name).flatMap(each => (each.name === 'gpu' ? each.files : []));
+  const losesCards =
+    cardsIn(startedWith).some(file => !cardsIn(offer.gresConf).includes(file)) ||
+    (node.gres.includes('gpu:') && !offer.gres.includes('gpu:'));
+  if (gainMib < -toleranceMib || node.reservedCores < offer.reservedCores || losesCards) return 'shrinks';
+  // With AutoDetect, slurmd chooses the types.
+  const hasSameGres = detects(offer.gresConf)
+    ? (node.gres === '') === (offer.gres === '')
+    : comparable(node.gres) === comparable(offer.gres);
+  const isSame =
+    gainMib <= toleranceMib &&
+    node.reservedCores === offer.reservedCores &&
+    hasSameGres &&
+    startedWith === offer.gresConf;
+  return isSame ? 'none' : 'grows';
+}
