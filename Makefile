@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-gpu test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-gpu test-people test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -50,6 +50,10 @@ test-fleet: node_modules/.installed
 test-gpu: node_modules/.installed
 	@$(NODE) test/run.ts --tier gpu
 
+# Use a cluster as its users do: fair share, scratch, workspaces, notifications and backups. Takes 25 minutes. Needs root.
+test-people: node_modules/.installed
+	@$(NODE) test/run.ts --tier people
+
 # Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
 test-tailnet: node_modules/.installed
 	@$(NODE) test/run.ts --tier tailnet
@@ -69,7 +73,7 @@ test-disk: node_modules/.installed
 # Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs root
 # and Go.
 test-pods: node_modules/.installed
-	@$(NODE) test/run.ts test/disk/kubernetes.test.ts
+	@$(NODE) test/run.ts test/disk/kubernetes.test.ts test/disk/shares.test.ts
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
 # the faults, and MINUTES=10 their duration. Needs root.

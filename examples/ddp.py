@@ -6,9 +6,10 @@ import torch
 import torch.distributed as dist
 
 on_gpu = torch.cuda.is_available()
-device = torch.device(f"cuda:{os.environ['LOCAL_RANK']}" if on_gpu else "cpu")
-dist.init_process_group("nccl" if on_gpu else "gloo")
-torch.manual_seed(dist.get_rank())
+device = torch.device(f"cuda:{os.environ['SLURM_LOCALID']}" if on_gpu else "cpu")
+rank, size = int(os.environ["SLURM_PROCID"]), int(os.environ["SLURM_NTASKS"])
+dist.init_process_group("nccl" if on_gpu else "gloo", rank=rank, world_size=size)
+torch.manual_seed(rank)
 
 model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(1, 1).to(device))
 optimizer = torch.optim.SGD(model.parameters(), lr=0.1)

@@ -29,6 +29,7 @@ const tiers = {
   health: 'test/health/*.test.ts',
   fleet: 'test/fleet/*.test.ts',
   gpu: 'test/gpu/*.test.ts',
+  people: 'test/people/*.test.ts',
   tailnet: 'test/tailnet/**/*.test.ts',
   image: 'test/image/**/*.test.ts',
   disk: 'test/disk/**/*.test.ts',
@@ -230,8 +231,8 @@ function startFiles(name: string, files: readonly string[], concurrency: number)
   };
 }
 
-/** Skipped if k3s is not built yet, because this test would first compile k3s, which takes up to 45 minutes. */
-const podTest = 'test/disk/kubernetes.test.ts';
+/** Skipped if k3s is not built yet, because these tests would first compile k3s, which takes up to 45 minutes. */
+const isPodTest = (file: string) => /^test\/disk\/(kubernetes|shares)\.test\.ts$/.test(file);
 
 /**
  * Number of files of a tier that run at the same time. The simulator has three long files, which must overlap to keep two cores busy until
@@ -241,9 +242,9 @@ const filesAtOnce: Readonly<Record<string, number>> = { unit: 2, simulation: 3 }
 
 function startTier(tier: string, pattern: string): () => Promise<void> {
   const found = globSync(pattern);
-  const skipsPods = found.includes(podTest) && !isReleaseBuilt();
-  if (skipsPods) skipped.push(`${podTest}: k3s is not built yet; run "make test-pods" to build it`);
-  const files = found.filter(file => !(skipsPods && file === podTest));
+  const unbuilt = found.filter(file => isPodTest(file) && !isReleaseBuilt());
+  for (const file of unbuilt) skipped.push(`${file}: k3s is not built yet; run "make test-pods" to build it`);
+  const files = found.filter(file => !unbuilt.includes(file));
   return startFiles(tier, files.sort(), filesAtOnce[tier] ?? 1);
 }
 
@@ -274,7 +275,7 @@ async function runTiers(names: readonly string[]): Promise<void> {
 process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/compile');
 const startedAt = Date.now();
 killStuckFiles();
-if (positionals.includes(podTest)) installForTiers(['disk']);
+if (positionals.some(isPodTest)) installForTiers(['disk']);
 if (positionals.length > 0) await startFiles('files', positionals, Number(values.jobs ?? 1))();
 else await (asked === undefined ? runQuickTests() : runTiers(asked));
 

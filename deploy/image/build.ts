@@ -3,10 +3,12 @@ import { chmodSync, existsSync, globSync, mkdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ArchitectureName, architectures, ownArchitecture } from '../package/architectures.ts';
+import { makeDeb } from '../package/deb.ts';
 import { workFolder } from '../package/folders.ts';
 import { buildPackages, programsForPackages } from '../package/packages.ts';
 import { sumOf, updateSums } from '../package/sums.ts';
 import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn } from '../package/tools.ts';
+import { uvPackage } from '../package/uv.ts';
 import { distributionBase, namespaceFlags } from './base.ts';
 import { distributions } from './distributions.ts';
 import { imageNameOf, usbNameOf } from './layout.ts';
@@ -39,6 +41,17 @@ await endWithBuildError(async () => {
   const work = workFolder(kept);
   const debs = [
     ...(await buildPackages({ ...settings, out: join(work, 'packages') })),
+    await step(
+      'uv',
+      async () =>
+        makeDeb(await uvPackage(architecture, join(root, 'build/uv')), {
+          ...settings,
+          compression: 'zstd',
+          out: join(work, 'packages'),
+          work: join(work, 'uv'),
+        }),
+      sizeOf,
+    ),
     ...settings.keyrings,
     settings.tailscale ??
       (await step('tailscale', () => tailscalePackage(kept, epoch, architecture), sizeOf)),
@@ -81,6 +94,8 @@ function requireTools(architecture: ArchitectureName, formats: readonly Format[]
     mke2fs: 'e2fsprogs',
     'mkfs.vfat': 'dosfstools',
     mcopy: 'mtools',
+    curl: 'curl',
+    unzip: 'unzip',
     sgdisk: 'gdisk',
     unshare: 'util-linux',
     ...(formats.includes('qcow2') ? { 'qemu-img': 'qemu-utils' } : {}),

@@ -6,6 +6,9 @@ import type { ImageSettings } from './settings.ts';
 /** Releases that ship systemd-repart in the systemd package rather than separately. */
 const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'noble']);
 
+/** What researchers need on their first day. The build adds uv. */
+const researchTools = ['git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
+
 export function imagePackages({
   hasFirmware,
   distribution,
@@ -59,6 +62,9 @@ export function imagePackages({
     'crun',
     'libpmix-dev',
     'openmpi-bin',
+    // Backups.
+    'restic',
+    ...researchTools,
     // Needed by cluster-os-install.
     'gdisk',
     'fdisk',

@@ -23,6 +23,7 @@ import { buildPackages } from '../package/packages.ts';
 import { type Environment, isOn, packageSettings, setting } from '../package/settings.ts';
 import { sumOf, sumsIn } from '../package/sums.ts';
 import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn } from '../package/tools.ts';
+import { uvPackage } from '../package/uv.ts';
 import { downloadK3s, downloadTailscale } from './downloads.ts';
 import { k3sPackage, k3sVersion, ownKeyring, tailscaleKeyring } from './packages.ts';
 import { indexRepository } from './repository.ts';
@@ -137,8 +138,10 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   const { suite } = distributions.debian;
   // Download first, so that a wrong address does not cost a build.
   const tailscale = settings.hasImage ? downloadTailscale(`${tailscaleUrl}/debian`, suite, work) : undefined;
-  for (const architecture of settings.targets)
+  for (const architecture of settings.targets) {
     await make(k3sPackage(await downloadK3s(settings.k3sUrl, architecture, work), architecture));
+    await make(await uvPackage(architecture, join(root, 'build/uv')));
+  }
   for (const architecture of settings.targets) await buildPackages({ ...settings, architecture, out: pool });
   const keyring = await make(ownKeyring({ version, url: `${url}/apt`, keys: signer.keyring }));
   if (tailscale) {

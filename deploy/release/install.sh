@@ -136,7 +136,7 @@ set_up() {
   # shellcheck disable=SC2016 # dpkg expands this
   clock=$(dpkg-query --show --showformat='${db:Status-Status} ${Provides}\n' | grep -q '^installed .*time-daemon' || echo systemd-timesyncd)
   # shellcheck disable=SC2086
-  install_packages clusteros clusteros-archive-keyring libpmix-dev logrotate mtools $clock $missing
+  install_packages clusteros clusteros-archive-keyring clusteros-uv libpam-systemd libpmix-dev logrotate mtools $clock $missing
   with_secrets clusterctl "$@"
 }
 

@@ -8,6 +8,7 @@ import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
 import type { FoundingPolicy } from '../election/bootstrap.ts';
 import { definitions } from '../integrations/registry.ts';
 import { nearestName } from '../integrations/settings-file.ts';
+import { kinds } from '../integrations/tags.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
 import { tagProblem } from '../membership/claim-codec.ts';
 import { portOf } from './address.ts';
@@ -61,6 +62,10 @@ const ownSettings = {
     .describe(
       'Labels for this member, such as `{site: north}`. As an environment variable: `site=north,rack=3`.',
     ),
+  kind: z
+    .enum(['auto', ...kinds], { error: `must be ${kinds.join(', ')} or auto` })
+    .default('auto')
+    .describe('`workstation` or `laptop` if somebody sits at this machine. Sets the tag `kind`.'),
   dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
   clusterKey: path
     .default('/etc/clusteros/cluster.key')

@@ -216,3 +216,9 @@ export const messageBytesMax = 4 * 1024 * 1024;
 export const userMessageBytesMax = 16 * 1024;
 /** Time limit for receiving a gRPC request. The agent then discards the part that has arrived. */
 export const requestArrivalMs = 20_000;
+/** Maximum number of connections to the read-only socket. Each running clusterctl has one. */
+export const viewerSocketsMax = 32;
+/** Time between two requests on that socket. The agent runs at a high priority, so users must not be able to keep it busy. */
+export const viewerCallIntervalMs = 20;
+/** A request that would have to wait longer than this for its turn is refused. */
+export const viewerWaitMsMax = 2000;

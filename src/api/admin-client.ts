@@ -1,4 +1,5 @@
 // A client for the admin API (admin.proto). The client does not encrypt traffic, so it connects only over a local socket or the tailnet.
+import { existsSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
 import type {
@@ -26,6 +27,16 @@ export const reasonKey = 'clusteros-reason';
  * name.
  */
 export const userKey = 'clusteros-user';
+
+/** The read-only socket that an agent opens next to its admin socket. */
+export const viewerSocketOf = (path: string) => `${path}.ro`;
+
+/** Whether this user can reach the agent at `endpoint` only through its read-only socket. */
+export function isViewerAt(endpoint: string): boolean {
+  const path = endpoint.slice('unix:'.length);
+  if (!endpoint.startsWith('unix:') || !existsSync(viewerSocketOf(path))) return false;
+  return ![0, statSync(path, { throwIfNoEntry: false })?.uid].includes(process.geteuid?.());
+}
 
 export type AdminErrorReason =
   /** No agent is listening at the endpoint, or the connection was lost. */
@@ -182,7 +193,8 @@ export function openAdminClient(
 async function connect(endpoint: string, user: string, onDelay: () => void) {
   const notice = setTimeout(onDelay, connectNoticeMs);
   const [grpc, { v1 }] = await Promise.all([import('@grpc/grpc-js'), import('./proto.ts')]);
-  const address = endpoint.startsWith('tcp:') ? await remoteAddress(endpoint) : endpoint;
+  const local = isViewerAt(endpoint) ? viewerSocketOf(endpoint) : endpoint;
+  const address = endpoint.startsWith('tcp:') ? await remoteAddress(endpoint) : local;
   const client = new v1.AdminService(address, grpc.credentials.createInsecure(), {
     'grpc.max_receive_message_length': replyBytesMax,
     'grpc.keepalive_time_ms': keepaliveIntervalMs,

@@ -92,7 +92,10 @@ function leaderCheck(
 }
 
 function membersCheck(members: readonly Member__Output[]): Check {
-  const admitted = members.filter(each => each.admitted);
+  const away = members.filter(
+    ({ admitted, tags, state }) => admitted && tags.kind === 'laptop' && state !== 'alive',
+  );
+  const admitted = members.filter(each => each.admitted && !away.includes(each));
   if (admitted.length === 0) return check('members', 'none', 'no nodes have been admitted yet');
   const worst = ['dead', 'suspect', 'left', 'degraded'].find(state =>
     admitted.some(each => each.state === state),
@@ -109,9 +112,15 @@ function membersCheck(members: readonly Member__Output[]): Check {
     }[worst];
     return check('members', worst, someOf(missing.map(silenceOf)), fix);
   }
-  const drained = admitted.filter(({ drain }) => drain !== '');
+  // It is normal that a laptop leaves, and that an owner uses a workstation.
+  const occupied = admitted.filter(({ drainReasons }) => Object.keys(drainReasons).join() === 'logins');
+  const normal = [
+    ...away.map(({ name }) => `${name} is away`),
+    ...occupied.map(({ name, drain }) => `${name} takes no jobs: ${drain}`),
+  ];
+  const drained = admitted.filter(each => each.drain !== '' && !occupied.includes(each));
   const [first] = drained;
-  if (!first) return check('members', 'ok', `${admitted.length} alive`);
+  if (!first) return check('members', 'ok', someOf([`${admitted.length} alive`, ...normal]));
   const phaseOf = ({ drainPhase }: Member__Output) => drainPhase || 'draining';
   const texts = [...Map.groupBy(drained, each => `${phaseOf(each)}: ${each.drain}`)].map(
     ([text, all]) => `${listed(all.map(({ name }) => name))} ${all.length === 1 ? 'is' : 'are'} ${text}`,
@@ -213,6 +222,7 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
   return [...Map.groupBy(reports, ({ service }) => service)].map(([name, all]) => {
     const worst = ['failing', 'starting', 'warning'].find(state => all.some(each => levelOf(each) === state));
     if (worst === undefined) {
+      if (name === 'backup') return check(name, 'ok', all[0]?.detail ?? '');
       const count = (state: string) => all.filter(each => each.state === state).length;
       const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
       return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);

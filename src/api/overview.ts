@@ -1,4 +1,5 @@
 // Combines the agent's replies into a single view of the cluster, for the web page and `clusterctl top`. Has no side effects.
+import type { Disk__Output } from './gen/clusteros/v1/Disk.ts';
 import type { Event__Output } from './gen/clusteros/v1/Event.ts';
 import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
@@ -25,6 +26,7 @@ export interface OverviewMember {
   readonly memoryMib: number;
   readonly gpus: number;
   readonly cards: readonly Gpu__Output[];
+  readonly disks: readonly Disk__Output[];
   /** One-minute load average; 0 if unknown. */
   readonly load: number;
   readonly memoryAvailableMib: number;
@@ -100,6 +102,7 @@ export function overviewOf(
         memoryMib: capabilityOf(member, 'memory-mib'),
         gpus: use?.gpus.filter(({ health }) => health !== 'unused').length || capabilityOf(member, 'gpus'),
         cards: use?.gpus ?? [],
+        disks: use?.disks ?? [],
         load: Math.round((use?.load ?? 0) * 100) / 100,
         memoryAvailableMib: use?.memoryAvailableMib ?? 0,
         coresAllocated: use?.coresAllocated ?? 0,

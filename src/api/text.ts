@@ -51,3 +51,7 @@ export function listed(names: readonly string[]): string {
   const parts = rest > 0 ? [...names.slice(0, namesShownMax), `${rest} more`] : names;
   return parts.join(', ').replace(/, ([^,]*)$/, ' and $1');
 }
+
+/** Formats a size: `1.5 MiB`, `20.0 GiB`. */
+export const sizeText = (bytes: number) =>
+  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;

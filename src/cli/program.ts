@@ -16,6 +16,7 @@ import { addLeader } from './commands/leader.ts';
 import { addLogs } from './commands/logs.ts';
 import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
+import { addNotify } from './commands/notify.ts';
 import { addOperations } from './commands/operations.ts';
 import { addPackage } from './commands/package.ts';
 import { addSlurm } from './commands/recovered-jobs.ts';
@@ -28,10 +29,12 @@ import { addStick } from './commands/stick.ts';
 import { addTailnetKey } from './commands/tailnet-key.ts';
 import { addTop } from './commands/top.ts';
 import { addUpgrade } from './commands/upgrade.ts';
+import { addUsage } from './commands/usage.ts';
 import { addUser } from './commands/user.ts';
 import { addVersion } from './commands/version.ts';
 import { addVoters } from './commands/voters.ts';
 import { addWait } from './commands/wait.ts';
+import { addWorkspace } from './commands/workspace.ts';
 import { CliError, exitCode, exitCodeHelp } from './exit.ts';
 import { helpLayout } from './help.ts';
 import { timeoutMsDefault } from './limits.ts';
@@ -61,10 +64,11 @@ const groups = {
     addLeader,
     addWait,
   ],
-  'Service commands:': [addService, addSlurm, addK3s, addGpu, addShare, addUser, addHome],
+  'Service commands:': [addService, addSlurm, addK3s, addGpu, addShare, addHome],
+  'User commands:': [addUser, addUsage, addWorkspace],
   'Software commands:': [addPackage, addUpgrade, addRun],
   'Access commands:': [addAccess, addCluster],
-  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],
+  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs, addNotify],
   'Key and backup commands:': [addKey, addTicket, addTailnetKey, addBackup],
   'Other commands:': [addVersion, addCompletion],
 };

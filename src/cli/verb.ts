@@ -1,6 +1,6 @@
 // The base class of all commands. Adds the common options to commands that contact the agent.
 import { Command, Option, type OptionValues } from 'commander';
-import { type AdminClient, AdminError, openAdminClient } from '../api/admin-client.ts';
+import { type AdminClient, AdminError, isViewerAt, openAdminClient } from '../api/admin-client.ts';
 import { durationMsFrom, spanText } from '../api/text.ts';
 import { endpointOf, readClusters } from './clusters.ts';
 import { agentFailure, exitCode, usageError } from './exit.ts';
@@ -14,6 +14,8 @@ export interface Session extends Output {
   /** Connects to the agent on the first request. */
   readonly client: AdminClient;
   readonly timeoutMs: number;
+  /** True for an ordinary user on a member. */
+  readonly isLocalUser?: boolean;
 }
 
 /** State of one clusterctl invocation. */
@@ -118,7 +120,11 @@ export class Verb extends Command {
       });
       try {
         const flags = this.opts<Flags>();
-        const work = code({ shell, format, header, timeoutMs, client }, flags, ...args);
+        const work = code(
+          { shell, format, header, timeoutMs, client, isLocalUser: isViewerAt(endpoint) },
+          flags,
+          ...args,
+        );
         // A watch would run forever, so end it when the reader closes the pipe.
         const result = await ((flags.watch || flags.follow) && shell.stdoutClosed
           ? Promise.race([work, shell.stdoutClosed])
@@ -200,4 +206,12 @@ export function tagsFrom(pairs: readonly string[] = []): Record<string, string> 
 export function countFrom(flag: string, text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw usageError(`invalid value "${text}" for ${flag}`, 'use a whole number');
+}
+
+/** Parses a size into MiB. @throws CliError (usage) */
+export function mibFrom(flag: string, text: string): number {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)([MGT])I?B?$/.exec(text.toUpperCase()) ?? [];
+  if (count === undefined)
+    throw usageError(`invalid value "${text}" for ${flag}`, 'use a size such as 512M or 4G');
+  return Math.round(Number(count) * 1024 ** 'MGT'.indexOf(unit));
 }

@@ -164,7 +164,7 @@ export class LeaderTasks {
         site,
         forMs: nowMs - (this.#conditions.get(id)?.sinceMs ?? nowMs),
         caughtUp: id === this.#own || (raft.leading?.lagOf(id) ?? Number.POSITIVE_INFINITY) <= caughtUpLagMax,
-        override: state.voting.overrides[id],
+        override: state.voting.overrides[id] ?? (members.get(id)?.isTransient ? 'never' : undefined),
       };
     });
   }

@@ -111,6 +111,8 @@ export interface MemberAdvice {
   readonly alive: boolean;
   /** True if the member is dead or has left. */
   readonly gone: boolean;
+  /** True for a machine that often leaves, such as a laptop. It votes only if an operator says so, or if it is alone. */
+  readonly isTransient?: boolean;
   /** Identifies the hardware; empty if the machine has no serial number. */
   readonly machine: string;
   /** Address of the member's agent (HOST:PORT), unique in a tailnet. */

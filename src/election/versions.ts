@@ -14,7 +14,10 @@ export function versionNeeded(command: Command): number {
     case 'advance-drain':
       return availabilityVersion;
     case 'configure':
-      return ['packages', 'upgrade', 'shares'].includes(command.service) ? 3 : 1;
+      // An older agent stops managing all accounts if it cannot read one of them.
+      if (command.service === 'users')
+        return /"name":"[^"]*\.|"(shares|max\w+)":/.test(JSON.stringify(command.settings)) ? 3 : 1;
+      return ['packages', 'upgrade', 'shares', 'backup', 'notify'].includes(command.service) ? 3 : 1;
     case 'run':
     case 'start-upgrade':
     case 'steer-upgrade':

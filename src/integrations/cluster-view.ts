@@ -304,3 +304,7 @@ export interface ServiceRecord {
 
 /** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
 export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);
+
+/** A secret that an operator has given as text; empty if there is none. */
+export const secretText = ({ secret }: ClusterView, name: string): string =>
+  new TextDecoder().decode(secret(name));

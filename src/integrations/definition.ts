@@ -41,6 +41,9 @@ export interface Software {
 
 export type Warning = readonly [text: string, fix: string];
 
+/** One line of `clusterctl status`. */
+export type HealthResult = Readonly<Record<'name' | 'state' | 'detail' | 'fix', string>>;
+
 export interface Context {
   /** The agent's data folder. */
   readonly dataDir: string;
@@ -61,6 +64,11 @@ export interface Context {
   readonly view: () => Promise<ClusterView>;
   /** Updates this member's capabilities, because software was installed or removed. */
   readonly detectSoftware: () => Promise<void>;
+  /** Resolves with the ID of the leader; empty if there is none. */
+  readonly leader: () => Promise<string>;
+  readonly health: () => Promise<readonly HealthResult[]>;
+  /** Resolves with the text that `clusterctl restore` reads. */
+  readonly stateBackup: () => Promise<string>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
 }

@@ -57,6 +57,8 @@ export interface SettingsChecker {
 export interface Judgement {
   /** The settings to save in the log. */
   readonly settings: Readonly<Record<string, unknown>>;
+  /** The settings that must be encrypted instead, keyed by the name of the secret. */
+  readonly secrets?: Readonly<Record<string, string>>;
   /** Human-readable list of changes. */
   readonly changes: readonly string[];
   /** Human-readable list of what the changes would destroy, such as running jobs. */

@@ -115,3 +115,14 @@ export async function maintain(
   }
   return { ...report, detail: oneLine(report.detail) };
 }
+
+/** The report of a working role that needs no assignment. */
+export const readyReport = (service: string, role: string): ServiceReport => ({
+  service,
+  role,
+  token: 0,
+  state: 'ready',
+  step: '',
+  reason: '',
+  detail: '',
+});

@@ -17,6 +17,18 @@ export const definitions: readonly Definition[] = [
       ),
   },
   {
+    name: 'logins',
+    create: async context => (await import('./logins/logins.ts')).loginsIntegration(context),
+  },
+  {
+    name: 'backup',
+    create: async context => (await import('./backup/backup.ts')).backupIntegration(context),
+  },
+  {
+    name: 'notify',
+    create: async context => (await import('./notify/notify.ts')).notifyIntegration(context),
+  },
+  {
     name: 'health',
     create: async context => (await import('./health/health.ts')).healthIntegration(context),
   },

@@ -3,6 +3,8 @@
 import type { Assignment, ClusterView } from './cluster-view.ts';
 
 export interface ServiceCommands {
+  /** The commands that anybody may send, because the service itself checks who is asking. */
+  readonly openVerbs?: readonly string[];
   /**
    * Returns the IDs of the members that can run the operator's command `verb`, in order of preference. Also returns the request to send to
    * them. Returns undefined if the verb is unknown.

@@ -3,7 +3,7 @@
 interface Html {
   readonly html: string;
 }
-type Value = Html | string | number | undefined | false | readonly Value[];
+export type Value = Html | string | number | undefined | false | readonly Value[];
 
 /** Creates HTML from a template. Values are escaped, unless they come from another template. */
 export function html(strings: TemplateStringsArray, ...values: readonly Value[]): Html {

@@ -1,8 +1,9 @@
 // The web page. Renders the cluster state that the agent sends every two seconds.
 import type { Link } from '../api/gen/clusteros/v1/Link.ts';
+import type { PastUseReply__Output } from '../api/gen/clusteros/v1/PastUseReply.ts';
 import type { ShowMemberReply } from '../api/gen/clusteros/v1/ShowMemberReply.ts';
 import type { Overview, OverviewMember } from '../api/overview.ts';
-import { html, nodesOf, update } from './elements.ts';
+import { html, nodesOf, update, type Value } from './elements.ts';
 import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
 
 type View = ReturnType<typeof html>;
@@ -10,6 +11,10 @@ type Job = Overview['jobs'][number];
 
 /** How long the page waits for data before showing an out-of-date warning. The agent sends data every two seconds. */
 const staleMs = 8000;
+/** How often the page asks for finished jobs and past use. */
+const pastUseMs = 20_000;
+/** A larger cluster gets one row for each node instead of a card. */
+const cardsMax = 8;
 
 const find = (id: string) => document.getElementById(id) as HTMLElement;
 const dialog = find('dialog') as HTMLDialogElement;
@@ -17,6 +22,7 @@ const dialog = find('dialog') as HTMLDialogElement;
 let overview: Overview | undefined;
 /** The current user. `account` is their account on the cluster machines, or an empty string if the account is unknown. */
 let me = { name: '', role: 'viewer', account: '' };
+let past: PastUseReply__Output = { people: [], finished: [], problems: [] };
 let isMineOnly = false;
 let heardAtMs = Date.now();
 
@@ -31,6 +37,103 @@ const healthView = ({ verdict, summary, fix, others }: Overview) => html`
 
 const meter = (used: number, all: number, label: string) =>
   all > 0 && html`<meter min="0" max="${all}" value="${Math.min(used, all)}" aria-label="${label}"></meter>`;
+
+/** The first cell names the row. */
+const table = (
+  label: string,
+  titles: readonly string[],
+  rows: readonly (readonly Value[])[],
+  classes = 'long',
+) => html`
+  <div class="scroll ${classes}" role="region" aria-label="${label}" tabindex="0">
+    <table>
+      <thead><tr>${titles.map(title => html`<th scope="col">${title}</th>`)}</tr></thead>
+      <tbody>
+        ${rows.map(([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map(each => html`<td>${each}</td>`)}</tr>`)}
+      </tbody>
+    </table>
+  </div>`;
+
+const disksView = ({ disks }: OverviewMember) =>
+  disks.map(
+    ({ name, sizeMib, freeMib }) =>
+      html`<div class="${freeMib < sizeMib / 10 && 'bad'}">${gib(freeMib)} of ${gib(sizeMib)} free${disks.length > 1 && ` (${name})`}</div>`,
+  );
+
+function nodesView({ members }: Overview): View {
+  if (members.length <= cardsMax) return html`<ul class="nodes">${members.map(nodeView)}</ul>`;
+  const stateOf = ({ state, drain, services, isUp }: OverviewMember) => {
+    const failing = services.find(each => isUp && each.state === 'failing');
+    return failing ? ['failing', failing.name] : [state, drain];
+  };
+  const isFine = (member: OverviewMember) => Number(stateOf(member)[0] === 'alive');
+  const rows = members
+    .toSorted((a, b) => isFine(a) - isFine(b))
+    .map(member => {
+      const { name, cores, coresAllocated, memoryMib, memoryAvailableMib, gpus, gpusAllocated } = member;
+      const [state = '', why] = stateOf(member);
+      return [
+        html`<button class="link" data-show="${name}">${name}</button>`,
+        html`<span class="${toneOf(state)}">${state === 'left' ? 'stopped' : state}${why && `: ${why}`}</span>`,
+        `${coresAllocated} of ${cores}`,
+        gpus > 0 && `${gpusAllocated} of ${gpus}`,
+        memoryAvailableMib > 0 && `${gib(memoryMib - memoryAvailableMib)} of ${gib(memoryMib)}`,
+        disksView(member),
+      ];
+    });
+  return table(
+    'List of nodes',
+    ['Node', 'State', 'Cores allocated', 'GPUs allocated', 'Memory used', 'Disk'],
+    rows,
+    'dense',
+  );
+}
+
+function gpusView({ members }: Overview): View | false {
+  const cards = members.flatMap(({ name, cards: own }) => own.map(card => ({ ...card, name })));
+  const rows = cards
+    .toSorted((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'))
+    .map(({ name, model, device, memoryMib, usedMib, busyPercent, celsius, jobs, health, detail }) => [
+      name,
+      model || device,
+      memoryMib > 0 && `${usedMib < 0 ? '' : `${gib(usedMib)} of `}${gib(memoryMib)}`,
+      busyPercent >= 0 && `${busyPercent} %`,
+      celsius >= 0 && `${celsius} °C`,
+      jobs.join(', '),
+      html`<span class="${toneOf(health)}">${detail || health}</span>`,
+    ]);
+  const list = table(
+    'List of GPUs',
+    ['Node', 'Model', 'Memory', 'Use', 'Temperature', 'Jobs', 'Health'],
+    rows,
+  );
+  return rows.length > 0 && html`<h2>${plural(rows.length, 'GPU')}</h2>${list}`;
+}
+
+function pastView({ people, finished, problems }: typeof past): View {
+  const jobs = finished
+    .filter(({ user }) => !isMineOnly || user === me.account)
+    .map(({ id, name, user, state, exitCode, endedAtMs }) => {
+      const [code, signal] = exitCode.split(':');
+      const result = html`<span class="${toneOf(state.toLowerCase())}">${state.toLowerCase().replaceAll('_', ' ')}</span>`;
+      return [id, name, user, result, signal === '0' ? code : `signal ${signal}`, `${ago(endedAtMs)} ago`];
+    });
+  const uses = people.map(({ user, coreHours, gpuHours, homeBytes }) => [
+    user,
+    coreHours.toFixed(1),
+    gpuHours.toFixed(1),
+    homeBytes >= 0 && gib(homeBytes / 2 ** 20),
+  ]);
+  return html`
+    <section id="finished" aria-label="Finished jobs">
+      <h2>Finished jobs</h2>
+      ${jobs.length > 0 && table('List of finished jobs', ['ID', 'Name', 'User', 'Result', 'Exit code', 'Ended'], jobs)}
+      <p class="quiet">${problems.join('; ') || (jobs.length === 0 && 'No jobs have finished in the last week.')}</p>
+    </section>
+    <section id="people" aria-label="Use by person">
+      ${uses.length > 0 && html`<h2>Use in the last 30 days</h2>${table('List of people', ['User', 'Core hours', 'GPU hours', 'Home folder'], uses)}`}
+    </section>`;
+}
 
 function nodeView(member: OverviewMember): View {
   const { name, state, isUp, role, cores, coresAllocated, load, gpus, drain, seenS, jobs, pods } = member;
@@ -67,6 +170,7 @@ function nodeView(member: OverviewMember): View {
           ${hasUse && meter(usedMib, memoryMib, `memory used on ${name}`)}
         </dd>
         ${gpus > 0 && html`<dt>GPUs</dt><dd>${member.gpusAllocated} of ${gpus} allocated</dd>`}
+        ${member.disks.length > 0 && html`<dt>Disk</dt><dd>${disksView(member)}</dd>`}
         <dt>Running</dt><dd>${work.filter(Boolean).join(', ') || 'nothing'}</dd>
         <dt>Role</dt><dd>${role}</dd>
       </dl>
@@ -109,7 +213,7 @@ function jobsView({ jobs, jobsRunning, jobsWaiting, problems }: Overview): View 
       ${
         shown.length === 0
           ? html`<p class="quiet">No jobs are waiting or running.</p>`
-          : html`<div class="scroll" role="region" aria-label="List of jobs" tabindex="0">
+          : html`<div class="scroll long" role="region" aria-label="List of jobs" tabindex="0">
               <table>
                 <thead>
                   <tr>
@@ -172,9 +276,11 @@ function render(): void {
     ${healthView(overview)}
     <section id="nodes" aria-label="Nodes">
       <h2>${plural(members.length, 'node')}</h2>
-      <ul class="nodes">${members.map(nodeView)}</ul>
+      ${nodesView(overview)}
     </section>
+    <section id="gpus" aria-label="GPUs">${gpusView(overview)}</section>
     ${jobsView(overview)}
+    ${pastView(past)}
     ${activityView(overview)}`;
   update(find('top'), nodesOf(top));
   update(find('main'), nodesOf(main));
@@ -289,6 +395,16 @@ function connect(): void {
   };
 }
 
+async function followPastUse(): Promise<void> {
+  if (!document.hidden)
+    past = (await ask('/api/past-use').catch(({ message }: Error) => ({
+      ...past,
+      problems: [message],
+    }))) as typeof past;
+  render();
+  setTimeout(followPastUse, pastUseMs);
+}
+
 function showAge(): void {
   const stale = find('stale');
   stale.hidden = Date.now() - heardAtMs <= staleMs;
@@ -301,4 +417,5 @@ ask('/api/me').then(answer => {
   render();
 }, fail);
 connect();
+followPastUse();
 setInterval(showAge, 1000);

@@ -49,7 +49,7 @@ test('a member answers each kind of request', async t => {
     links?.map(({ member, state }) => [member, state]),
     [['x', 'seen by b']],
   );
-  assert.deepEqual(await calls.usage(b), { load: 0.5, memoryAvailableMib: 1024 });
+  assert.deepEqual(await calls.usage(b), { load: 0.5, memoryAvailableMib: 1024, gpus: [], disks: [] });
   assert.deepEqual(await calls.tag(b, { site: 'east' }, []), { site: 'east' });
   assert.deepEqual(await calls.confirm(b), { index: 7 });
   assert.equal(await calls.handOver(b, 'c'), 'not to c');

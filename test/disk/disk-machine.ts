@@ -71,6 +71,7 @@ export interface DiskMachineOptions {
   readonly wire?: { readonly group: string; readonly mac: string };
   /** Memory in MiB. Default: enough for SLURM and an agent. */
   readonly memoryMib?: number;
+  readonly processors?: number;
 }
 
 /** Creates the SSH key for logging in to the machines in this folder. */
@@ -224,7 +225,7 @@ export class DiskMachine {
       ...(isSecure ? ['-global', 'driver=cfi.pflash01,property=secure,value=on'] : []),
       ...(firmware === 'bios' ? [] : firmwareDrives(codeFiles[firmware], this.#file('variables'))),
       // With two emulated processors, Linux sometimes panics when one of them runs code that the other has just patched.
-      ['-smp', '1'],
+      ['-smp', String(this.#options.processors ?? 1)],
       ['-m', String(memoryMib)],
       '-nodefaults',
       ['-display', 'none'],

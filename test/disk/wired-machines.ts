@@ -17,6 +17,7 @@ export interface WiredOptions {
   readonly diskMib: number;
   readonly bus: MachineDisk['bus'];
   readonly memoryMib?: number;
+  readonly processors?: number;
   /** Returns additional settings for the machine's node.yaml. */
   readonly settings?: (number: number) => object;
   /** Files that cloud-init creates on each machine: their content, keyed by path. */
@@ -50,6 +51,7 @@ export function wiredMachines(options: WiredOptions): readonly DiskMachine[] {
       ],
       mac: macOf(number, 1),
       ...(memoryMib === undefined ? {} : { memoryMib }),
+      processors: options.processors ?? 1,
       uuid: `c3f0c0de-1111-4222-8333-44445555000${number}`,
       wire: { group, mac: macOf(number, 2) },
     });

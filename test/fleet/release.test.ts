@@ -63,6 +63,8 @@ testUnless(missingForFleet() ?? missingForBuild('arm64'))(
       [
         '-k3s_1.35.1+k3s1_amd64',
         '-k3s_1.35.1+k3s1_arm64',
+        '-uv_0.13.15_amd64',
+        '-uv_0.13.15_arm64',
         '_0.10.0_amd64',
         '_0.11.0_amd64',
         '_0.11.0_arm64',

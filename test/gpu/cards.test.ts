@@ -22,7 +22,7 @@ const given = async (options: string) =>
   (
     await atHome(
       a,
-      `srun -I60 ${options} sh -c 'echo $(hostname) $CUDA_VISIBLE_DEVICES$ROCR_VISIBLE_DEVICES'`,
+      `srun -I60 ${options} sh -c 'echo $(hostname) \${CUDA_VISIBLE_DEVICES:-$ROCR_VISIBLE_DEVICES}'`,
     )
   ).trim();
 const submit = async (options: string, script: string) =>

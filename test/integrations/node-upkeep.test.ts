@@ -12,7 +12,15 @@ test('the node list of scontrol is parsed, even if a reason contains spaces and 
     'NodeName=node-b Arch=x86_64 NodeAddr=100.64.0.2 NodeHostName=node-b State=MIXED+DRAIN+DYNAMIC_NORM ThreadsPerCore=1 Partitions=main,fast ' +
     'AvailableFeatures=arch_x86_64,site_east Gres=gpu:nvidia:2 RealMemory=800 CPUSpecList=0-1 Reason=ClusterOS: new "fans" at State=IDLE [root@2026-11-23T21:52:58] Comment=clusteros:abcdef\n' +
     'NodeName=node-a AvailableFeatures=(null) Gres=(null) State=IDLE+DYNAMIC_NORM Comment=mine\n\nNo nodes in the system\n';
-  const nothing = { features: [], partitions: [], gres: '', memoryMib: 0, reservedCores: 0, address: '' };
+  const nothing = {
+    features: [],
+    partitions: [],
+    gres: '',
+    memoryMib: 0,
+    reservedCores: 0,
+    scratchMib: 0,
+    address: '',
+  };
   assert.deepEqual(nodesFrom(text), [
     {
       name: 'node-b',
@@ -24,6 +32,7 @@ test('the node list of scontrol is parsed, even if a reason contains spaces and 
       gres: 'gpu:nvidia:2',
       memoryMib: 800,
       reservedCores: 2,
+      scratchMib: 0,
       address: '100.64.0.2',
     },
     { name: 'node-a', words: ['idle', 'dynamic_norm'], reason: '', member: '', ...nothing },

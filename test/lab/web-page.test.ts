@@ -1,10 +1,11 @@
-// Tests the web page with a real browser, on a cluster with real SLURM. With SCREENSHOTS=1, also writes the pictures for the documentation.
+// Tests the web page with a real browser, on a cluster with real SLURM.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { after } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import type { Overview } from '../../src/api/overview.ts';
 import { testUnless } from '../test-unless.ts';
 import { clusterctlProgram, untilCluster } from './agent-host.ts';
 import { missingForBrowser, openBrowser } from './browser.ts';
@@ -27,7 +28,6 @@ after(async () => {
 const pageAddress = 'http://127.0.0.1:7480/';
 const appearMs = 30_000;
 const host = (name: string): Host => cluster.lab.host(name);
-const pictures = new URL('../../docs/images/', import.meta.url).pathname;
 
 /** Waits until the part of the page with this selector contains the text. */
 async function until(selector: string, text: string | RegExp): Promise<void> {
@@ -50,15 +50,6 @@ test('the page of any member shows the health, the nodes and the jobs', async ()
   const waiting = await submit(host('node-c'), 'true', '--job-name=next', `--dependency=afterok:${job}`);
   await until(`[data-job="${waiting}"]`, 'waiting for another job');
   assert.deepEqual(errors, []);
-  if (process.env.SCREENSHOTS !== '1') return;
-  for (const [width, height, colorScheme] of [
-    [1024, 800, 'light'],
-    [360, 720, 'dark'],
-  ] as const) {
-    await page.setViewportSize({ width, height });
-    await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: `${pictures}page-${colorScheme}.png` });
-  }
 });
 
 test('a drained member and the name of the operator appear in the history', async () => {
@@ -114,6 +105,35 @@ test('the page works at each width, in light and dark, and has no accessibility 
       };
       assert.deepEqual(violations, [], `${width} ${colorScheme}`);
     }
+});
+
+test('with 30 nodes and 1,000 jobs, the page is three screens long, and shows a failed node first', async t => {
+  const submitted = await host('node-c').run(
+    ['sh', '-ec', 'for n in $(seq 1000); do sbatch -Q --hold -J sweep-$n --wrap true; done'],
+    { timeoutMs: 240_000 },
+  );
+  assert.equal(submitted.exitCode, 0, submitted.stderr);
+  await until('#jobs', '1001 waiting');
+  const real = await page.evaluate<Overview>(
+    "new Promise(resolve => { new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); }; })",
+  );
+  const members = Array.from({ length: 30 }, (_, at) => ({
+    ...real.members[1],
+    name: `node-${at}`,
+    state: at === 20 ? 'dead' : 'alive',
+  }));
+  const large = await (browser as Browser).newPage({ viewport: { width: 1280, height: 1080 } });
+  t.after(() => large.close());
+  await large.route('**/api/overview', route =>
+    route.fulfill({
+      contentType: 'text/event-stream',
+      body: `data: ${JSON.stringify({ ...real, members })}\n\n`,
+    }),
+  );
+  await large.goto(pageAddress);
+  assert.match((await large.locator('#nodes tbody tr').first().textContent()) ?? '', /^node-20dead/);
+  await large.screenshot({ path: '/tmp/large.png', fullPage: true });
+  assert.ok((await large.evaluate<number>('document.documentElement.scrollHeight')) < 3 * 1080);
 });
 
 test('the details of a member can be opened and closed with the keyboard', async () => {

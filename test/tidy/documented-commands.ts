@@ -84,6 +84,12 @@ export const runBy = {
   'fleet/upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
   'fleet/k3s.test.ts': ['clusterctl k3s enable'],
   'gpu/cards.test.ts': ['Use GPUs', 'clusterctl share set --tag use=course --gpu-shards 4'],
+  'people/sharing.test.ts': [
+    'Share the cluster fairly',
+    'Add a workstation or a laptop',
+    'Get notifications',
+  ],
+  'people/backup.test.ts': ['Back up the home folders', 'Restore files', 'Restore a lost cluster'],
   'gpu/drivers.test.ts': ['clusterctl gpu enable'],
   'lab/k3s-shares.test.ts': ['Divide machines between jobs and pods'],
   'lab/k3s.test.ts': ['Use kubectl'],

@@ -111,7 +111,7 @@ Generated from the code by \`REWRITE=1 node --test test/tidy/reference.test.ts\`
 
 ## Commands
 
-\`clusterctl\` manages the cluster. Run it as root on any member. Add \`--help\` to a command to see its options, or \`-o json\` to get JSON for scripts.
+\`clusterctl\` manages the cluster. Run it on any member. Changes need root. Add \`--help\` to a command to see its options, or \`-o json\` to get JSON for scripts.
 
 ${table(['command', 'what it does'], await clusterctlCommands())}
 

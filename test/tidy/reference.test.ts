@@ -15,6 +15,8 @@ test('docs/reference.md matches the code', async () => {
 
 test('every event that the code writes directly to the log is in the reference', () => {
   const logged = globSync(new URL('../../src/**/*.ts', import.meta.url).pathname)
+    // The messages to the webhook have a field of the same name.
+    .filter(file => !file.includes('/integrations/notify/'))
     .flatMap(file => [...readFileSync(file, 'utf8').matchAll(/\bevent: '([^']+)'/g)])
     .map(([, name = '']) => name);
   assert.deepEqual(

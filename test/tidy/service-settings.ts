@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { shape as access } from '../../src/integrations/access/settings.ts';
+import { shape as backup } from '../../src/integrations/backup/settings.ts';
 import { shape as firewall } from '../../src/integrations/firewall/settings.ts';
 import { shape as home } from '../../src/integrations/home/settings.ts';
 import { fixedKeys, shape as k3s } from '../../src/integrations/k3s/config/settings.ts';
+import { shape as notify } from '../../src/integrations/notify/notify.ts';
 import { shape as packages } from '../../src/integrations/packages/settings.ts';
 import { definitions } from '../../src/integrations/registry.ts';
 import { shape as shares } from '../../src/integrations/shares/settings.ts';
@@ -50,6 +52,8 @@ export const serviceSettings = [
   ['shares', rowsOf(shares)],
   ['users', rowsOf(users)],
   ['home', rowsOf(home)],
+  ['backup', rowsOf(backup)],
+  ['notify', rowsOf(notify)],
   ['packages', rowsOf(packages)],
   ['upgrade', rowsOf(upgrade)],
   ['firewall', rowsOf(firewall)],
@@ -57,6 +61,6 @@ export const serviceSettings = [
 ] as const;
 assert.deepEqual(
   serviceSettings.map(([name]) => name),
-  definitions.map(({ name }) => name).filter(name => name !== 'health' && name !== 'console'),
+  definitions.map(({ name }) => name).filter(name => !['health', 'console', 'logins'].includes(name)),
   'add the settings of each integration to test/tidy/service-settings.ts',
 );

@@ -17,6 +17,9 @@
 # Labels for people and for SLURM partitions.
 #tags: {}
 
+# workstation or laptop, if somebody sits at this machine.
+#kind: auto
+
 #dataDir: /var/lib/clusteros
 #clusterKey: /etc/clusteros/cluster.key
 

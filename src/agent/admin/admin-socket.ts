@@ -1,14 +1,21 @@
 // Serves the admin API on a unix socket.
+
+import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { dirname } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
-import { userKey } from '../../api/admin-client.ts';
+import { userKey, viewerSocketOf } from '../../api/admin-client.ts';
 import { v1 } from '../../api/proto.ts';
+import { guardedServer } from '../guarded-server.ts';
+import { userMessageBytesMax, viewerCallIntervalMs, viewerSocketsMax, viewerWaitMsMax } from '../limits.ts';
 import { exitCode, StartError } from '../start-error.ts';
-import type { AdminContext } from './handler.ts';
-import { adminHandlers } from './requests.ts';
+import { anonymousUserOn, authorise } from './caller.ts';
+import type { AdminContext, AdminMethod } from './handler.ts';
+import { unavailable } from './refusal.ts';
+import { adminHandlers, requests } from './requests.ts';
 
 const otherPath = 'choose another path with --set admin.socket=PATH';
 
@@ -59,5 +66,43 @@ export async function serveAdmin(admin: AdminContext, path: string): Promise<() 
   } finally {
     process.umask(umask);
   }
-  return () => server.forceShutdown();
+  const closeViewers = await serveViewers(admin, viewerSocketOf(path));
+  return () => {
+    server.forceShutdown();
+    closeViewers();
+  };
+}
+
+/** Lets every user of this machine read what the web page shows. A user who floods this socket blocks only other users of it. */
+async function serveViewers(admin: AdminContext, path: string): Promise<() => void> {
+  const caller = () => anonymousUserOn(admin.agent.nameOf(admin.agent.options.id));
+  let nextMs = 0;
+  const { server, injectConnection } = guardedServer({
+    messageBytesMax: userMessageBytesMax,
+    async check(_call, method) {
+      // `doctor` runs dozens of programs as root.
+      authorise(caller(), method === 'Diagnose' ? 'operator' : requests[method as AdminMethod][0]);
+      const waitMs = Math.max(0, nextMs - performance.now());
+      if (waitMs > viewerWaitMsMax)
+        throw unavailable('busy', 'the users of this machine send too many requests: try again, or use sudo');
+      nextMs = performance.now() + waitMs + viewerCallIntervalMs;
+      await pause(waitMs);
+    },
+  });
+  server.addService(
+    v1.AdminService.service,
+    adminHandlers(admin, async () => caller()),
+  );
+  const listener = createServer(injectConnection);
+  listener.maxConnections = viewerSocketsMax;
+  await rm(path, { force: true });
+  await once(listener.listen({ path, readableAll: true, writableAll: true }), 'listening').catch(
+    ({ message }: Error) => {
+      throw new StartError(`cannot create the socket ${path} (${message}): ${otherPath}`);
+    },
+  );
+  return () => {
+    listener.close();
+    server.forceShutdown();
+  };
 }

@@ -28,6 +28,15 @@ export function backupText({ atMs, index, state }: Backup): string {
   return `${JSON.stringify({ format, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
 }
 
+/** A backup of this member's state, without the history, which no restore uses. Needs no quorum. */
+export function settingsBackup({ state, wallMs, consensus }: AdminContext['agent']): string {
+  return backupText({
+    atMs: Math.round(wallMs),
+    index: consensus.logIndexes.applied,
+    state: { ...state, history: [], operations: [], serviceRecords: [] },
+  });
+}
+
 /** Decodes a backup. @throws Error with the reason if the backup is invalid */
 export function backupFrom(text: string): Backup {
   let value: unknown;
@@ -112,15 +121,21 @@ export const backup: Handler<'Backup'> = async admin => {
 };
 
 /** Restores a backup. With `dryRun`, returns the changes without applying them. */
-export const restore: Handler<'Restore'> = async (admin, { content, dryRun }) => {
-  const { command, changes } = await planFor(admin, content.toString('utf8')).catch((error: Error) => {
-    throw invalid('bad-backup', `cannot restore this backup: ${error.message}`);
-  });
+export const restore: Handler<'Restore'> = async (admin, { content, dryRun, isNewCluster }) => {
+  const { command, changes } = await planFor(admin, content.toString('utf8'), isNewCluster).catch(
+    (error: Error) => {
+      throw invalid('bad-backup', `cannot restore this backup: ${error.message}`);
+    },
+  );
   if (!dryRun && changes.length > 0) await decide(admin, command);
   return { changes: [...changes] };
 };
 
-async function planFor({ agent, host }: AdminContext, text: string): Promise<ReturnType<typeof restoreOf>> {
+async function planFor(
+  { agent, host }: AdminContext,
+  text: string,
+  isNewCluster: boolean,
+): Promise<ReturnType<typeof restoreOf>> {
   const kept = backupFrom(text);
   const { integrations, sealer } = agent.options;
   const refused: Record<string, string> = {};
@@ -128,6 +143,10 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
     const backedUp = kept.state.settings[name]?.settings;
     const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
     if (!isChanged) continue;
+    if (isNewCluster && name === 'backup') {
+      refused[name] = 'they are in use for this restore';
+      continue;
+    }
     if (!backedUp) {
       // Keep the current settings, because reverting to the defaults could, for example, delete all users.
       refused[name] = 'the backup has no settings for this service';
@@ -138,5 +157,11 @@ async function planFor({ agent, host }: AdminContext, text: string): Promise<Ret
     if ('refused' in judged) refused[name] = judged.refused;
   }
   const bound = integrations.flatMap(each => each.boundSecrets ?? []);
-  return restoreOf(kept, agent.state, sealer, bound, refused);
+  // The old cluster key may be lost with the disks. A new cluster creates its own keys, and reports the secrets that only people know.
+  const lost = Object.entries(kept.state.secrets).filter(
+    ([, sealed]) => isNewCluster && sealer.open(sealed) === undefined,
+  );
+  const plan = restoreOf(kept, agent.state, sealer, [...bound, ...lost.map(([name]) => name)], refused);
+  if (isNewCluster && refused.users && kept.state.settings.users) throw new Error(refused.users);
+  return plan;
 }

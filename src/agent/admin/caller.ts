@@ -20,7 +20,7 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   if (accessRoles.indexOf(role) >= accessRoles.indexOf(needed)) return;
   const fix =
     grantee === ''
-      ? 'connect from your own computer, or run clusterctl as root on a member'
+      ? 'run clusterctl with sudo on a member, or connect from your own computer'
       : `ask an administrator to run "clusterctl access grant ${grantee} ${needed}"`;
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }

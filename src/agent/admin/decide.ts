@@ -75,6 +75,13 @@ export async function decide(
   }
 }
 
+/** Encrypts an operator's secret, and saves it in the cluster state. @throws Refusal */
+export function storeSecret(admin: AdminContext, name: string, text: string): Promise<void> {
+  const { options, state } = admin.agent;
+  const kind = Object.hasOwn(state.secrets, name) ? 'replace-secret' : 'secret';
+  return decide(admin, { kind, name, sealed: options.sealer.seal(new TextEncoder().encode(text)) });
+}
+
 /** Validates a command that contains operator input. @throws Refusal with `rule` in its message if the input is invalid */
 export function checked(command: object, rule: string): OperatorCommand {
   const valid = operatorCommandFrom(Buffer.from(JSON.stringify(command)));

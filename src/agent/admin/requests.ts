@@ -18,12 +18,14 @@ import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { invite } from './invite.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
+import { pastUse } from './past-use.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 import { runCommand } from './run.ts';
 import { configure, showSettings } from './service-settings.ts';
 import {
   callService,
+  callServiceAsUser,
   forgetService,
   moveService,
   recoverService,
@@ -59,6 +61,8 @@ export const requests: {
   ShowSettings: ['viewer', showSettings],
   RecoveredJobs: ['viewer', recoveredJobs],
   Workload: ['viewer', ({ workload }) => workload()],
+  PastUse: ['viewer', pastUse],
+  CallServiceAsUser: ['viewer', callServiceAsUser],
   CancelJob: ['viewer', cancelJob],
   Operations: ['viewer', async ({ agent }) => operationsOf(agent)],
   WatchOperations: ['viewer', ({ agent }, call) => watch(agent, call, operationsOf)],

@@ -12,6 +12,7 @@ import type { Agent } from '../agent.ts';
 import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
+import { authorise } from './caller.ts';
 import { decide, memberNamed, peerNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
@@ -188,6 +189,12 @@ export const callService: Handler<'CallService'> = async (admin, { service, verb
   const idle = integration.commands?.idleReason(agent.view());
   if (idle) throw rejected('no-role', `${service} is not running: ${idle}`);
   throw unavailable('nobody-answers', `${problem}: run "clusterctl service show ${service}"`);
+};
+
+export const callServiceAsUser: Handler<'CallServiceAsUser'> = async (admin, request) => {
+  if (!integrationNamed(admin.agent, request.service).commands?.openVerbs?.includes(request.verb))
+    authorise(admin.caller, 'administrator');
+  return await callService(admin, request);
 };
 
 /** Recovers a service from one member's data, or from a snapshot on that member. */

@@ -10,7 +10,7 @@ import {
 } from '../../integrations/tailscale/auth-key.ts';
 import { clientSecretFrom, problemOfClientSecret } from '../../integrations/tailscale/client-secret.ts';
 import { tailnetKeyLifeMaxS } from '../limits.ts';
-import { decide } from './decide.ts';
+import { storeSecret } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { invalid, Refusal, rejected } from './refusal.ts';
 
@@ -38,11 +38,7 @@ export const keepTailnetClient: Handler<'KeepTailnetClient'> = async (
   const wrong = problemOfClientSecret(secret);
   const problem = wrong ? `its secret ${wrong}` : issue && `${issue.path.join('.')}: ${issue.message}`;
   if (id !== '' && problem !== undefined) throw invalid('bad-client', `invalid OAuth client: ${problem}`);
-  const { agent } = admin;
-  const text = id === '' ? '' : JSON.stringify(kept);
-  const sealed = agent.options.sealer.seal(new TextEncoder().encode(text));
-  const kind = Object.hasOwn(agent.state.secrets, secretName) ? 'replace-secret' : 'secret';
-  await decide(admin, { kind, name: secretName, sealed });
+  await storeSecret(admin, secretName, id === '' ? '' : JSON.stringify(kept));
   return {};
 };
 

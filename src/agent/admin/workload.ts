@@ -5,6 +5,8 @@ import { freemem, loadavg } from 'node:os';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
+import { files as homeFiles } from '../../integrations/home/names.ts';
+import { scratchFolder } from '../../integrations/logins/scratch.ts';
 import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
 import { isReachable } from '../../membership/member.ts';
@@ -15,13 +17,29 @@ import { exclusiveOf } from './services.ts';
 
 type Asking = Pick<AdminContext, 'agent' | 'peers'>;
 
-/** Returns this machine's load average, available memory and GPUs. */
+/** Returns this machine's load average, available memory, GPUs and disks. */
 export async function ownUsage({ agent, host }: Pick<AdminContext, 'agent' | 'host'>): Promise<UsageReply> {
   return {
     load: loadavg()[0] ?? 0,
     memoryAvailableMib: Math.round(freemem() / 2 ** 20),
     gpus: await gpuUsage(host, agent.view()),
+    disks: await disksOn(host),
   };
+}
+
+async function disksOn(host: AdminContext['host']) {
+  const disks: { name: string; sizeMib: number; freeMib: number }[] = [];
+  for (const [name, folder] of Object.entries({
+    system: '/',
+    scratch: scratchFolder,
+    homes: homeFiles.copy,
+  })) {
+    const sizeMib = Math.floor(((await host.sizeOf(folder))?.bytes ?? 0) / 2 ** 20);
+    // Folders on one file system report the same size.
+    if (sizeMib > 0 && sizeMib !== disks[0]?.sizeMib)
+      disks.push({ name, sizeMib, freeMib: Math.floor(((await host.roomIn(folder)) ?? 0) / 2 ** 20) });
+  }
+  return disks;
 }
 
 /** Returns a function that calls `collect` at most once every `lifeMs`, because many clients may be watching the cluster. */

@@ -2,13 +2,16 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
+import { askHealth } from '../../api/health.ts';
 import { remotePort } from '../../api/limits.ts';
 import type { Context } from '../../integrations/definition.ts';
 import { realHost } from '../../integrations/host.ts';
 import type { Integration } from '../../integrations/integration.ts';
 import { retryWithBackoff } from '../../integrations/reconciler.ts';
 import { definitions } from '../../integrations/registry.ts';
+import { settingsBackup } from '../admin/backup.ts';
 import type { AdminContext } from '../admin/handler.ts';
+import { localAdmin } from '../admin/local-admin.ts';
 import { saveRecords } from '../admin/services.ts';
 import type { Config } from '../config.ts';
 import { httpPortOf } from '../http/listener.ts';
@@ -41,6 +44,9 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
     },
     view: async () => (await admin).agent.view(),
     detectSoftware: async () => (await admin).agent.detectSoftware(),
+    leader: async () => (await admin).agent.leadership.leader,
+    health: async () => (await askHealth(localAdmin(await admin))).checks,
+    stateBackup: async () => settingsBackup((await admin).agent),
     record: async records => saveRecords(await admin, service, records),
   };
 }

@@ -224,7 +224,10 @@ async function openNode({ values }: Config) {
   if (!hasOwnKeys(dataDir)) await readClusterKey(values.clusterKey);
   await ensureDataFolder(dataDir);
   await refuseAfterConflict(dataDir);
-  const tagStore = await openTags(dataDir, values.tags);
+  const tagStore = await openTags(dataDir, {
+    ...values.tags,
+    ...(values.kind !== 'auto' && { kind: values.kind }),
+  });
   const identity = await loadIdentity(dataDir);
   const log = openLog(values.name);
   const keyFiles = await openKeyFiles({ path: values.clusterKey, dataDir }, (text, isProblem) =>

@@ -1,6 +1,7 @@
 // Performs the membership core's effects, such as sending messages and saving the member table. Forwards changes to the election core, the
 // services and the event log.
 import type { MemberAdvice } from '../../election/messages.ts';
+import { isLaptop } from '../../integrations/tags.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
 import { failedTogetherMin, failedTogetherMs, stallReportMs } from '../limits.ts';
@@ -193,6 +194,7 @@ function adviceFrom(record: MemberRecord): MemberAdvice {
     formerClusters,
     isServing: record.services.some(({ token, state: its }) => token > 0 && its !== 'released'),
     site: tags.site ?? '',
+    isTransient: isLaptop(record),
     alive: isReachable(state),
     gone: state === 'dead' || state === 'left',
     machine: capabilities.find(each => each.startsWith('machine='))?.slice(8) ?? '',

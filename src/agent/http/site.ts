@@ -73,6 +73,7 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
       return undefined;
     },
     'POST /api/member': api('ShowMember'),
+    'POST /api/past-use': api('PastUse'),
     'POST /api/drain': api('DrainMember'),
     'POST /api/resume': api('ResumeMember'),
     'POST /api/cancel': api('CancelJob'),

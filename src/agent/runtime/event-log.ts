@@ -46,6 +46,8 @@ export const events = {
   'upgrade.done': ['info', 'An upgrade has finished on all members.'],
   'upgrade.failed': ['error', 'An upgrade has stopped, because a member failed.'],
   'upgrade.not-started': ['warn', 'A scheduled upgrade could not start.'],
+  'backup.done': ['info', 'The home folders and the cluster state were backed up.'],
+  'backup.failed': ['error', 'A backup failed; the message gives the reason.'],
   'service.assigned': ['info', 'The leader assigned a service role to a member.'],
   'service.ready': ['info', 'A service role is ready.'],
   'service.warned': ['warn', 'A service role is ready, but has a problem.'],

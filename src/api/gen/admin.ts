@@ -18,11 +18,13 @@ import type { CreateTailnetKeyRequest as _clusteros_v1_CreateTailnetKeyRequest, 
 import type { CreateTicketReply as _clusteros_v1_CreateTicketReply, CreateTicketReply__Output as _clusteros_v1_CreateTicketReply__Output } from './clusteros/v1/CreateTicketReply.ts';
 import type { CreateTicketRequest as _clusteros_v1_CreateTicketRequest, CreateTicketRequest__Output as _clusteros_v1_CreateTicketRequest__Output } from './clusteros/v1/CreateTicketRequest.ts';
 import type { DiagnoseRequest as _clusteros_v1_DiagnoseRequest, DiagnoseRequest__Output as _clusteros_v1_DiagnoseRequest__Output } from './clusteros/v1/DiagnoseRequest.ts';
+import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberReply as _clusteros_v1_DrainMemberReply, DrainMemberReply__Output as _clusteros_v1_DrainMemberReply__Output } from './clusteros/v1/DrainMemberReply.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
 import type { Event as _clusteros_v1_Event, Event__Output as _clusteros_v1_Event__Output } from './clusteros/v1/Event.ts';
 import type { EventsRequest as _clusteros_v1_EventsRequest, EventsRequest__Output as _clusteros_v1_EventsRequest__Output } from './clusteros/v1/EventsRequest.ts';
 import type { Finding as _clusteros_v1_Finding, Finding__Output as _clusteros_v1_Finding__Output } from './clusteros/v1/Finding.ts';
+import type { FinishedJob as _clusteros_v1_FinishedJob, FinishedJob__Output as _clusteros_v1_FinishedJob__Output } from './clusteros/v1/FinishedJob.ts';
 import type { ForgetServiceReply as _clusteros_v1_ForgetServiceReply, ForgetServiceReply__Output as _clusteros_v1_ForgetServiceReply__Output } from './clusteros/v1/ForgetServiceReply.ts';
 import type { ForgetServiceRequest as _clusteros_v1_ForgetServiceRequest, ForgetServiceRequest__Output as _clusteros_v1_ForgetServiceRequest__Output } from './clusteros/v1/ForgetServiceRequest.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
@@ -47,6 +49,9 @@ import type { OperationStep as _clusteros_v1_OperationStep, OperationStep__Outpu
 import type { OperationsReply as _clusteros_v1_OperationsReply, OperationsReply__Output as _clusteros_v1_OperationsReply__Output } from './clusteros/v1/OperationsReply.ts';
 import type { OperationsRequest as _clusteros_v1_OperationsRequest, OperationsRequest__Output as _clusteros_v1_OperationsRequest__Output } from './clusteros/v1/OperationsRequest.ts';
 import type { PackageChange as _clusteros_v1_PackageChange, PackageChange__Output as _clusteros_v1_PackageChange__Output } from './clusteros/v1/PackageChange.ts';
+import type { PastUseReply as _clusteros_v1_PastUseReply, PastUseReply__Output as _clusteros_v1_PastUseReply__Output } from './clusteros/v1/PastUseReply.ts';
+import type { PastUseRequest as _clusteros_v1_PastUseRequest, PastUseRequest__Output as _clusteros_v1_PastUseRequest__Output } from './clusteros/v1/PastUseRequest.ts';
+import type { PersonUse as _clusteros_v1_PersonUse, PersonUse__Output as _clusteros_v1_PersonUse__Output } from './clusteros/v1/PersonUse.ts';
 import type { PlanUpgradeRequest as _clusteros_v1_PlanUpgradeRequest, PlanUpgradeRequest__Output as _clusteros_v1_PlanUpgradeRequest__Output } from './clusteros/v1/PlanUpgradeRequest.ts';
 import type { RebootMemberReply as _clusteros_v1_RebootMemberReply, RebootMemberReply__Output as _clusteros_v1_RebootMemberReply__Output } from './clusteros/v1/RebootMemberReply.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from './clusteros/v1/RebootMemberRequest.ts';
@@ -113,11 +118,13 @@ export interface ProtoGrpcType {
       CreateTicketReply: MessageTypeDefinition<_clusteros_v1_CreateTicketReply, _clusteros_v1_CreateTicketReply__Output>
       CreateTicketRequest: MessageTypeDefinition<_clusteros_v1_CreateTicketRequest, _clusteros_v1_CreateTicketRequest__Output>
       DiagnoseRequest: MessageTypeDefinition<_clusteros_v1_DiagnoseRequest, _clusteros_v1_DiagnoseRequest__Output>
+      Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DrainMemberReply: MessageTypeDefinition<_clusteros_v1_DrainMemberReply, _clusteros_v1_DrainMemberReply__Output>
       DrainMemberRequest: MessageTypeDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_DrainMemberRequest__Output>
       Event: MessageTypeDefinition<_clusteros_v1_Event, _clusteros_v1_Event__Output>
       EventsRequest: MessageTypeDefinition<_clusteros_v1_EventsRequest, _clusteros_v1_EventsRequest__Output>
       Finding: MessageTypeDefinition<_clusteros_v1_Finding, _clusteros_v1_Finding__Output>
+      FinishedJob: MessageTypeDefinition<_clusteros_v1_FinishedJob, _clusteros_v1_FinishedJob__Output>
       ForgetServiceReply: MessageTypeDefinition<_clusteros_v1_ForgetServiceReply, _clusteros_v1_ForgetServiceReply__Output>
       ForgetServiceRequest: MessageTypeDefinition<_clusteros_v1_ForgetServiceRequest, _clusteros_v1_ForgetServiceRequest__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
@@ -142,6 +149,9 @@ export interface ProtoGrpcType {
       OperationsReply: MessageTypeDefinition<_clusteros_v1_OperationsReply, _clusteros_v1_OperationsReply__Output>
       OperationsRequest: MessageTypeDefinition<_clusteros_v1_OperationsRequest, _clusteros_v1_OperationsRequest__Output>
       PackageChange: MessageTypeDefinition<_clusteros_v1_PackageChange, _clusteros_v1_PackageChange__Output>
+      PastUseReply: MessageTypeDefinition<_clusteros_v1_PastUseReply, _clusteros_v1_PastUseReply__Output>
+      PastUseRequest: MessageTypeDefinition<_clusteros_v1_PastUseRequest, _clusteros_v1_PastUseRequest__Output>
+      PersonUse: MessageTypeDefinition<_clusteros_v1_PersonUse, _clusteros_v1_PersonUse__Output>
       PlanUpgradeRequest: MessageTypeDefinition<_clusteros_v1_PlanUpgradeRequest, _clusteros_v1_PlanUpgradeRequest__Output>
       RebootMemberReply: MessageTypeDefinition<_clusteros_v1_RebootMemberReply, _clusteros_v1_RebootMemberReply__Output>
       RebootMemberRequest: MessageTypeDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberRequest__Output>

@@ -17,6 +17,7 @@ import type { DecideRequest as _clusteros_v1_DecideRequest, DecideRequest__Outpu
 import type { DescribeClusterReply as _clusteros_v1_DescribeClusterReply, DescribeClusterReply__Output as _clusteros_v1_DescribeClusterReply__Output } from './clusteros/v1/DescribeClusterReply.ts';
 import type { DescribeCopyReply as _clusteros_v1_DescribeCopyReply, DescribeCopyReply__Output as _clusteros_v1_DescribeCopyReply__Output } from './clusteros/v1/DescribeCopyReply.ts';
 import type { DescribeCopyRequest as _clusteros_v1_DescribeCopyRequest, DescribeCopyRequest__Output as _clusteros_v1_DescribeCopyRequest__Output } from './clusteros/v1/DescribeCopyRequest.ts';
+import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DuplicateIdentity as _clusteros_v1_DuplicateIdentity, DuplicateIdentity__Output as _clusteros_v1_DuplicateIdentity__Output } from './clusteros/v1/DuplicateIdentity.ts';
 import type { ExpectKeyReply as _clusteros_v1_ExpectKeyReply, ExpectKeyReply__Output as _clusteros_v1_ExpectKeyReply__Output } from './clusteros/v1/ExpectKeyReply.ts';
 import type { ExpectKeyRequest as _clusteros_v1_ExpectKeyRequest, ExpectKeyRequest__Output as _clusteros_v1_ExpectKeyRequest__Output } from './clusteros/v1/ExpectKeyRequest.ts';
@@ -80,6 +81,7 @@ export interface ProtoGrpcType {
       DescribeClusterReply: MessageTypeDefinition<_clusteros_v1_DescribeClusterReply, _clusteros_v1_DescribeClusterReply__Output>
       DescribeCopyReply: MessageTypeDefinition<_clusteros_v1_DescribeCopyReply, _clusteros_v1_DescribeCopyReply__Output>
       DescribeCopyRequest: MessageTypeDefinition<_clusteros_v1_DescribeCopyRequest, _clusteros_v1_DescribeCopyRequest__Output>
+      Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
       DuplicateIdentity: MessageTypeDefinition<_clusteros_v1_DuplicateIdentity, _clusteros_v1_DuplicateIdentity__Output>
       ExpectKeyReply: MessageTypeDefinition<_clusteros_v1_ExpectKeyReply, _clusteros_v1_ExpectKeyReply__Output>
       ExpectKeyRequest: MessageTypeDefinition<_clusteros_v1_ExpectKeyRequest, _clusteros_v1_ExpectKeyRequest__Output>

@@ -1,40 +1,21 @@
 // Parses public SSH keys in the authorized_keys format (sshd(8)). Has no side effects. sshd silently skips invalid lines, so this module
 // reports them.
+
+import { keyTypeOf, keyTypes } from '../../integrations/users/public-key.ts';
 import type { Problem } from '../exit.ts';
 
-const types = [
-  'ssh-ed25519',
-  'ssh-rsa',
-  'ecdsa-sha2-nistp256',
-  'ecdsa-sha2-nistp384',
-  'ecdsa-sha2-nistp521',
-  'sk-ssh-ed25519@openssh.com',
-  'sk-ecdsa-sha2-nistp256@openssh.com',
-];
 /**
  * The fields of a line are the options, the key type, the key and a comment. The options can contain spaces only inside quotes, as in
  * `command="ls -l"`.
  */
 const format = new RegExp(
-  `^(?:(?:"(?:\\\\"|\\\\(?!")|[^"\\\\])*"|[^\\s"])+\\s+)?(${types.join('|')})\\s+(\\S+)`,
+  `^(?:(?:"(?:\\\\"|\\\\(?!")|[^"\\\\])*"|[^\\s"])+\\s+)?(${keyTypes.join('|')})\\s+(\\S+)`,
 );
 
 /** Returns the key's type and data, without the options or the comment. Returns undefined if the line contains no complete key. */
 function identityOf(line: string): string | undefined {
   const [, type = '', encoded = ''] = format.exec(line.trim()) ?? [];
-  const blob = Buffer.from(encoded, 'base64');
-  // Like sshd, reject a key that is missing its trailing "=" padding. The padding is easily lost when a key is copied.
-  if (blob.toString('base64') !== encoded) return undefined;
-  // The blob consists of length-prefixed fields, starting with the type (RFC 4253, section 6.6). If the key is truncated, its last field is
-  // incomplete.
-  const fields: string[] = [];
-  let at = 0;
-  while (at + 4 <= blob.length) {
-    const start = at + 4;
-    at = start + blob.readUInt32BE(at);
-    fields.push(blob.toString('latin1', start, at));
-  }
-  return at === blob.length && fields.length > 1 && fields[0] === type ? `${type} ${encoded}` : undefined;
+  return keyTypeOf(encoded) === type ? `${type} ${encoded}` : undefined;
 }
 
 const isKeyLine = (line: string) => !/^\s*(#|$)/.test(line);
@@ -53,7 +34,7 @@ export function sshKeysProblem(text: string): Problem | undefined {
   if (wrong < 0) return undefined;
   return {
     why: `has an invalid public key on line ${wrong + 1}`,
-    fix: `use the format TYPE KEY COMMENT, as in a file that ends in .pub; TYPE is one of ${types.join(', ')}`,
+    fix: `use the format TYPE KEY COMMENT, as in a file that ends in .pub; TYPE is one of ${keyTypes.join(', ')}`,
   };
 }
 

@@ -50,6 +50,7 @@ const others = [
   '/run/*',
   '/tmp/*',
   '/var/tmp/*',
+  '/scratch/*',
   '/mnt/*',
   '/media/*',
   '/lost+found',

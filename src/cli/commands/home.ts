@@ -1,4 +1,6 @@
 // `clusterctl home`: chooses where the home folders of all members are stored, and shows how full they are.
+
+import { sizeText } from '../../api/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
@@ -6,6 +8,8 @@ import { untilDone, withProgress } from '../progress.ts';
 import { changeSettings } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { addHomeBackup } from './home-backup.ts';
+import { addHomeRestore } from './home-restore.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -19,7 +23,7 @@ const examples = `Examples:
 export function addHome(program: Verb): void {
   const home = program
     .command('home')
-    .description('Share home folders across all members.')
+    .description('Share, back up and restore the home folders.')
     .addHelpText('before', examples);
   home
     .verb(
@@ -58,15 +62,14 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useDisk);
+  addHomeBackup(home);
+  addHomeRestore(home);
 }
 
 interface Folder {
   readonly name: string;
   readonly bytes: number;
 }
-
-const sizeText = (bytes: number) =>
-  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 
 async function usage(session: Session): Promise<void> {
   const asked = session.client.callService({ service: 'home', verb: 'usage' });

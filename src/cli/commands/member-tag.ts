@@ -35,6 +35,11 @@ async function tag(
 ): Promise<void> {
   const { client, shell } = session;
   const change = changeFrom(words);
+  if (![undefined, 'server', 'workstation', 'laptop'].includes(change.set.kind))
+    note(
+      shell,
+      `kind=${change.set.kind} is only a label. The kinds with an effect are server, workstation and laptop.`,
+    );
   if (!dryRun) {
     const { tags } = await client.tagMember({ member, ...change });
     return await print(session, tags, `${plain(tagsText(tags))}\n`);

@@ -1,7 +1,5 @@
 // `clusterctl slurm recovered`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
-import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { AdminError } from '../../api/admin-client.ts';
 import type { RecoveredJob__Output } from '../../api/gen/clusteros/v1/RecoveredJob.ts';
 import { ageText, countText } from '../../api/text.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
@@ -29,21 +27,10 @@ export function addSlurm(program: Verb): void {
     .run(recovered);
 }
 
-/** A user on a member cannot ask the agent, so the agent publishes the list in this file (src/integrations/slurm/names.ts). */
-const publishedFile = '/run/clusteros-recovered-jobs.json';
-
-function ownJobs(): RecoveredJob__Output[] {
-  const jobs = JSON.parse(readFileSync(publishedFile, 'utf8')) as RecoveredJob__Output[];
-  return jobs.filter(({ user }) => user === userInfo().username);
-}
-
 async function recovered(session: Session): Promise<void> {
-  const { client, shell } = session;
-  const { jobs } = await client.recoveredJobs({ service: 'slurm' }).catch((error: unknown) => {
-    const isLocalUser = error instanceof AdminError && error.reason === 'denied';
-    if (!isLocalUser || !existsSync(publishedFile)) throw error;
-    return { jobs: ownJobs() };
-  });
+  const { client, shell, isLocalUser } = session;
+  const all = await client.recoveredJobs({ service: 'slurm' });
+  const jobs = all.jobs.filter(({ user }) => !isLocalUser || user === userInfo().username);
   await printList(session, jobNoun(shell.nowMs()), jobs);
   if (!isTable(session)) return;
   const held = jobs.filter(({ id, formerId }) => id !== 0 && id !== formerId).length;

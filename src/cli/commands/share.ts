@@ -3,7 +3,7 @@ import { CliError, exitCode, usageError } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, printList } from '../output.ts';
 import { type ChangeFlags, changeSettings, settingsOf } from '../settings.ts';
-import { collected, countFrom, type Session, tagsFrom, type Verb } from '../verb.ts';
+import { collected, countFrom, mibFrom, type Session, tagsFrom, type Verb } from '../verb.ts';
 import { tagsText } from './package.ts';
 
 const service = 'shares';
@@ -22,13 +22,6 @@ interface Settings {
   readonly rules: readonly Rule[];
 }
 type Flags = ChangeFlags & { readonly tag?: readonly string[] };
-
-function mibFrom(flag: string, text: string): number {
-  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)([MGT])I?B?$/.exec(text.toUpperCase()) ?? [];
-  if (count === undefined)
-    throw usageError(`invalid value "${text}" for ${flag}`, 'use a size such as 512M or 4G');
-  return Math.round(Number(count) * 1024 ** 'MGT'.indexOf(unit));
-}
 
 export function addShare(program: Verb): void {
   const noun = program

@@ -38,6 +38,8 @@ async function printChecks(session: Session, health: Health): Promise<void> {
       shell,
       'Each member has its own home folders. To learn how to share them, run "clusterctl home --help".',
     );
+  if (runs('backup') === 0 && members.some(({ services }) => services.some(({ role }) => role === 'storage')))
+    note(shell, 'The home folders have no backup. Run "clusterctl home backup --help".');
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 

@@ -5,15 +5,25 @@ import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { changeSettings, settingsOf } from '../settings.ts';
 import { note } from '../shell.ts';
-import type { Session, Verb } from '../verb.ts';
+import { countFrom, type Session, type Verb } from '../verb.ts';
 
 const examples = `Examples:
   clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
   clusterctl user key ada laptop.pub desktop.pub   # replace ada's SSH keys
+  clusterctl user set ada --sudo --max-gpus 2
   clusterctl user remove ada
 `;
 
-interface User {
+const limits = {
+  shares: ['--shares', 'weight in fair share; with 2, the user is entitled to twice as much as the others'],
+  maxJobs: ['--max-jobs', 'most jobs that run at once'],
+  maxCores: ['--max-cores', 'most cores that all running jobs have together'],
+  maxGpus: ['--max-gpus', 'most GPUs that all running jobs have together'],
+} as const;
+type Limit = keyof typeof limits;
+const limitNames = Object.keys(limits) as Limit[];
+
+interface User extends Partial<Record<Limit, number>> {
   readonly name: string;
   readonly uid?: number;
   readonly groups?: readonly string[];
@@ -30,6 +40,11 @@ const userNoun: Noun<User> = {
     { title: 'UID', cell: ({ uid }) => String(uid ?? '') },
     { title: 'GROUPS', cell: ({ groups = [] }) => groups.join(',') },
     { title: 'SSH KEYS', cell: ({ sshKeys = [] }) => sshKeys.map(keyName).join(', ') },
+    {
+      title: 'LIMITS',
+      cell: user =>
+        limitNames.flatMap(key => (key in user ? `${limits[key][0].slice(2)}=${user[key]}` : [])).join(),
+    },
   ],
 };
 
@@ -54,7 +69,7 @@ export function addUser(program: Verb): void {
       detailFormats,
       moveTimeoutMsDefault,
     )
-    .argument('<USER>', 'name of the user (lowercase letters, digits, _ and -)')
+    .argument('<USER>', 'name of the user (lowercase letters, digits, ".", _ and -)')
     .option('--ssh-key <FILE...>', 'SSH public key files, or - for standard input')
     .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
     .option(
@@ -63,6 +78,16 @@ export function addUser(program: Verb): void {
     )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(add);
+  const change = user
+    .verb('set', "Change a user's groups, share and limits.", detailFormats, moveTimeoutMsDefault)
+    .argument('<USER>', 'name of the user')
+    .option('--sudo', 'let the user become root on every member, without a password')
+    .option('--no-sudo', 'take that right away')
+    .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
+    .option('--remove-group <GROUP...>', 'groups to remove the user from');
+  for (const [flag, about] of Object.values(limits))
+    change.option(`${flag} <N>`, `${about}; "none" resets it`);
+  change.option('--dry-run', 'show what would change, without changing anything', false).run(set);
   user
     .verb('key', "Replace a user's SSH keys on all members.", detailFormats, moveTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
@@ -111,6 +136,33 @@ async function add(session: Session, flags: AddFlags, name: string): Promise<num
   return code;
 }
 
+interface SetFlags extends Partial<Record<Limit, string>> {
+  readonly sudo?: boolean;
+  readonly group?: readonly string[];
+  readonly removeGroup?: readonly string[];
+  readonly dryRun: boolean;
+}
+
+function set(session: Session, flags: SetFlags, name: string): Promise<number> {
+  const { sudo, group = [], removeGroup = [], dryRun } = flags;
+  const added = sudo ? [...group, 'sudo'] : group;
+  const removed = sudo === false ? [...removeGroup, 'sudo'] : removeGroup;
+  const given = limitNames.flatMap(key => {
+    const text = flags[key];
+    return text === undefined ? [] : [[key, text === 'none' ? undefined : countFrom(limits[key][0], text)]];
+  });
+  if (added.length + removed.length + given.length === 0)
+    throw usageError('no change was given', 'run "clusterctl user set --help"');
+  const edit = ({ groups = [], ...user }: User) => [
+    {
+      ...user,
+      ...Object.fromEntries(given),
+      groups: [...new Set([...groups, ...added])].filter(each => !removed.includes(each)),
+    },
+  ];
+  return changeUser(session, name, edit, { dryRun, yes: true });
+}
+
 /** Replaces a user's record with the result of `edit`. If `edit` returns an empty list, the user is removed. */
 function changeUser(
   session: Session,
@@ -128,15 +180,13 @@ function changeUser(
   return changeSettings(session, 'users', replace, flags, what, name);
 }
 
-/** Reads public SSH keys, one per line. @throws CliError (usage) if a file is empty or contains a private key */
+/** Reads public SSH keys. @throws CliError (usage) that names the file and the fix */
 async function keysIn(files: readonly string[]): Promise<readonly string[]> {
+  const { keysFrom } = await import('../../setup/key-file.ts');
   const keys: string[] = [];
   for (const file of files) {
-    const text = (await readInput(file)).toString();
-    if (text.includes('PRIVATE KEY')) throw usageError(`${file} is a private key`, `use ${file}.pub`);
-    const lines = text.split('\n').map(line => line.trim());
-    const found = lines.filter(line => line !== '' && !line.startsWith('#'));
-    if (found.length === 0) throw usageError(`${file} contains no SSH keys`);
+    const found = keysFrom(await readInput(file), file);
+    if ('why' in found) throw usageError(`${file} ${found.why}`, found.fix);
     keys.push(...found);
   }
   return keys;

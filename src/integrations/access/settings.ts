@@ -26,7 +26,7 @@ const entry = z.strictObject({
   role: z.enum(accessRoles).describe('What the user or device may do.'),
   account: z
     .string()
-    .regex(/^[a-z_][a-z0-9_-]{0,31}$/, 'must be the name of a user on the cluster machines')
+    .regex(/^[a-z_][a-z0-9_.-]{0,31}$/, 'must be the name of a user on the cluster machines')
     .optional()
     .describe(
       "The user's account on the cluster machines. The user may cancel jobs that belong to this account.",

@@ -146,18 +146,17 @@ export async function nvidiaCards(
     const { file = card.file } = known.get(card.bus) ?? {};
     return { ...card, file, problem: card.problem || (files.includes(file) ? '' : noFileText) };
   });
+  const unclaimed = () =>
+    files.filter(file => ![...cards, ...known.values()].some(each => each.file === file));
   for (const bus of buses)
     if (!cards.some(each => each.bus === bus))
       cards.push({
-        ...unnamed('', problem),
+        ...unnamed(unclaimed()[0] ?? '', problem),
         bus,
         model: pci.find(each => each.bus === bus)?.model ?? '',
         ...known.get(bus),
       });
-  if (buses.size === 0)
-    cards.push(
-      ...files.filter(file => !cards.some(each => each.file === file)).map(file => unnamed(file, problem)),
-    );
+  if (buses.size === 0) cards.push(...unclaimed().map(file => unnamed(file, problem)));
   const xids = await xidErrors(host, sinceS);
   return cards.map(card => ({
     ...card,

@@ -9,8 +9,9 @@ import type { Host } from '../host.ts';
 import { hostsFile, keepHostNames, writeHosts } from '../host-names.ts';
 import type { RoleGroup } from '../integration.ts';
 import { commandTimeoutMs } from '../limits.ts';
-import { maintain } from '../reconciler.ts';
+import { maintain, readyReport } from '../reconciler.ts';
 import { hasSystemd, isActive, runUnconfined, systemctl } from '../systemd.ts';
+import { isLaptop } from '../tags.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const upkeepRestMs = 60_000;
@@ -34,16 +35,7 @@ export function upkeepGroup(peers: readonly string[], currentView: () => Promise
     watch: async host =>
       `${(await currentView()).nodes.map(({ ip }) => ip)} ${await textOf(host, hostsFile)}`,
     async pass(host, view) {
-      const fine = {
-        service,
-        role: 'upkeep',
-        token: 0,
-        state: 'ready',
-        step: '',
-        reason: '',
-        detail: '',
-      } as const;
-      const report = await maintain(steps, host, view, fine);
+      const report = await maintain(steps, host, view, readyReport(service, 'upkeep'));
       return report.reason === '' ? [] : [report];
     },
   };
@@ -127,7 +119,9 @@ async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void
   if (!(await hasSystemd(host)) || !(await host.listFolder('/run/dbus')).includes('system_bus_socket'))
     return;
   const own = nodes.find(({ id }) => id === self.id);
-  const isFree = own !== undefined && isEvacuating(own) && own.drain?.phase === 'drained';
+  // A laptop must sleep when its lid is closed.
+  const isFree =
+    own !== undefined && (isLaptop(own) || (isEvacuating(own) && own.drain?.phase === 'drained'));
   const isHeld = await isActive(host, inhibitorUnit);
   if (isFree && isHeld) await systemctl(host, 'stop', inhibitorUnit);
   if (isFree || isHeld) return;

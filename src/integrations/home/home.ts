@@ -9,6 +9,7 @@ import { reconcile } from '../reconciler.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
 import { readable } from '../settings-file.ts';
 import { systemctl } from '../systemd.ts';
+import { isLaptop } from '../tags.ts';
 import { restoreCertificate } from './certificate.ts';
 import { wantsToStopCopy } from './disk.ts';
 import type { Home } from './entries.ts';
@@ -200,7 +201,9 @@ const settings: SettingsChecker = {
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
     const before = settingsIn(view) ?? noStorage;
-    const able = view.nodes.filter(({ capabilities: can }) => can.includes('home-storage')).length;
+    const able = view.nodes.filter(
+      node => node.capabilities.includes('home-storage') && !isLaptop(node),
+    ).length;
     if (after.storage === 'replicated' && able === 0)
       return {
         refused: 'no member can store home folders: run "clusterctl package add glusterfs-server"',

@@ -1,6 +1,7 @@
 // Handles `clusterctl home usage` and `clusterctl home use-disk` on a member.
 import { isHere } from '../availability/drains.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { CostlyAnswers } from '../costly-answers.ts';
 import type { Host } from '../host.ts';
 import type { ServiceCommands } from '../service-commands.ts';
 import { checkDisk, moveStatus, startMove } from './disk.ts';
@@ -14,7 +15,7 @@ export const commands: ServiceCommands = {
   callees(view, verb, argument) {
     const question = `${verb} ${argument}`;
     const holders = storageMembers(view).filter(each => isHere(each) && hasMark(each, marks.copy));
-    if (verb === 'usage') return { nodes: holders.map(({ id }) => id), question };
+    if (verb === 'usage' || verb === 'recent-usage') return { nodes: holders.map(({ id }) => id), question };
     if (!['check-disk', 'use-disk', 'force-disk', 'disk-status'].includes(verb)) return undefined;
     return { nodes: view.nodes.map(({ id }) => id), question };
   },
@@ -24,6 +25,8 @@ export const commands: ServiceCommands = {
       : 'the home folders are not stored on the members: run "clusterctl home set replicated"',
 };
 
+const recent = new CostlyAnswers();
+
 /** Answers a question from `commands` with JSON. `view` is that of the last pass. @throws Error for the operator */
 export async function operatorAnswer(
   host: Host,
@@ -32,6 +35,7 @@ export async function operatorAnswer(
 ): Promise<string> {
   const [verb, ...rest] = question.split(' ');
   if (verb === 'usage') return JSON.stringify(await usageOn(host, (await spaceInHome(host)).freeBytes));
+  if (verb === 'recent-usage') return recent.get(verb, async () => JSON.stringify(await usageOn(host, 0)));
   if (verb === 'disk-status') return JSON.stringify(await moveStatus(host));
   if (verb !== 'check-disk' && verb !== 'use-disk' && verb !== 'force-disk')
     throw new Error(

@@ -3,6 +3,7 @@ import { isCurrent, isEvacuating, isHere, quorumHarms } from '../availability/dr
 import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
 import type { Harm, Work } from '../integration.ts';
 import { joinsOf } from '../joins.ts';
+import { isLaptop } from '../tags.ts';
 import { homeCopies } from './limits.ts';
 import { certificateKey, storageParts } from './names.ts';
 import { service, settingsIn } from './settings.ts';
@@ -82,6 +83,7 @@ export function decideHome(view: ClusterView): Decision[] {
     node =>
       node.state === 'alive' &&
       !isEvacuating(node) &&
+      !isLaptop(node) &&
       node.capabilities.includes('home-storage') &&
       !present.includes(node),
   );

@@ -2,6 +2,7 @@
 import { isEvacuating, isHere } from '../availability/drains.ts';
 import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { hasJoined, reportOf } from '../joins.ts';
+import { isLaptop } from '../tags.ts';
 import { type K3sSettings, settingsIn } from './config/settings.ts';
 import { roles, service } from './names.ts';
 import { compareVersions, skewOf, unsupportedText, versionFrom, versionOf } from './versions.ts';
@@ -55,7 +56,7 @@ export function wantedRole(view: ClusterView, { name }: ViewNode): K3sSettings['
 /** True if the member is allowed to be a server. False if an operator has chosen another role for it. */
 export function mayStay(view: ClusterView, member: ViewNode): boolean {
   const wanted = wantedRole(view, member);
-  return wanted === undefined || wanted === 'server';
+  return wanted === undefined ? !isLaptop(member) || view.nodes.every(isLaptop) : wanted === 'server';
 }
 
 /** Explains why a member's k3s version disqualifies it from any role, and how to fix that; empty for a supported or unknown version. */

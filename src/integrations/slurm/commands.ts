@@ -79,6 +79,7 @@ export interface SlurmNode {
   readonly memoryMib: number;
   /** Number of processors that jobs do not get. */
   readonly reservedCores: number;
+  readonly scratchMib: number;
   readonly address: string;
 }
 
@@ -117,6 +118,7 @@ export function nodesFrom(text: string): SlurmNode[] {
       gres: wordIn(line, 'Gres'),
       memoryMib: Number(wordIn(line, 'RealMemory')),
       reservedCores: numbersIn(wordIn(line, 'CPUSpecList')).length,
+      scratchMib: Number(wordIn(line, 'TmpDisk')),
       address: wordIn(line, 'NodeAddr'),
     };
   });

@@ -49,8 +49,9 @@ export const files = {
   controllerLease: '/run/clusteros-slurmctld.lease',
   /** Exists if slurmd has run since this machine booted. Contains the gres.conf that it started with. */
   workerBooted: '/run/clusteros-slurmd.started',
-  /** The recovered jobs, for users, who cannot ask the agent. */
-  recoveredJobs: '/run/clusteros-recovered-jobs.json',
+  mailProgram: '/etc/slurm/clusteros-mail',
+  /** Exists while the agent sends the mail of jobs to a webhook. */
+  hasWebhook: '/run/clusteros-webhook',
   workerPid: '/run/slurmd.pid',
   accountingPid: '/run/slurmdbd.pid',
   controllerLog: '/var/log/slurm/slurmctld.log',
@@ -66,6 +67,8 @@ export const folders = {
   spool: '/var/spool/slurmd',
   log: '/var/log/slurm',
   conf: '/etc/slurm',
+  /** The mail program leaves its files here. The folder belongs to the user slurm. */
+  mail: '/run/slurmctld',
   /** Has a file for each running job with GPUs, which contains SLURM's numbers of these GPUs. */
   gpuJobs: '/run/clusteros-gpu-jobs',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */

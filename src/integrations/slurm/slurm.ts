@@ -6,6 +6,7 @@ import { isForced, rebootsIn } from '../availability/reboots.ts';
 import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { fenceIn } from '../fencing.ts';
+import { textOf } from '../file-text.ts';
 import { gpusOf } from '../gpu/inventory.ts';
 import type { Host } from '../host.ts';
 import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
@@ -27,6 +28,8 @@ import {
   writeLastAccounts,
 } from './accounting/accounting.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
+import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
+import { historyAnswer } from './accounting/history.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
 import { slurmCapabilities } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
@@ -137,6 +140,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
         lender.answer(question, await takenBy(host, options.takenFile)) ??
         (await launchesAnswer(host, question)) ??
         (await handInAnswer(host, question, parts.takenFile)) ??
+        (await historyAnswer(host, question)) ??
         (await cancelAnswer(host, question));
       if (answer !== undefined) return answer;
       throw new Error(
@@ -208,7 +212,13 @@ function controllerGroup(parts: Parts): RoleGroup {
       if (report.state !== 'ready') return [report];
       await copies.hold(assignment.token, folders.state);
       awaitsAccounting = settingsIn(view).accounting.enabled && !(await sendsRecords(host));
-      return [await maintain(maintenance, host, view, withKey(view, withSettings(view, refusal, report)))];
+      const ready = withKey(view, withSettings(view, refusal, report));
+      const ignoresLimits = !settingsIn(view).accounting.enabled && hasLimits(view) && ready.detail === '';
+      const warning = {
+        reason: 'limits-off',
+        detail: 'the limits of users have no effect: see "Turn on accounting" in operations.md',
+      };
+      return [await maintain(maintenance, host, view, ignoresLimits ? { ...ready, ...warning } : ready)];
     },
   };
 }
@@ -285,9 +295,16 @@ function accountingGroup(parts: Parts): RoleGroup {
     warns: true,
     run: (host, view, { token }) => dump(host, view, token),
   };
+  const fairShare = {
+    problem: 'fair share is not up to date',
+    warns: true,
+    run: regularAssociations(),
+  } as const;
+  let isReady = false;
   return {
     name: role,
-    watch: host => pidsOf(host, [slurmdbd, mariadbd]),
+    watch: async host =>
+      `${await pidsOf(host, [slurmdbd, mariadbd])} ${isReady && (await textOf(host, '/etc/passwd'))}`,
     restMs: () => accountsWriteMs,
     async pass(host, view, onReport) {
       const controller = controllerAssignment(view);
@@ -305,7 +322,8 @@ function accountingGroup(parts: Parts): RoleGroup {
         return [{ service, role, token: controller?.token ?? 0, state: 'failing', ...problem }];
       }
       const report = await pass({ ...controller, role }, host, view, onReport);
-      return [report.state === 'ready' ? await maintain([dumpStep], host, view, report) : report];
+      isReady = report.state === 'ready';
+      return [isReady ? await maintain([fairShare, dumpStep], host, view, report) : report];
     },
   };
 }

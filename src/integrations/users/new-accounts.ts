@@ -5,6 +5,7 @@ import { foreignHomeText } from '../home/entries.ts';
 import { belongsTo, entriesAt } from '../home/owners.ts';
 import type { Host } from '../host.ts';
 import { firstUserId } from '../limits.ts';
+import { isPublicKey } from './public-key.ts';
 import { isSystemId, type User, type UserSettings } from './settings.ts';
 
 /** The accounts of the cluster's daemons. They are listed because this member may not have the packages that another member has. */
@@ -40,6 +41,9 @@ export async function refusalOf(
   hasHomes: boolean,
 ): Promise<string> {
   for (const user of after.users) {
+    const former = before.users.find(({ name }) => name === user.name);
+    if (user.sshKeys.some(key => !former?.sshKeys.includes(key) && !isPublicKey(key)))
+      return `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`;
     const closed = groupsAddedTo(user, before).find(each => closedGroups.includes(each));
     if (closed !== undefined)
       return `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`;

@@ -13,9 +13,9 @@ const id = z
   .min(1000, 'must be at least 1000: lower IDs are reserved for the system')
   .max(userNumberMax)
   .refine(value => !reservedIds.includes(value), 'must not be 65534 or 65535, which are reserved');
-const name = z.string().regex(/^[a-z_][a-z0-9_-]{0,31}$/, {
+const name = z.string().regex(/^[a-z_][a-z0-9_.-]{0,31}$/, {
   error: ({ input }) =>
-    `invalid name "${input}": use 1 to 32 lowercase letters, digits, _ or -, starting with a letter or _`,
+    `invalid name "${input}": use 1 to 32 lowercase letters, digits, ".", _ or -, starting with a letter or _`,
 });
 const absolutePath = z.string().regex(/^(\/[\w.@-]+)+$/, 'must be a path such as /home/ada');
 const sshKey = z
@@ -25,6 +25,7 @@ const sshKey = z
     /^(ssh-|ecdsa-|sk-)[\w@.-]+ [A-Za-z0-9+/]+={0,2}( [^\p{Cc}]*)?$/u,
     'must be a public SSH key, such as "ssh-ed25519 AAAA... ada@laptop"',
   );
+const limit = z.int().min(0).max(1_000_000);
 const user = z
   .strictObject({
     name: name.describe('Login name.'),
@@ -46,6 +47,13 @@ const user = z
       .max(sshKeysMax)
       .default([])
       .describe('Public SSH keys in authorized_keys format, without options.'),
+    shares: limit
+      .min(1)
+      .optional()
+      .describe('Weight in fair share. A user with 2 is entitled to twice as much as the others.'),
+    maxJobs: limit.optional().describe('Most jobs that run at once.'),
+    maxCores: limit.optional().describe('Most cores that all running jobs have together.'),
+    maxGpus: limit.optional().describe('Most GPUs that all running jobs have together.'),
   })
   .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
 const group = z.strictObject({
@@ -144,12 +152,18 @@ export function changesBetween(before: UserSettings, after: UserSettings): reado
 
 /** Returns a human-readable description of each user and group. */
 function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
-  const userText = ({ uid, home, shell, groups: its, sshKeys }: User) => {
+  const userText = ({ uid, home, shell, groups: its, sshKeys, name: _name, ...limits }: User) => {
     const keys = sshKeys.map(each => {
       const [type, text = '', comment = ''] = each.split(' ');
       return comment || `${type} ...${text.slice(-8)}`;
     });
-    const who = [`UID ${uid}`, home, shell, ...its.map(each => `group ${each}`)];
+    const who = [
+      `UID ${uid}`,
+      home,
+      shell,
+      ...its.map(each => `group ${each}`),
+      ...Object.entries(limits).map(pair => pair.join(' ')),
+    ];
     return [...who, keys.length === 0 ? 'no SSH keys' : `SSH keys: ${keys.join(', ')}`].join(', ');
   };
   return new Map([

@@ -3,6 +3,7 @@
 import { confMark, textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
+import { waitUntil } from '../wait-until.ts';
 import type { User } from './settings.ts';
 
 const folder = '/etc/ssh/clusteros';
@@ -60,7 +61,12 @@ export async function removeSshKeys(host: Host): Promise<void> {
 }
 
 /** sshd reloads its configuration on SIGHUP. */
-async function reloadSshd(host: Host): Promise<void> {
+export async function reloadSshd(host: Host): Promise<void> {
   const pid = await host.runningPid('/run/sshd.pid', 'sshd');
-  if (pid !== undefined) await host.signal(pid, 'SIGHUP');
+  if (pid === undefined) return;
+  // sshd executes itself again, and ignores the signal until it has read its settings.
+  const isListening = async () =>
+    /^SigCgt:\s*\w*[13579bdf]$/m.test((await textOf(host, `/proc/${pid}/status`)) ?? 'SigCgt: 1');
+  await waitUntil(host, { timeoutMs: commandTimeoutMs, pollMs: 50 }, isListening);
+  await host.signal(pid, 'SIGHUP');
 }

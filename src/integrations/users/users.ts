@@ -1,7 +1,7 @@
 // The users integration: gives every member the same accounts, groups, SSH keys and home folders.
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
-import { textOf } from '../file-text.ts';
+import { confMark, keepFiles, textOf } from '../file-text.ts';
 import { isMounted } from '../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../home/settings.ts';
 import type { Host } from '../host.ts';
@@ -43,6 +43,7 @@ export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Int
     decide: () => [],
     async withdraw(host) {
       await removeSshKeys(host);
+      if (await textOf(host, listFile)) await matchSudo(host, []);
       return (await matchAccounts(host, listFile, noUsers)).join('; ');
     },
     roleGroups: [
@@ -70,9 +71,20 @@ const settings: SettingsChecker = {
     const refused = await refusalOf(host, before, after, await hasHomes(host, view)).catch(messageOf);
     if (refused !== '') return { refused };
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
+    if (changes.some(each => each.includes('group sudo')) && !(await host.which('sudo')))
+      changes.push('sudo is not installed: run "clusterctl package add sudo"');
     return { settings: { ...after }, changes, harms: [] };
   },
 };
+
+/** The accounts have no password, so sudo must not ask for one. */
+async function matchSudo(host: Host, users: readonly User[]): Promise<void> {
+  const lines = users
+    .filter(({ groups }) => groups.includes('sudo'))
+    .map(({ uid }) => `#${uid} ALL=(ALL:ALL) NOPASSWD: ALL\n`);
+  const text = `${confMark}\n# "#" before a number is a UID (sudoers(5)).\n${lines.join('')}`;
+  await keepFiles(host, { '/etc/sudoers.d/clusteros': lines.length > 0 ? text : undefined }, 0o440);
+}
 
 /** False until the shared home folders are mounted. The mount would hide folders on the local disk. */
 async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
@@ -112,6 +124,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
     await matchSshKeys(host, await withSshKeys(host, await present()));
     const problems = [...(await matchAccounts(host, listFile, wanted))];
     const users = await present();
+    await matchSudo(host, users);
     const homes = (await hasHomes(host, view)) ? await matchHomes(host, users, storageIn(view)) : undefined;
     // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
     const known = await withSshKeys(host, users);

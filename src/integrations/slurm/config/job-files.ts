@@ -1,6 +1,7 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../file-text.ts';
 import { clientPattern, files as homeFiles } from '../../home/names.ts';
+import { cacheVariables, jobsFolder, scratchFolder } from '../../logins/scratch.ts';
 import { files, folders } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
 
@@ -16,6 +17,7 @@ export function jobFiles(
 ): readonly GeneratedFile[] {
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
+    { path: files.mailProgram, text: mailProgram, mode: 0o755 },
     { path: files.epilog, text: epilog, mode: 0o755 },
     { path: files.taskProlog, text: taskProlog(ips, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
@@ -23,6 +25,18 @@ export function jobFiles(
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf, mode: 0o644 }] : []),
   ];
 }
+
+/** A shell condition: the folder for TMPDIRs exists, and no user could have put it there. */
+const hasJobsFolder = `{ [ ! -L ${jobsFolder} ] && [ -O ${jobsFolder} ]; }`;
+
+/** SLURM runs this as the user slurm, with the arguments of mail(1). The agent sends the files (../../notify/). */
+const mailProgram = `#!/bin/sh
+${confMark}
+export PATH=/usr/bin:/bin
+[ -e ${files.hasWebhook} ] || exec mail "$@"
+cd ${folders.mail} && [ "$(ls | wc -l)" -lt 1000 ] || exit
+printf '%s: %.500s\\n' "$SLURM_JOB_USER" "\${2#Slurm }" >new.$$ && mv new.$$ "mail.$(date +%s%N).$$"
+`;
 
 /**
  * The Prolog script (slurm.conf(5)). It holds a job back while the agent mounts the home folders again. If that takes too long, SLURM
@@ -32,6 +46,7 @@ const prolog = `#!/bin/sh
 ${confMark}
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 ${folders.gpuJobs} && echo "$SLURM_JOB_GPUS" >"${folders.gpuJobs}/$SLURM_JOB_ID"; }
+! ${hasJobsFolder} || install -d -m 700 -o "$SLURM_JOB_UID" -g "$SLURM_JOB_GID" "${jobsFolder}/$SLURM_JOB_ID"
 unit=${homeFiles.mountUnit}
 grep -qs '^${confMark}' $unit || exit 0
 for _ in $(seq 40); do
@@ -58,6 +73,12 @@ const epilog = `#!/bin/sh
 ${confMark}
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 rm -f "${folders.gpuJobs}/$SLURM_JOB_ID"
+folder=${jobsFolder}/$SLURM_JOB_ID
+if ${hasJobsFolder} && [ -d "$folder" ] && ! rmdir "$folder"; then
+  cd / && timeout --signal=KILL 120 setpriv --reuid="$SLURM_JOB_UID" --regid="$SLURM_JOB_GID" --clear-groups \\
+    sh -c 'chmod -R u+rwX "$0"; find "$0" -xdev -mindepth 1 -delete' "$folder"
+  rmdir "$folder"
+fi >/dev/null 2>&1
 exit 0
 `;
 
@@ -81,9 +102,21 @@ PATH=/usr/bin:/bin
 # A job may have its own settings.
 [ -n "$OMPI_MCA_btl_tcp_if_include$OMPI_MCA_btl_tcp_if_exclude" ] ||
   echo "export OMPI_MCA_btl_tcp_if_include=${networkOf(ips)}"
-${device === undefined ? '' : interfaces}${gpuLines}exit 0
+# Debian's PyTorch asks for libuv by default, but is built without it.
+[ -n "$USE_LIBUV" ] || [ ! -d /usr/lib/python3/dist-packages/torch ] || echo 'export USE_LIBUV=0'
+${device === undefined ? '' : interfaces}${gpuLines}${scratchLines}exit 0
 `;
 }
+
+const scratchLines = `# A container has neither of these folders.
+[ -n "$SLURM_JOB_USER" ] && [ -z "$SLURM_CONTAINER" ] || exit 0
+case $TMPDIR in '' | /tmp | ${jobsFolder}/*)
+  [ ! -O "${jobsFolder}/$SLURM_JOB_ID" ] || echo "export TMPDIR=${jobsFolder}/$SLURM_JOB_ID"
+esac
+[ -O "${scratchFolder}/$SLURM_JOB_USER" ] || exit 0
+${cacheVariables('$SLURM_JOB_USER')
+  .map(([name, value]) => `[ -n "$${name}" ] || echo "export ${name}=${value}"\n`)
+  .join('')}`;
 
 const gpuLines = `renumber() {
   [ -z "$2" ] || awk -v name="$1" -v own="$2" '/^# numbers / {

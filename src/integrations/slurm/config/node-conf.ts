@@ -3,6 +3,7 @@
 import type { ClusterView } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
+import { loginCapability } from '../../shares/division.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';
@@ -23,7 +24,15 @@ export function nodeConfText(view: ClusterView): string {
   const [first] = controllers;
   const accounting = settings.accounting.enabled && first ? { accountingHost: first.ip } : {};
   const { clusterName } = view;
-  return slurmConfText({ clusterName, controllers, settings, confines: confines(view), ...accounting });
+  const hasScratch = ownNode(view)?.capabilities.includes(loginCapability) === true;
+  return slurmConfText({
+    clusterName,
+    controllers,
+    settings,
+    hasScratch,
+    confines: confines(view),
+    ...accounting,
+  });
 }
 
 /** Whether this node limits jobs to the resources that they requested. */

@@ -27,10 +27,13 @@ const tagName = z
 const ownOptions = /^(nodes|default|maxtime|state|partitionname)$/i;
 /** A partition (slurm.conf(5)): a set of machines, and the limits for jobs on them. */
 const partition = z.strictObject({
-  name: z
-    .string()
-    .regex(/^[A-Za-z0-9_-]{1,40}$/, 'must be 1 to 40 letters, digits, "_" or "-"')
-    .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"')
+  name: textual
+    .pipe(
+      z
+        .string()
+        .regex(/^[A-Za-z0-9_-]{1,40}$/, 'must be 1 to 40 letters, digits, "_" or "-"')
+        .refine(name => name.toLowerCase() !== 'default', 'SLURM reserves the name "default"'),
+    )
     .describe('Name of the partition.'),
   default: z
     .boolean()

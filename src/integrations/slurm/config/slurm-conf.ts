@@ -2,6 +2,7 @@
 // slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../file-text.ts';
+import { scratchFolder } from '../../logins/scratch.ts';
 import { messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
@@ -17,6 +18,9 @@ export interface SlurmConf {
   readonly memoryPerCpuMib?: number;
   /** Whether the machine can limit jobs to the resources that they requested (capabilities.ts). */
   readonly confines?: boolean;
+  readonly hasScratch?: boolean;
+  /** Only for slurmctld: whether some user has a limit. */
+  readonly enforcesLimits?: boolean;
   /** slurmdbd's address, as seen by the daemon that reads this file. If undefined, accounting is disabled. */
   readonly accountingHost?: string;
   /**
@@ -39,6 +43,8 @@ export function slurmConfText({
   settings,
   memoryPerCpuMib,
   confines = false,
+  hasScratch = false,
+  enforcesLimits = false,
   accountingHost,
   local,
 }: SlurmConf): string {
@@ -50,6 +56,17 @@ export function slurmConfText({
   const extra = settings.extra.map(line => `${line}\n`).join('');
   const unlessSet = (key: string, value: string) =>
     new RegExp(`^${key}\\s*=`, 'im').test(extra) ? '' : `${key}=${value}\n`;
+  const isAccounted = accountingHost !== undefined;
+  const defaults = Object.entries({
+    MailProg: files.mailProgram,
+    // Each task of an array counts as a job.
+    MaxArraySize: 50_001,
+    MaxJobCount: 200_000,
+    ...(hasScratch && { TmpFS: scratchFolder }),
+    ...(isAccounted && fairShare),
+    ...(isAccounted && enforcesLimits && { AccountingStorageEnforce: 'limits' }),
+  }).map(([key, value]) => unlessSet(key, String(value)));
+  const partitions = settings.partitions.map(each => partitionLines(each, isAccounted));
   return `${confMark}
 ClusterName=${name}
 ${controllers.map(({ hostName, ip }) => `SlurmctldHost=${hostName}(${ip})\n`).join('')}AuthType=auth/munge
@@ -64,7 +81,7 @@ SlurmdPidFile=${files.workerPid}
 SlurmctldLogFile=${files.controllerLog}
 SlurmdLogFile=${files.workerLog}
 MpiDefault=none
-${unlessSet('Prolog', files.prolog)}${unlessSet('Epilog', files.epilog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, accountingHost !== undefined)}${accountingLines(accountingHost)}SelectType=select/cons_tres
+${unlessSet('Prolog', files.prolog)}${unlessSet('Epilog', files.epilog)}${unlessSet('TaskProlog', files.taskProlog)}${confines ? confinedLines : unconfinedLines}${measuringLines(confines, isAccounted)}${accountingLines(accountingHost)}SelectType=select/cons_tres
 SelectTypeParameters=CR_Core_Memory
 # By default, an idle scheduler runs only once a minute, which is too slow after a failover.
 SchedulerParameters=sched_interval=3,bf_interval=3,nohold_on_prolog_fail
@@ -85,13 +102,23 @@ MaxNodeCount=${slurmNodesMax}
 # Dynamic nodes are not in this file, so slurmctld sends messages to each node directly.
 TreeWidth=65533
 # By default, slurmd runs on the cores that jobs do not get, and unconfined jobs would inherit them.
-${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTypes.join())}${memory}${settings.partitions.map(partitionLines).join('')}${extra}# Lines for this machine only.
+${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTypes.join())}${defaults.join('')}${memory}${partitions.join('')}${extra}# Lines for this machine only.
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
+/** Past use decides. Among equals, a user's only job comes first (job-submit.ts), and then the oldest. */
+const fairShare = {
+  PriorityType: 'priority/multifactor',
+  PriorityWeightFairshare: 1_000_000,
+  PriorityWeightAge: 1000,
+  PriorityCalcPeriod: 1,
+};
+/** A GPU costs about as much as sixteen cores. */
+const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4' };
+
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|MailProg|MaxArraySize|MaxJobCount|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */
@@ -134,8 +161,9 @@ AccountingStorageTRES=gres/gpu,gres/shard
 `;
 }
 
-function partitionLines(partition: Partition): string {
-  const { name, maxTime, options, default: isDefault } = partition;
+function partitionLines(partition: Partition, isAccounted: boolean): string {
+  const { name, maxTime, default: isDefault } = partition;
+  const options = { ...(isAccounted && billing), ...partition.options };
   const set = `nodes_${name}`;
   const nodes = selectsByTags(partition) ? `NodeSet=${set} Feature=${partitionFeature(partition)}\n` : '';
   const words = [

@@ -1,5 +1,6 @@
 // The controller role: runs slurmctld on the single machine that holds the role, using the previous controller's state. Starts slurmctld
 // only when the previous slurmctld is certain to have exited, and only while this node's role lease is valid.
+import { basename } from 'node:path';
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import type { Copies } from '../../copies.ts';
 import type { Counterparts } from '../../counterparts.ts';
@@ -13,6 +14,7 @@ import { ServiceError } from '../../service-error.ts';
 import { action, failure, type Step, waiting } from '../../step.ts';
 import { waitUntil } from '../../wait-until.ts';
 import { canKeepAccounts } from '../accounting/accounting.ts';
+import { hasLimits } from '../accounting/fair-share.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
 import { operatorLines } from '../config/node-conf.ts';
@@ -142,6 +144,9 @@ async function confsFor(
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
     memoryPerCpuMib: memoryPerCpuMib(view),
+    // SLURM would cancel the jobs of users without an association. The first dump follows the first associations.
+    enforcesLimits:
+      hasLimits(view) && (await host.listFolder(folders.state)).includes(basename(files.accountingDump)),
     ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: 'localhost' } : {}),
   };
   return {

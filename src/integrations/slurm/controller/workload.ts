@@ -16,13 +16,22 @@ export async function workloadOn(host: Host): Promise<Workload> {
   const jobs = jobsFrom(records);
   const waiting = jobs.find(({ reason }) => reason === 'Resources' || reason === 'Priority');
   return {
-    jobs: jobs.slice(0, jobsListedMax),
+    jobs: sampleOf(jobs),
     jobCounts: countsOf(jobs),
     waitingSinceMs: waiting?.submittedAtMs ?? 0,
     allocations: allocationsFrom(nodes),
     kubernetesNodes: [],
-    problem: isTruncated ? 'the queue is too long, so some jobs are not shown' : '',
+    problem:
+      isTruncated || jobs.length > jobsListedMax ? 'the queue is too long, so some jobs are not shown' : '',
   };
+}
+
+/** Shortens a long queue without hiding a user's few jobs behind somebody else's many. Keeps the order. */
+export function sampleOf(jobs: readonly Job[]): Job[] {
+  const groups = Map.groupBy(jobs, ({ user, state }) => `${user} ${state}`).values();
+  const ranked = [...groups].flatMap(group => [...group.entries()]).sort(([a], [b]) => a - b);
+  const kept = new Set(ranked.slice(0, jobsListedMax).map(([, job]) => job));
+  return jobs.filter(job => kept.has(job));
 }
 
 /** Number of tasks in an ID such as `17`, `17_4`, `17_[1-4,7%2]` or `17_[1-99:2]` (sbatch(1), --array). */
@@ -99,7 +108,7 @@ export const cancelQuestion = (id: string, account: string) => `cancel-job ${id}
  * @throws Error with a message for the operator
  */
 export async function cancelAnswer(host: Host, question: string): Promise<string | undefined> {
-  const [, id, account = ''] = /^cancel-job (\S+) ([a-z_][a-z0-9_-]*)?$/.exec(question) ?? [];
+  const [, id, account = ''] = /^cancel-job (\S+) ([a-z_][a-z0-9_.-]*)?$/.exec(question) ?? [];
   if (id === undefined) return undefined;
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
   // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.

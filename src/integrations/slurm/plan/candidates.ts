@@ -2,6 +2,7 @@
 import { isEvacuating } from '../../availability/drains.ts';
 import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
 import { reportOf } from '../../joins.ts';
+import { isLaptop } from '../../tags.ts';
 import { controllersMax } from '../limits.ts';
 import { service } from '../names.ts';
 import { releaseOf, versionOf } from './versions.ts';
@@ -52,9 +53,10 @@ export function uidProblem(view: ClusterView, node: ViewNode): string {
 export function controllerCandidates(view: ClusterView): readonly ViewNode[] {
   const releaseIn = (node: ViewNode) => releaseOf(versionOf(node));
   const holder = controllerNode(view);
-  const able = view.nodes.filter(
+  const all = view.nodes.filter(
     ({ standing, capabilities }) => standing !== 'observer' && capabilities.includes('slurm-controller'),
   );
+  const able = all.every(isLaptop) ? all : all.filter(node => !isLaptop(node));
   const present = able.filter(node => node.state === 'alive' && !isEvacuating(node));
   const newest = present
     .flatMap(each => releaseIn(each) ?? [])

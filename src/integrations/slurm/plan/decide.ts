@@ -3,6 +3,7 @@
 import { isEvacuating } from '../../availability/drains.ts';
 import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
 import { joinsOf, reportOf } from '../../joins.ts';
+import { isLaptop } from '../../tags.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
 import { failoverSecondsDefault } from '../limits.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
@@ -57,6 +58,7 @@ function canReplace(
     holder.awayMs >= failoverMs ||
     report?.state === 'released' ||
     isEvacuating(holder) ||
+    (isLaptop(holder) && !isLaptop(node)) ||
     // The leader does not contact observers, so an observer cannot tell whether it still holds the role.
     holder.standing === 'observer' ||
     (report?.state === 'failing' && cannotServe(report.reason));

@@ -1,8 +1,8 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
 // has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job.
+// job. It also breaks ties in fair share, and warns about mail that nobody would get.
 import { requestsMax } from '../limits.ts';
-import { folders } from '../names.ts';
+import { files, folders } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
 /**
@@ -67,7 +67,34 @@ local function keep(job)
   environment["${requestVariable}"] = request
 end
 
+-- SLURM updates fair share once a minute. Until then, a user's only job would wait behind an array that was submitted just before.
+local function prefer_only_job(job)
+  if job.array_inx then return end
+  for _, other in pairs(slurm.jobs) do
+    if other.user_id == job.user_id and other.job_state % 256 < 3 then return end
+  end
+  job.site_factor = 2000
+end
+
+local function content(path)
+  local file = io.open(path)
+  if not file then return end
+  local all = file:read("*a")
+  file:close()
+  return all
+end
+
+local function warn_about_mail(job)
+  if job.mail_type == 0 or job.mail_type == slurm.NO_VAL16 or content("${files.hasWebhook}") or content("/usr/bin/mail") then return end
+  if content("${files.controllerConf}"):lower():match(".*\\nmailprog=(%S+)") ~= "${files.mailProgram}" then return end
+  slurm.log_user('%s', 'warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl notify set"')
+end
+
 function slurm_job_submit(job, partitions, submitter)
+  for _, step in ipairs({ prefer_only_job, warn_about_mail }) do
+    local done, why = pcall(step, job)
+    if not done then pcall(slurm.log_error, "ClusterOS cannot check a job submission: %s", tostring(why)) end
+  end
   local kept, why = pcall(keep, job)
   if not kept then pcall(slurm.log_error, "ClusterOS cannot record a job submission: %s", tostring(why)) end
   return slurm.SUCCESS

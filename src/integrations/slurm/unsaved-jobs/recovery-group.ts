@@ -1,12 +1,10 @@
-// The part of job recovery that runs on every member: hands in the jobs of a former controller, and publishes the list of recovered jobs.
+// The part of job recovery that runs on every member: hands in the jobs of a former controller.
 import type { Counterparts } from '../../counterparts.ts';
-import { textOrEmpty } from '../../file-text.ts';
 import type { RoleGroup } from '../../integration.ts';
 import { oneLine, serviceErrorFrom } from '../../service-error.ts';
-import { files, service } from '../names.ts';
+import { service } from '../names.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { handInAnswer, handInJobs } from './former-state.ts';
-import { recoveredJobsIn } from './job-records.ts';
 
 export function recoveryGroup({
   counterparts,
@@ -22,11 +20,6 @@ export function recoveryGroup({
     async pass(host, view) {
       const controller = controllerNode(view);
       try {
-        // squeue shows the same details to every user.
-        const jobs = recoveredJobsIn(view.serviceRecords.filter(each => each.service === service));
-        const text = `${JSON.stringify(jobs)}\n`;
-        if (controller && (await textOrEmpty(host, files.recoveredJobs)) !== text)
-          await host.writeFile(files.recoveredJobs, text, { mode: 0o644, isVolatile: true });
         if (controller && isServing(view))
           isDone = await handInJobs(host, takenFile, question =>
             controller.id === view.self.id

@@ -5,9 +5,11 @@ import { type Card, memoryFeatures, whyWithheld } from '../../gpu/card.ts';
 import { gpusOf } from '../../gpu/inventory.ts';
 import type { Host } from '../../host.ts';
 import { commandTimeoutMs } from '../../limits.ts';
+import { createScratch, scratchFolder } from '../../logins/scratch.ts';
 import { Waiting } from '../../reconciler.ts';
 import { ServiceError } from '../../service-error.ts';
 import type { Share } from '../../shares/division.ts';
+import { loginCapability } from '../../shares/division.ts';
 import type { Ledger } from '../../shares/ledger.ts';
 import { ruleFor } from '../../shares/settings.ts';
 import { numberOf } from '../../tags.ts';
@@ -23,6 +25,8 @@ export interface Offer {
   readonly share: Share | undefined;
   /** Number of processors, counted from the first, that jobs do not get. */
   readonly reservedCores: number;
+  /** For `sbatch --tmp`. */
+  readonly scratchMib: number;
   /** Sorted. */
   readonly features: readonly string[];
   /** Such as `gpu:a6000:2`; empty if there are none. */
@@ -57,10 +61,17 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   return {
     share,
     reservedCores: share ? Math.max(0, numberOf(own, 'cores') - share.cores) : 0,
+    scratchMib: own.capabilities.includes(loginCapability) ? await scratchMibOn(host) : 0,
     features: [...new Set([...featuresOf(own, settingsIn(view)), ...gpuFeatures])].sort(),
     gres: gresText(lines),
     gresConf,
   };
+}
+
+/** SLURM drains a node whose disk is smaller than registered, and the size of some file systems varies. */
+async function scratchMibOn(host: Host): Promise<number> {
+  await createScratch(host);
+  return Math.floor((0.8 * ((await host.sizeOf(scratchFolder))?.bytes ?? 0)) / 2 ** 20);
 }
 
 async function operatorsLines(
@@ -92,10 +103,11 @@ async function operatorsLines(
 }
 
 /** The node's line of slurm.conf(5), for `slurmd --conf`. */
-export function nodeLine({ share, reservedCores, features, gres }: Offer): readonly string[] {
+export function nodeLine({ share, reservedCores, scratchMib, features, gres }: Offer): readonly string[] {
   return [
     ...(share ? [`RealMemory=${share.memoryMib}`] : []),
     ...(reservedCores === 0 ? [] : [`CpuSpecList=0-${reservedCores - 1}`]),
+    ...(scratchMib === 0 ? [] : [`TmpDisk=${scratchMib}`]),
     ...(features.length === 0 ? [] : [`Feature=${features.join(',')}`]),
     ...(gres === '' ? [] : [`Gres=${gres}`]),
   ];
@@ -123,6 +135,7 @@ export function changeOf(node: SlurmNode, offer: Offer, startedWith: string): 'n
   const isSame =
     gainMib <= toleranceMib &&
     node.reservedCores === offer.reservedCores &&
+    Math.abs(node.scratchMib - offer.scratchMib) <= offer.scratchMib / 8 &&
     hasSameGres &&
     startedWith === offer.gresConf;
   return isSame ? 'none' : 'grows';

@@ -34,6 +34,8 @@ import type { MembersRequest as _clusteros_v1_MembersRequest, MembersRequest__Ou
 import type { MoveServiceRequest as _clusteros_v1_MoveServiceRequest, MoveServiceRequest__Output as _clusteros_v1_MoveServiceRequest__Output } from '../../clusteros/v1/MoveServiceRequest.ts';
 import type { OperationsReply as _clusteros_v1_OperationsReply, OperationsReply__Output as _clusteros_v1_OperationsReply__Output } from '../../clusteros/v1/OperationsReply.ts';
 import type { OperationsRequest as _clusteros_v1_OperationsRequest, OperationsRequest__Output as _clusteros_v1_OperationsRequest__Output } from '../../clusteros/v1/OperationsRequest.ts';
+import type { PastUseReply as _clusteros_v1_PastUseReply, PastUseReply__Output as _clusteros_v1_PastUseReply__Output } from '../../clusteros/v1/PastUseReply.ts';
+import type { PastUseRequest as _clusteros_v1_PastUseRequest, PastUseRequest__Output as _clusteros_v1_PastUseRequest__Output } from '../../clusteros/v1/PastUseRequest.ts';
 import type { PlanUpgradeRequest as _clusteros_v1_PlanUpgradeRequest, PlanUpgradeRequest__Output as _clusteros_v1_PlanUpgradeRequest__Output } from '../../clusteros/v1/PlanUpgradeRequest.ts';
 import type { RebootMemberReply as _clusteros_v1_RebootMemberReply, RebootMemberReply__Output as _clusteros_v1_RebootMemberReply__Output } from '../../clusteros/v1/RebootMemberReply.ts';
 import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMemberRequest__Output as _clusteros_v1_RebootMemberRequest__Output } from '../../clusteros/v1/RebootMemberRequest.ts';
@@ -98,6 +100,15 @@ export interface AdminServiceClient extends grpc.Client {
   callService(argument: _clusteros_v1_CallServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
   callService(argument: _clusteros_v1_CallServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
   callService(argument: _clusteros_v1_CallServiceRequest, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  
+  CallServiceAsUser(argument: _clusteros_v1_CallServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  CallServiceAsUser(argument: _clusteros_v1_CallServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  CallServiceAsUser(argument: _clusteros_v1_CallServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  CallServiceAsUser(argument: _clusteros_v1_CallServiceRequest, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  callServiceAsUser(argument: _clusteros_v1_CallServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  callServiceAsUser(argument: _clusteros_v1_CallServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  callServiceAsUser(argument: _clusteros_v1_CallServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
+  callServiceAsUser(argument: _clusteros_v1_CallServiceRequest, callback: grpc.requestCallback<_clusteros_v1_CallServiceReply__Output>): grpc.ClientUnaryCall;
   
   CancelJob(argument: _clusteros_v1_CancelJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   CancelJob(argument: _clusteros_v1_CancelJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
@@ -225,6 +236,15 @@ export interface AdminServiceClient extends grpc.Client {
   operations(argument: _clusteros_v1_OperationsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   operations(argument: _clusteros_v1_OperationsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
   operations(argument: _clusteros_v1_OperationsRequest, callback: grpc.requestCallback<_clusteros_v1_OperationsReply__Output>): grpc.ClientUnaryCall;
+  
+  PastUse(argument: _clusteros_v1_PastUseRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  PastUse(argument: _clusteros_v1_PastUseRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  PastUse(argument: _clusteros_v1_PastUseRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  PastUse(argument: _clusteros_v1_PastUseRequest, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  pastUse(argument: _clusteros_v1_PastUseRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  pastUse(argument: _clusteros_v1_PastUseRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  pastUse(argument: _clusteros_v1_PastUseRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
+  pastUse(argument: _clusteros_v1_PastUseRequest, callback: grpc.requestCallback<_clusteros_v1_PastUseReply__Output>): grpc.ClientUnaryCall;
   
   PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
   PlanUpgrade(argument: _clusteros_v1_PlanUpgradeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UpgradePlan__Output>): grpc.ClientUnaryCall;
@@ -434,6 +454,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   CallService: grpc.handleUnaryCall<_clusteros_v1_CallServiceRequest__Output, _clusteros_v1_CallServiceReply>;
   
+  CallServiceAsUser: grpc.handleUnaryCall<_clusteros_v1_CallServiceRequest__Output, _clusteros_v1_CallServiceReply>;
+  
   CancelJob: grpc.handleUnaryCall<_clusteros_v1_CancelJobRequest__Output, _clusteros_v1_CancelJobReply>;
   
   ChangeVoting: grpc.handleUnaryCall<_clusteros_v1_ChangeVotingRequest__Output, _clusteros_v1_VotingReply>;
@@ -463,6 +485,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   MoveService: grpc.handleUnaryCall<_clusteros_v1_MoveServiceRequest__Output, _clusteros_v1_ShowServiceReply>;
   
   Operations: grpc.handleUnaryCall<_clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply>;
+  
+  PastUse: grpc.handleUnaryCall<_clusteros_v1_PastUseRequest__Output, _clusteros_v1_PastUseReply>;
   
   PlanUpgrade: grpc.handleUnaryCall<_clusteros_v1_PlanUpgradeRequest__Output, _clusteros_v1_UpgradePlan>;
   
@@ -516,6 +540,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   Approval: MethodDefinition<_clusteros_v1_ApprovalRequest, _clusteros_v1_ApprovalReply, _clusteros_v1_ApprovalRequest__Output, _clusteros_v1_ApprovalReply__Output>
   Backup: MethodDefinition<_clusteros_v1_BackupRequest, _clusteros_v1_BackupReply, _clusteros_v1_BackupRequest__Output, _clusteros_v1_BackupReply__Output>
   CallService: MethodDefinition<_clusteros_v1_CallServiceRequest, _clusteros_v1_CallServiceReply, _clusteros_v1_CallServiceRequest__Output, _clusteros_v1_CallServiceReply__Output>
+  CallServiceAsUser: MethodDefinition<_clusteros_v1_CallServiceRequest, _clusteros_v1_CallServiceReply, _clusteros_v1_CallServiceRequest__Output, _clusteros_v1_CallServiceReply__Output>
   CancelJob: MethodDefinition<_clusteros_v1_CancelJobRequest, _clusteros_v1_CancelJobReply, _clusteros_v1_CancelJobRequest__Output, _clusteros_v1_CancelJobReply__Output>
   ChangeVoting: MethodDefinition<_clusteros_v1_ChangeVotingRequest, _clusteros_v1_VotingReply, _clusteros_v1_ChangeVotingRequest__Output, _clusteros_v1_VotingReply__Output>
   Configure: MethodDefinition<_clusteros_v1_ConfigureRequest, _clusteros_v1_SettingsReply, _clusteros_v1_ConfigureRequest__Output, _clusteros_v1_SettingsReply__Output>
@@ -531,6 +556,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   Members: MethodDefinition<_clusteros_v1_MembersRequest, _clusteros_v1_MembersReply, _clusteros_v1_MembersRequest__Output, _clusteros_v1_MembersReply__Output>
   MoveService: MethodDefinition<_clusteros_v1_MoveServiceRequest, _clusteros_v1_ShowServiceReply, _clusteros_v1_MoveServiceRequest__Output, _clusteros_v1_ShowServiceReply__Output>
   Operations: MethodDefinition<_clusteros_v1_OperationsRequest, _clusteros_v1_OperationsReply, _clusteros_v1_OperationsRequest__Output, _clusteros_v1_OperationsReply__Output>
+  PastUse: MethodDefinition<_clusteros_v1_PastUseRequest, _clusteros_v1_PastUseReply, _clusteros_v1_PastUseRequest__Output, _clusteros_v1_PastUseReply__Output>
   PlanUpgrade: MethodDefinition<_clusteros_v1_PlanUpgradeRequest, _clusteros_v1_UpgradePlan, _clusteros_v1_PlanUpgradeRequest__Output, _clusteros_v1_UpgradePlan__Output>
   RebootMember: MethodDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberReply, _clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberReply__Output>
   RecoverService: MethodDefinition<_clusteros_v1_RecoverServiceRequest, _clusteros_v1_RecoverServiceReply, _clusteros_v1_RecoverServiceRequest__Output, _clusteros_v1_RecoverServiceReply__Output>

@@ -1,6 +1,7 @@
 // Original file: proto/clusteros/v1/admin.proto
 
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from '../../clusteros/v1/Gpu.ts';
+import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from '../../clusteros/v1/Disk.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeUse {
@@ -13,6 +14,7 @@ export interface NodeUse {
   'kubernetes'?: (string);
   'pods'?: (string)[];
   'gpus'?: (_clusteros_v1_Gpu)[];
+  'disks'?: (_clusteros_v1_Disk)[];
 }
 
 export interface NodeUse__Output {
@@ -25,4 +27,5 @@ export interface NodeUse__Output {
   'kubernetes': (string);
   'pods': (string)[];
   'gpus': (_clusteros_v1_Gpu__Output)[];
+  'disks': (_clusteros_v1_Disk__Output)[];
 }

@@ -4,9 +4,11 @@
 export interface RestoreRequest {
   'content'?: (Buffer | Uint8Array | string);
   'dryRun'?: (boolean);
+  'isNewCluster'?: (boolean);
 }
 
 export interface RestoreRequest__Output {
   'content': (Buffer);
   'dryRun': (boolean);
+  'isNewCluster': (boolean);
 }

@@ -1,0 +1,33 @@
+// Limits the work that users can cause by asking. One answer is computed at a time, and the longer it took, the longer it is reused.
+import { SerialQueue } from './serial.ts';
+
+/** Repeating a question costs at most a hundredth of the time. */
+const lifeFactor = 100;
+const questionsMax = 8;
+
+export class CostlyAnswers {
+  readonly #queue = new SerialQueue();
+  readonly #kept = new Map<string, { readonly answer: Promise<string>; untilMs: number }>();
+
+  /** Rejects if `compute` does, or if too many different questions were asked recently. */
+  async get(question: string, compute: () => Promise<string>): Promise<string> {
+    for (const [each, { untilMs }] of this.#kept) if (untilMs <= performance.now()) this.#kept.delete(each);
+    const known = this.#kept.get(question);
+    if (known) return await known.answer;
+    if (this.#kept.size >= questionsMax) throw new Error('too many reports were requested: try again later');
+    const entry = {
+      untilMs: Number.POSITIVE_INFINITY,
+      answer: this.#queue.run((): Promise<string> => {
+        const startMs = performance.now();
+        const keep = (factor: number) => () => {
+          entry.untilMs = startMs + factor * (performance.now() - startMs);
+        };
+        const answer = compute();
+        answer.then(keep(lifeFactor), keep(lifeFactor / 10));
+        return answer;
+      }),
+    };
+    this.#kept.set(question, entry);
+    return await entry.answer;
+  }
+}

@@ -1,0 +1,136 @@
+// Gives each user a folder on this machine's own disk, points caches there, and deletes what has not been used for a month.
+import { confMark, keepFiles } from '../file-text.ts';
+import { belongsTo, entriesAt } from '../home/owners.ts';
+import type { Host } from '../host.ts';
+import { commandTimeoutMs } from '../limits.ts';
+import { runAsUser } from '../systemd.ts';
+import type { User } from '../users/settings.ts';
+import { reloadSshd } from '../users/ssh-keys.ts';
+
+export const scratchFolder = '/scratch';
+/** Contains the TMPDIR of each running job. */
+export const jobsFolder = `${scratchFolder}/.jobs`;
+/** Names the folders that ClusterOS has created. It never cleans a folder that the lab had before. */
+const marksFolder = `${scratchFolder}/.cleaned`;
+const keptMs = 30 * 86_400_000;
+
+/** Only caches move. HF_HOME stays in the home folder, because it has the user's token. */
+export const cacheVariables = (user: string): readonly (readonly [string, string])[] => [
+  ...Object.entries({
+    UV_CACHE_DIR: 'uv',
+    UV_PYTHON_INSTALL_DIR: 'uv-python',
+    PIP_CACHE_DIR: 'pip',
+    CONDA_PKGS_DIRS: 'conda',
+    HF_HUB_CACHE: 'huggingface-hub',
+    HF_DATASETS_CACHE: 'huggingface-datasets',
+    HF_XET_CACHE: 'huggingface-xet',
+  }).map(([name, folder]) => [name, `${scratchFolder}/${user}/.cache/${folder}`] as const),
+  // uv keeps each project's environment in its cache, and makes .venv a link.
+  ['UV_PREVIEW_FEATURES', 'centralized-project-envs'],
+];
+
+const profile = `${confMark}
+if [ -n "$USER" ] && [ "$USER" != root ] && [ -O "${scratchFolder}/$USER" ]; then
+${cacheVariables('$USER')
+  .map(([name, value]) => `  export ${name}="\${${name}:-${value}}"\n`)
+  .join('')}fi
+`;
+
+/** "ssh MEMBER COMMAND" reads no profile. */
+const sshdText = (users: readonly User[]) =>
+  `${confMark}\n${users
+    .map(
+      ({ name }) =>
+        `Match User ${name}\n  SetEnv ${cacheVariables(name)
+          .map(pair => pair.join('='))
+          .join(' ')}\n`,
+    )
+    .join('')}`;
+
+/** Without users, removes the settings. */
+export async function keepVariables(host: Host, users: readonly User[]): Promise<void> {
+  const ifUsed = (text: string) => (users.length > 0 ? text : undefined);
+  await keepFiles(host, { '/etc/profile.d/clusteros.sh': ifUsed(profile) });
+  if (await keepFiles(host, { '/etc/ssh/sshd_config.d/zz-clusteros-scratch.conf': ifUsed(sshdText(users)) }))
+    await reloadSshd(host);
+}
+
+export async function createScratch(host: Host): Promise<void> {
+  if (!(await host.sizeOf(scratchFolder))) await host.ensureFolder(scratchFolder, { mode: 0o755 });
+}
+
+/** @throws Error if somebody else could have prepared a user's folder */
+export async function keepScratch(host: Host, users: readonly User[]): Promise<void> {
+  await createScratch(host);
+  const folderOf = ({ name }: User) => `${scratchFolder}/${name}`;
+  const roots = [`${scratchFolder}/`, jobsFolder, marksFolder];
+  const entries = await entriesAt(host, [...roots, ...users.map(folderOf)]);
+  for (const path of roots) {
+    const entry = entries.get(path);
+    if (!entry) await host.ensureFolder(path, { mode: 0o711 });
+    else if (entry.uid !== 0 || (entry.mode & 0o022) !== 0)
+      throw new Error(`users can change ${path}: give it to root, with mode 755`);
+  }
+  // The epilog does not run after a power cut.
+  await keepFiles(host, { '/etc/tmpfiles.d/clusteros.conf': `${confMark}\nR! ${jobsFolder}/*\n` });
+  const marks = await host.listFolder(marksFolder);
+  const foreign: User[] = [];
+  for (const user of users) {
+    const entry = entries.get(folderOf(user));
+    if (entry && belongsTo(entry, user.uid)) continue;
+    if (entry && !marks.includes(user.name)) {
+      foreign.push(user);
+      continue;
+    }
+    // The name belonged to a user who was removed.
+    if (entry) await host.rename(folderOf(user), `${jobsFolder}/${user.name}-${entry.uid}`);
+    await host.writeFile(`${marksFolder}/${user.name}`, '', { mode: 0o600 });
+    await host.ensureFolder(folderOf(user), { mode: 0o700, owner: user.name });
+  }
+  await keepVariables(
+    host,
+    users.filter(each => !foreign.includes(each)),
+  );
+  if (foreign.length > 0)
+    throw new Error(`${foreign.map(folderOf).join(', ')} belongs to somebody else: move it away`);
+}
+
+/**
+ * Deletes each entry of the folder $1 in which nothing was used since the Unix time $2, and each cache that was not used since $3. Entries go
+ * as a whole, because an environment or a data set would be broken without its rarely used files.
+ */
+export const cleanScript = `cd "$1" || exit
+shopt -s dotglob nullglob
+for each in ./.cache/uv/environments-*/* ./.cache/huggingface-hub/* ./.cache/* ./*; do
+  # A cache may be a link into the home folder.
+  [ "$(realpath "\${each%/*}")" = "$(realpath --no-symlinks "$(pwd -P)/\${each%/*}")" ] || continue
+  case $each in ./.cache/*) since=$3 ;; *) since=$2 ;; esac
+  used=$(find "$each" -xdev \\( -newerct "@$since" -o -type f -newerat "@$since" \\) -print -quit) && [ -z "$used" ] || continue
+  [ -L "$each" ] || chmod -R u+w "$each"
+  rm -rf --one-file-system "$each"
+done
+exit 0`;
+
+/** Whether caches must make room. They share their disk with the system, and often with a copy of the home folders. */
+export async function isScratchTight(host: Host): Promise<boolean> {
+  const [size, room] = [await host.sizeOf(scratchFolder), await host.roomIn(scratchFolder)];
+  return size !== undefined && room !== undefined && room < 0.12 * size.bytes;
+}
+
+/** Cleans each folder with the rights of its owner, who may have been removed from the cluster. */
+export async function cleanScratch(host: Host, nowMs: number): Promise<void> {
+  const folders = (await host.listFolder(marksFolder)).map(name => `${scratchFolder}/${name}`);
+  for (const [folder, { uid }] of await entriesAt(host, folders)) {
+    if (uid === 0) continue;
+    const isIdle =
+      (await host.run('pgrep', ['--uid', String(uid)], { timeoutMs: commandTimeoutMs })).exitCode === 1;
+    const cacheKeptMs = isIdle && (await isScratchTight(host)) ? 600_000 : keptMs;
+    const times = [keptMs, cacheKeptMs].map(ms => String(Math.floor((nowMs - ms) / 1000)));
+    const owner = [`--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'];
+    // A user can make this fail or hang. That costs only disk space, which the health checks watch.
+    await runAsUser(host, [...owner, 'bash', '-s', folder, ...times], {
+      input: cleanScript,
+      timeoutMs: 600_000,
+    });
+  }
+}

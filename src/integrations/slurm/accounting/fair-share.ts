@@ -1,0 +1,102 @@
+// Gives each user an association in the accounting, with the shares and limits of `clusterctl user set` (sacctmgr(1)). SLURM then computes
+// the priorities (slurm.schedmd.com/fair_tree.html).
+import type { ClusterView } from '../../cluster-view.ts';
+import { textOrEmpty } from '../../file-text.ts';
+import { entriesOf } from '../../getent.ts';
+import type { Host } from '../../host.ts';
+import { firstUserId } from '../../limits.ts';
+import { isSystemId, settingsIn, type User } from '../../users/settings.ts';
+import { outputOf, squeue } from '../commands.ts';
+import { isServing } from '../plan/candidates.ts';
+
+/** The associations in this account belong to ClusterOS. Users that an operator has put into another account are left alone. */
+const account = 'clusteros';
+/** How often to look for users from a directory service, and for changes made by hand. */
+const intervalMs = 300_000;
+
+/** Whether SLURM must enforce limits. It then also rejects users without an association. */
+export const hasLimits = (view: ClusterView): boolean =>
+  settingsIn(view)?.users.some(each => (each.maxJobs ?? each.maxCores ?? each.maxGpus) !== undefined) ===
+  true;
+
+const sacctmgr = (host: Host, ...args: readonly string[]) =>
+  outputOf(host, `"sacctmgr ${args.slice(0, 3).join(' ')}"`, [
+    'sacctmgr',
+    '--immediate',
+    '--noheader',
+    '--parsable2',
+    ...args,
+  ]);
+
+type Limits = Partial<Pick<User, 'shares' | 'maxJobs' | 'maxCores' | 'maxGpus'>>;
+
+/** -1 removes a limit. */
+const optionsOf = ({ shares = 1, maxJobs = -1, maxCores = -1, maxGpus = -1 }: Limits) => [
+  `fairshare=${shares}`,
+  `grpjobs=${maxJobs}`,
+  `grptres=cpu=${maxCores},gres/gpu=${maxGpus}`,
+];
+
+async function associationsOn(host: Host) {
+  const rows = await sacctmgr(host, 'show', 'associations', 'format=account,user,fairshare,grpjobs,grptres');
+  return rows.split('\n').map(row => {
+    const [its, user = '', shares, jobs, tres = ''] = row.split('|');
+    const limit = (name: string) => Number(new RegExp(`${name}=(\\d+)`).exec(tres)?.[1] ?? -1);
+    return {
+      isOurs: its === account,
+      user,
+      shares: Number(shares),
+      maxJobs: Number(jobs || -1),
+      maxCores: limit('cpu'),
+      maxGpus: limit('gres/gpu'),
+    };
+  });
+}
+
+/** The people who have an account on this machine or a job. slurmctld must be able to look a user up when the association appears. */
+async function peopleOn(host: Host): Promise<ReadonlySet<string>> {
+  const accounts = (await outputOf(host, 'listing the users', ['getent', 'passwd']))
+    .split('\n')
+    .map(line => line.split(':'));
+  const names = accounts
+    .filter(([, , uid]) => Number(uid) >= firstUserId && !isSystemId(Number(uid)))
+    .map(([name = '']) => name);
+  const queued = (await squeue(host, '--all', '--format', '%u')).split('\n');
+  return new Set([...names, ...queued].filter(name => /^[a-z_][a-z0-9_.@-]*$/.test(name)));
+}
+
+async function matchAssociations(host: Host, users: readonly User[]): Promise<void> {
+  const [people, before] = [await peopleOn(host), await associationsOn(host)];
+  const added = [...people].filter(name => !before.some(({ user }) => user === name));
+  if (added.length > 0 && !before.some(({ isOurs }) => isOurs))
+    await sacctmgr(host, 'add', 'account', account);
+  if (added.length > 0) await sacctmgr(host, 'add', 'user', `name=${added.join()}`, `account=${account}`);
+  const ours = (await associationsOn(host)).filter(({ isOurs, user }) => isOurs && user !== '');
+  for (const present of ours) {
+    const where = ['user', 'where', `name=${present.user}`, `account=${account}`];
+    const user = users.find(({ name }) => name === present.user);
+    if (user && `${optionsOf(user)}` !== `${optionsOf(present)}`)
+      await sacctmgr(host, 'modify', ...where, 'set', ...optionsOf(user));
+    // A directory service may know users that it does not list.
+    if (user || people.has(present.user) || (await entriesOf(host, 'passwd', [present.user]))[0]?.[0])
+      continue;
+    await outputOf(
+      host,
+      `removing ${present.user} from the accounting`,
+      ['sacctmgr', '--immediate', 'delete', ...where],
+      undefined,
+      /Job\(s\) (active|running)/,
+    );
+  }
+}
+
+/** Returns a step that updates the associations when the users have changed. It rejects with a ServiceError. */
+export function regularAssociations() {
+  let last = { goal: '', atMs: 0 };
+  return async (host: Host, view: ClusterView, { token }: { readonly token: number }): Promise<void> => {
+    const goal = `${token} ${view.settings.users?.version} ${await textOrEmpty(host, '/etc/passwd')}`;
+    if (!isServing(view) || (goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs)) return;
+    await matchAssociations(host, settingsIn(view)?.users ?? []);
+    last = { goal, atMs: view.wallMs };
+  };
+}

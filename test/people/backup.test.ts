@@ -1,0 +1,124 @@
+// Backups with the real restic and GlusterFS, up to the loss of all three disks.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { must } from '../command.ts';
+import { Guide, shellOn } from '../guide.ts';
+import { attempt, runJobOn, untilStatus } from '../health/observe.ts';
+import { untilHealthy } from '../image/agent-service.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { installPackage } from '../lab/installed-package.ts';
+import { Lab } from '../lab/lab.ts';
+import { untilBooted } from '../lab/systemd-cluster.ts';
+import { atHome, loginPackages, missingForSoak, shell, untilSettled } from '../soak/cluster.ts';
+import { testUnless } from '../test-unless.ts';
+import { type People, startLab } from './cluster.ts';
+
+const test = testUnless(missingForSoak());
+const guide = new Guide('people/backup.test.ts');
+let people: People;
+let lab: Lab;
+after(() => lab?.stop());
+
+const ada = (script: string) => people.ssh('ada', people.b, script);
+const listing = (host: Host) =>
+  atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");
+
+test('a user restores a deleted file with one command, and keeps her newer work', async t => {
+  people = await startLab();
+  ({ lab } = people);
+  await shell(
+    people.a,
+    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl user set ada --shares 3 --group vision',
+  );
+  await ada(`echo thesis >thesis.tex; echo old >notes; echo '# mine' >>.bashrc; mkdir -m 2750 data; chgrp vision data
+head -c 3M /dev/urandom >'data/a [1] $x*'; echo code >data/planted; chmod 400 data/a*; ln -s /etc etc; ln -s /etc/shadow shadow`);
+  t.diagnostic(await guide.follow('Back up the home folders', shellOn(people.a, '/root')));
+  await untilStatus(people.c, /backup +ok +the last backup is less than an hour old/);
+  await ada('chmod o+x data');
+  const before = await listing(people.b);
+  t.diagnostic(await ada("rm -f data/a*; clusterctl home restore 'data/a [1] $x*'"));
+  assert.equal(await listing(people.b), before);
+  await ada('rm -r thesis.tex data/planted; echo new >notes');
+  t.diagnostic(await guide.follow('Restore files', shellOn(people.c, '/root')));
+  assert.equal(await ada('cat thesis.tex data/planted notes'), 'thesis\ncode\nnew\n');
+  await ada('clusterctl home restore notes --overwrite --yes; chmod o+x data');
+  assert.equal(await listing(people.c), before);
+});
+
+test("a user's links lead neither the backup nor the restore out of her home", async () => {
+  const { a, b, login, ssh } = people;
+  const saved = await shell(a, 'restic --no-cache -r /mnt/backup/lab -p /root/password ls -l latest');
+  assert.match(saved, /shadow -> \/etc\/shadow/);
+  assert.doesNotMatch(saved, /passwd|\.glusterfs/);
+  for (const what of ['../bob', '--user bob', '--all', '/etc/shadow'])
+    assert.match(
+      (await login('ada', b, `clusterctl home restore ${what}`)).text,
+      /only files in \/home\/ada/,
+    );
+  await shell(a, 'mkdir /opt/victim; echo safe >/opt/victim/file');
+  const state = async () =>
+    `${await shell(a, 'ls -la --full-time /opt/victim')}${await ssh('bob', b, 'ls -ld .; ls -lA')}`;
+  const before = await state();
+  for (const target of ['/opt/victim', '../bob'])
+    for (const what of ['data/planted', '. --overwrite --yes']) {
+      await ada(`rm -rf data; ln -s ${target} data; ln -sf /opt/victim/file notes`);
+      await login('ada', b, `clusterctl home restore ${what}`);
+      assert.equal(await state(), before);
+    }
+  assert.equal(await ada('cat data/planted notes'), 'code\nold\n');
+});
+
+test('a full or unreachable target is reported', async () => {
+  const { a, c, outside } = people;
+  outside.writeFile('/root/.ssh/authorized_keys', await shell(a, 'cat /root/key.pub'));
+  await shell(a, `clusterctl home backup set sftp:root@${outside.ip}:/srv/backup --ssh-key /root/key`);
+  await shell(outside, 'systemctl stop ssh');
+  assert.equal((await attempt(a, 'clusterctl home backup now')).exitCode, 1);
+  await untilStatus(c, /DEGRADED.*the backup failed: .*sftp/s);
+  await shell(a, 'mkdir /mnt/small; mount -t tmpfs -o size=1M,mode=700 none /mnt/small');
+  assert.match((await attempt(a, 'clusterctl home backup set /mnt/small')).text, /the target is full/);
+  await untilStatus(c, /DEGRADED.*the target is full/s);
+});
+
+test('the nightly backup starts by itself', async () => {
+  const { a } = people;
+  await shell(
+    a,
+    `echo "{ repository: /mnt/backup/lab, at: '$(date -d '+80 seconds' +%H:%M)' }" | clusterctl service configure backup --file - --yes`,
+  );
+  await untilStatus(a, /backup +ok +the last backup is less than an hour old\n/);
+});
+
+test('after the loss of all disks, a new cluster restores the users, the settings and the homes', async t => {
+  const { a } = people;
+  await shell(a, 'clusterctl share set --login-memory 3G --yes');
+  // While a copy is missing, the backup reads the volume.
+  await ada('echo late >late');
+  await shell(people.c, 'systemctl stop node-agent');
+  await untilStatus(a, /node-c was shut down/);
+  await shell(a, 'clusterctl home backup now');
+  const state = async (host: Host) =>
+    `${await shell(host, 'clusterctl user list; clusterctl share list; ls -ln --time-style=+ /home | cut -c-25 | tail -n +2')}${await listing(host)}`;
+  const before = await state(a);
+  const kept = mkdtempSync(join(tmpdir(), 'clusteros-backup-'));
+  t.after(() => rmSync(kept, { recursive: true }));
+  must('cp', ['-a', a.outside('/mnt/backup'), a.outside('/root/password'), kept]);
+  await lab.stop();
+
+  lab = await Lab.start({ hosts: 3, tree: debianTree('trixie', loginPackages) });
+  const [first, second] = lab.hosts as [Host, Host];
+  for (const host of lab.hosts) await untilBooted(host);
+  await installPackage(lab.hosts);
+  for (const host of lab.hosts) await shell(host, 'systemctl start --no-block node-agent');
+  await untilHealthy(first);
+  must('cp', ['-a', join(kept, 'backup'), join(kept, 'password'), first.outside('/mnt')]);
+  t.diagnostic(await guide.follow('Restore a lost cluster', shellOn(first, '/mnt')));
+  assert.equal(await state(second), before);
+  await untilSettled(lab);
+  await runJobOn(second);
+  guide.assertFinished();
+});
