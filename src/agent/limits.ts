@@ -222,3 +222,7 @@ export const viewerSocketsMax = 32;
 export const viewerCallIntervalMs = 20;
 /** A request that would have to wait longer than this for its turn is refused. */
 export const viewerWaitMsMax = 2000;
+/** Maximum number of viewers' slow requests to other members. Each takes up to three of the calls that one connection allows. */
+export const viewerForwardsMax = 6;
+/** Maximum number of viewers' watches. The agent computes a reply for each after every change. */
+export const viewerWatchesMax = 32;

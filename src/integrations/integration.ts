@@ -51,7 +51,12 @@ export interface SettingsChecker {
    * Validates the requested settings as far as possible on this machine. Returns the effects of applying the settings, or the reason for
    * rejecting them.
    */
-  judge(host: Host, view: ClusterView, wanted: unknown): Promise<Judgement | { readonly refused: string }>;
+  judge(
+    host: Host,
+    view: ClusterView,
+    wanted: unknown,
+    options?: { readonly isRestored: boolean },
+  ): Promise<Judgement | { readonly refused: string }>;
 }
 
 export interface Judgement {

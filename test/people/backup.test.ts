@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
+import { topFolder } from '../../src/integrations/backup/restic.ts';
 import { must } from '../command.ts';
 import { Guide, shellOn } from '../guide.ts';
 import { attempt, runJobOn, untilStatus } from '../health/observe.ts';
@@ -70,6 +71,25 @@ test("a user's links lead neither the backup nor the restore out of her home", a
       assert.equal(await state(), before);
     }
   assert.equal(await ada('cat data/planted notes'), 'code\nold\n');
+});
+
+test('a restore that failed halfway can be repeated', async () => {
+  const { a, b, login } = people;
+  const before = await listing(b);
+  const pack = (await shell(a, 'ls -S /mnt/backup/lab/data/*/* | head -n 1')).trim();
+  await shell(a, `cp -a ${pack} /root/pack; dd if=/dev/zero of=${pack} bs=1k seek=2900 count=1 conv=notrunc`);
+  await ada('rm -rf data');
+  assert.equal((await login('ada', b, 'clusterctl home restore data')).exitCode, 1);
+  await shell(a, `cp -a /root/pack ${pack}`);
+  await ada('clusterctl home restore data; rm -f data/*.incomplete-*');
+  assert.equal(await listing(b), before);
+  // This restic is killed while it writes.
+  const killed = `#!/bin/sh\ncase "$*" in *--target*) install -m 600 /dev/null ${topFolder}/home/ada/notes; exit 137 ;; esac\nexec /usr/bin/restic "$@"`;
+  a.writeFile('/usr/local/bin/restic', killed, { mode: 0o755 });
+  assert.equal((await login('ada', b, 'rm notes; clusterctl home restore notes')).exitCode, 1);
+  await shell(a, 'rm /usr/local/bin/restic');
+  await ada('test ! -s notes; clusterctl home restore notes');
+  assert.equal(await listing(b), before);
 });
 
 test('a full or unreachable target is reported', async () => {

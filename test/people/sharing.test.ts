@@ -22,6 +22,7 @@ const bob = (script: string) => people.ssh('bob.b', people.b, script);
 test('a user can read the state of the cluster, but can change nothing and read no secret', async () => {
   people = await startLab({ prepare: async host => host.name === 'node-c' && giveCards(host, [cards.t4]) });
   assert.match(await ada('clusterctl status; clusterctl top; clusterctl gpu list'), /HEALTHY.*node-c.*T4/s);
+  await ada('for n in {1..40}; do clusterctl events; done');
   for (const command of [
     'member drain node-b --reason x',
     'user set ada --sudo',
@@ -128,6 +129,9 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
 
 test('usage counts GPUs, and user set changes shares, limits, groups and sudo', async t => {
   const { a } = people;
+  const early = (
+    await bob('sbatch --parsable --account=elsewhere --begin=now+1hour -o /dev/null --wrap true')
+  ).trim();
   t.diagnostic(await guide.follow('Share the cluster fairly', shellOn(a, '/root')));
   const [first] = JSON.parse(await bob('clusterctl usage -o json'));
   assert.ok(
@@ -146,6 +150,7 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
   await ada("sbatch --array=1-2 -o /dev/null --wrap 'sleep 600'");
   await untilOutput(a, 'squeue -h -o %r', /AssocGrpJobsLimit/);
   await bob('srun true');
+  await untilOutput(a, `scontrol update job=${early} starttime=now; scontrol show job ${early}`, /COMPLETED/);
   await ada('scancel --me');
 });
 
@@ -174,6 +179,18 @@ test('the page shows disks, GPUs, exit codes and the use of each person', async 
       await page.screenshot({ path: `${import.meta.dirname}/../../docs/images/page-${colorScheme}.png` });
     }
   await shell(people.a, 'scancel -p main');
+});
+
+test('limits and waiting jobs survive a move of the controller', async () => {
+  const { a, lab } = people;
+  const array = (await ada("sbatch --parsable --array=1-2 -o /dev/null --wrap 'sleep 600'")).trim();
+  await untilOutput(a, 'squeue -h -t R -o %K', /^1\n$/);
+  await shell(a, 'clusterctl service move slurm --timeout 2m');
+  await untilSettled(lab);
+  assert.equal(await ada('squeue -h -t R -o %K'), '1\n');
+  await ada(`scancel ${array}_1`);
+  await untilOutput(a, 'squeue -h -t R -o %K', /^2\n$/);
+  await ada('scancel --me');
 });
 
 test('a partition can have a number as its name', async () => {

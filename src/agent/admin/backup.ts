@@ -59,7 +59,7 @@ export function backupFrom(text: string): Backup {
 /**
  * Plans a restore: returns the command and a description of each change.
  * @param bound names of secrets that are never restored, because they must match data stored on the machines
- * @param refused the reason why a service's settings cannot be restored, keyed by service
+ * @param refused the reason why a service's settings cannot be restored, keyed by service; empty to skip them silently
  */
 export function restoreOf(
   { state: kept }: Backup,
@@ -93,7 +93,7 @@ export function restoreOf(
       .map(([service, each]) => [service, each.settings]),
   );
   for (const [service, why] of Object.entries(refused))
-    changes.push(`${service} settings: not restored because ${why}`);
+    if (why !== '') changes.push(`${service} settings: not restored because ${why}`);
   for (const [service, backedUp] of Object.entries(settings))
     if (JSON.stringify(backedUp) !== JSON.stringify(present.settings[service]?.settings))
       changes.push(`${service} settings: restored`);
@@ -143,8 +143,9 @@ async function planFor(
     const backedUp = kept.state.settings[name]?.settings;
     const isChanged = JSON.stringify(backedUp) !== JSON.stringify(agent.state.settings[name]?.settings);
     if (!isChanged) continue;
-    if (isNewCluster && name === 'backup') {
-      refused[name] = 'they are in use for this restore';
+    // The settings of the backups are in use for this restore.
+    if (isNewCluster && (name === 'backup' || !backedUp)) {
+      refused[name] = '';
       continue;
     }
     if (!backedUp) {
@@ -153,7 +154,7 @@ async function planFor(
       continue;
     }
     // Some settings, such as the pod address range, cannot change in a running cluster.
-    const judged = await book.judge(host, agent.view(), backedUp);
+    const judged = await book.judge(host, agent.view(), backedUp, { isRestored: true });
     if ('refused' in judged) refused[name] = judged.refused;
   }
   const bound = integrations.flatMap(each => each.boundSecrets ?? []);
@@ -162,6 +163,6 @@ async function planFor(
     ([, sealed]) => isNewCluster && sealer.open(sealed) === undefined,
   );
   const plan = restoreOf(kept, agent.state, sealer, [...bound, ...lost.map(([name]) => name)], refused);
-  if (isNewCluster && refused.users && kept.state.settings.users) throw new Error(refused.users);
+  if (isNewCluster && refused.users) throw new Error(refused.users);
   return plan;
 }

@@ -8,6 +8,7 @@ import {
 } from '@grpc/grpc-js';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
+import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { sendAll } from '../send-all.ts';
 import { drainMember, rebootMember, resumeMember } from './availability.ts';
 import { backup, restore } from './backup.ts';
@@ -19,6 +20,7 @@ import { invite } from './invite.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
 import { pastUse } from './past-use.ts';
+import { Ration } from './rations.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 import { runCommand } from './run.ts';
@@ -35,6 +37,9 @@ import {
 import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 import { planUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
+
+const forwards = new Ration(viewerForwardsMax);
+const watches = new Ration(viewerWatchesMax);
 
 /**
  * The required role and the handler for each request. Viewers can only read state and cancel their own jobs. Operators can also move work
@@ -53,7 +58,7 @@ export const requests: {
   ],
   Status: ['viewer', async ({ agent }) => statusOf(agent)],
   Members: ['viewer', async ({ agent }) => membersOf(agent)],
-  WatchMembers: ['viewer', ({ agent }, call) => watch(agent, call, membersOf)],
+  WatchMembers: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, membersOf))],
   ShowMember: ['viewer', showMember],
   Leader: ['viewer', showLeader],
   Voting: ['viewer', showVoting],
@@ -61,12 +66,12 @@ export const requests: {
   ShowSettings: ['viewer', showSettings],
   RecoveredJobs: ['viewer', recoveredJobs],
   Workload: ['viewer', ({ workload }) => workload()],
-  PastUse: ['viewer', pastUse],
-  CallServiceAsUser: ['viewer', callServiceAsUser],
+  PastUse: ['viewer', forwards.calls(pastUse)],
+  CallServiceAsUser: ['viewer', forwards.calls(callServiceAsUser)],
   CancelJob: ['viewer', cancelJob],
   Operations: ['viewer', async ({ agent }) => operationsOf(agent)],
-  WatchOperations: ['viewer', ({ agent }, call) => watch(agent, call, operationsOf)],
-  Events: ['viewer', sendEvents],
+  WatchOperations: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, operationsOf))],
+  Events: ['viewer', watches.streams(sendEvents)],
   Diagnose: ['viewer', ({ diagnose }, call) => sendAll(call, diagnose())],
   TagMember: ['operator', tagMember],
   DrainMember: ['operator', drainMember],

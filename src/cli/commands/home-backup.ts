@@ -26,6 +26,7 @@ export interface Snapshot {
   readonly id: string;
   readonly atMs: number;
   readonly bytes: number;
+  readonly cluster: string;
   readonly hasHomes: boolean;
   /** False if another cluster has made it. */
   readonly isOwn: boolean;
@@ -79,7 +80,7 @@ export function addHomeBackup(home: Verb): void {
       { title: 'TIME', cell: ({ atMs }) => new Date(atMs).toLocaleString('sv') },
       { title: 'AGE', cell: ({ atMs }) => ageText(session.shell.nowMs() - atMs) },
       { title: 'SIZE', cell: ({ bytes }) => sizeText(bytes) },
-      { title: 'CLUSTER', cell: ({ isOwn }) => (isOwn ? 'this one' : 'another') },
+      { title: 'CLUSTER', cell: ({ isOwn, cluster }) => (isOwn ? 'this one' : cluster.slice(0, 8)) },
     ];
     await printList(session, { columns }, await request<Snapshot[]>(session, { verb: 'list' }));
   });

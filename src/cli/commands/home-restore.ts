@@ -65,7 +65,12 @@ async function restore(session: Session, flags: Flags, given: string | undefined
       ({ id }) => id === (flags.backup ?? id),
     );
     // The new cluster may already have backed up its empty home folders.
-    const snapshot = snapshots.find(({ isOwn }) => from !== undefined && !isOwn) ?? snapshots[0];
+    const [snapshot] = snapshots;
+    if ((from || !snapshot?.isOwn) && snapshots.some(({ cluster }) => cluster !== snapshot?.cluster))
+      throw usageError(
+        'the repository has backups of several clusters',
+        'add --backup with an ID from "clusterctl home backup list"',
+      );
     if (snapshot && !snapshot.isOwn) return await restoreCluster(session, flags, snapshot);
   }
   const path = given ? resolve(given) : user ? await homeOf(session, user) : '/home';
@@ -124,19 +129,21 @@ async function restoreCluster(
   if (flags.dryRun) return note(shell, `${what} Nothing was changed.`);
   await confirm(shell, what, 'restore', flags.yes);
   await client.restore(state);
-  for (const service of ['home', 'users']) {
-    const problem = await untilDone(
-      session,
-      timeoutMs,
-      async () => (await client.showSettings({ service })).detail || undefined,
+  const untilInUse = (service: string) =>
+    untilDone(session, timeoutMs, async () => (await client.showSettings({ service })).detail || undefined);
+  const problem = (await untilInUse('home')) ?? (await untilInUse('users'));
+  if (problem)
+    throw new CliError(
+      exitCode.timedOut,
+      `no files were restored yet: ${problem}`,
+      'fix this, and run the command again',
     );
-    if (problem)
-      throw new CliError(
-        exitCode.timedOut,
-        `no files were restored yet: ${problem}`,
-        'fix this, and run the command again',
-      );
-  }
   // The new home folders already contain the files of /etc/skel.
   if (hasHomes) await restoreFiles(session, { ...flags, backup: id, overwrite: true }, '/home');
+  // Some settings, such as accounting, need the packages that were just restored.
+  await untilInUse('packages');
+  await client.restore(state);
+  const { changes: left } = await client.restore({ ...state, dryRun: true });
+  if (left.length > 0)
+    throw new CliError(exitCode.unhealthy, left.join('; '), 'fix this, and run the command again');
 }

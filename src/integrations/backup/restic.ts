@@ -16,6 +16,9 @@ export const workFolder = '/run/clusteros-backup';
 /** The top of every snapshot. It contains `home` and `cluster.json`. */
 export const topFolder = `${workFolder}/top`;
 
+/** With a UID appended, this file has the path that is being restored. It is on the volume, because any storage member may continue. */
+const unfinished = `${topFolder}/home/.unfinished-restore-`;
+
 /** The start of every script. */
 const prelude = `set -eu -o pipefail
 trap 'echo $? >"$0.exit"' EXIT
@@ -61,9 +64,10 @@ const scripts = {
 [ -z "$2" ] || attach ro "$2"
 cd ${topFolder}
 # Inodes differ between the copies. Exit code 3 means that some files could not be read, which is normal for those that have just gone.
-"\${restic[@]}" backup --host "$1" --ignore-inode --exclude '${topFolder}/home/.glusterfs*' --exclude ${topFolder}/home/.health cluster.json \${2:+home} || {
+"\${restic[@]}" backup --host "$1" --ignore-inode --exclude '${topFolder}/home/.glusterfs*' --exclude ${topFolder}/home/.health --exclude '${unfinished}*' cluster.json \${2:+home} || {
   [ $? = 3 ] || exit 1
-  ! grep -aEq ': (input/output error|transport endpoint is not connected|permission denied|structure needs cleaning)$' "$0.log" || fail 'some files could not be read'
+  unread=$(sed -nE '/^error: /{/no such file|not a directory|changed type|too many levels|name too long/!{p;q}}' "$0.log")
+  [ -z "$unread" ] || fail "some files could not be read: \${unread##*: }"
 }
 "\${restic[@]}" forget --host "$1" --keep-within 1d --keep-daily 7 --keep-weekly 4 --keep-monthly 6 --prune --quiet`,
   list: `open
@@ -79,11 +83,27 @@ for snapshot in "\${@:7}"; do
   [[ $5 = 0 || $(entry "$6") = *,\\"uid\\":$5,* ]] || continue
   attach rw "$1"
   echo "$snapshot" >&3
+  mark=${unfinished}$5
+  if [ "$4" = false ]; then
+    # restic sets the owners last. The half-written files of an interrupted run would otherwise count as restored.
+    [ ! -s "$mark" ] || [ ! -e "$(cat "$mark")" ] ||
+      find "$(cat "$mark")" -user root -cnewer "$mark" ! -path '${unfinished}*' \\( -type f -perm 600 -o -type d -empty \\) -delete
+  fi
   # restic would also reset the modes of the folders above the path, so start in the nearest one that exists.
   base=\${2%/*}
   until [ -d "${topFolder}$base" ]; do base=\${base%/*}; done
+  below=\${2#"$base"/}
+  [ "$4" = true ] || (umask 077; echo "${topFolder}$base/\${below%%/*}" >"$mark")
   pattern=$(sed 's/[\\\\*?[]/\\\\&/g' <<<"\${2#"$base"}")
-  "\${restic[@]}" --no-lock restore "$snapshot:$base/" --target "${topFolder}$base" --include "$pattern" --include-xattr 'user.*' --overwrite "$3" --dry-run="$4"
+  "\${restic[@]}" --no-lock restore "$snapshot:$base/" --target "${topFolder}$base" --include "$pattern" --include-xattr 'user.*' --overwrite "$3" --dry-run="$4" || {
+    # A file that restic could not fill looks complete. A name can forge lines of the log, so stay below the path.
+    sed -nE 's/^ignoring error for (\\/[^:]*): .*/\\1/p' "$0.log" | while IFS= read -r name; do
+      file=${topFolder}$base$name
+      [[ $3$4 != neverfalse || $base$name/ != "$2"/* || $name = */../* || ! -f $file ]] || mv -nT "$file" "$file.incomplete-$$"
+    done
+    exit 1
+  }
+  [ "$4" = true ] || rm "$mark"
   exit
 done
 fail 'no backup has this path'`,

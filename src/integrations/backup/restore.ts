@@ -25,6 +25,7 @@ export async function snapshotsOf(host: Host, view: ClusterView) {
       id,
       atMs: Date.parse(time),
       bytes: summary?.total_bytes_processed ?? 0,
+      cluster: hostname,
       hasHomes: paths.length > 1,
       isOwn: [view.clusterId, ...view.formerClusters].includes(hostname),
     }))

@@ -1,4 +1,6 @@
 // Decides which members store the home folders. Pure.
+
+import { z } from 'zod';
 import { isCurrent, isEvacuating, isHere, quorumHarms } from '../availability/drains.ts';
 import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
 import type { Harm, Work } from '../integration.ts';
@@ -73,6 +75,8 @@ export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
   ];
 }
 
+const backupPlace = z.object({ member: z.string() });
+
 export function decideHome(view: ClusterView): Decision[] {
   if (settingsIn(view)?.storage !== 'replicated') return [];
   const secret: Decision[] = view.secretNames.includes(certificateKey.name)
@@ -95,10 +99,14 @@ export function decideHome(view: ClusterView): Decision[] {
   const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);
   const roomOf = ({ capabilities }: ViewNode) =>
     Number(capabilities.find(each => each.startsWith('home-room-gib='))?.split('=')[1] ?? 0);
+  // Only a storage member can restore, and the backups may be on a disk of one member.
+  const hasBackups = ({ name }: ViewNode) =>
+    Number(name === backupPlace.safeParse(view.settings.backup?.settings).data?.member);
   // Prefer members that have a wired connection and are at the same site as the other copies, because each write waits for all copies.
   const chosen = able
     .toSorted(
       (a, b) =>
+        hasBackups(b) - hasBackups(a) ||
         isWireless(a) - isWireless(b) ||
         isElsewhere(a) - isElsewhere(b) ||
         roomOf(b) - roomOf(a) ||

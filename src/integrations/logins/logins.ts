@@ -14,7 +14,7 @@ import { withTheirId } from '../users/accounts.ts';
 import { settingsIn } from '../users/settings.ts';
 import { whyOccupied } from './owner.ts';
 import { cleanScratch, isScratchTight, keepScratch, keepVariables } from './scratch.ts';
-import { keepLimits, removeLimits } from './slices.ts';
+import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
 const service = 'logins';
 const occupiedMark = 'occupied';
@@ -98,6 +98,7 @@ function machineGroup(currentView: Context['view']): RoleGroup {
       const steps = [
         { problem: 'scratch space is incomplete', warns: true, run: () => keepScratch(host, present) },
         { problem: 'logins are not limited', warns: true, run: () => keepLimits(host, view, own) },
+        { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
       ] as const;
       const report = await maintain(steps, host, view, readyReport(service, 'machine'));
       return report.reason === '' ? [] : [report];

@@ -1,6 +1,6 @@
 // Gives each user a folder on this machine's own disk, points caches there, and deletes what has not been used for a month.
 import { confMark, keepFiles } from '../file-text.ts';
-import { belongsTo, entriesAt } from '../home/owners.ts';
+import { belongsTo, type Entry, entriesAt } from '../home/owners.ts';
 import type { Host } from '../host.ts';
 import { commandTimeoutMs } from '../limits.ts';
 import { runAsUser } from '../systemd.ts';
@@ -29,9 +29,12 @@ export const cacheVariables = (user: string): readonly (readonly [string, string
   ['UV_PREVIEW_FEATURES', 'centralized-project-envs'],
 ];
 
+/** Debian 13 keeps /tmp in memory, where pip's downloads would use up the share of logins. */
+const loginVariables = (user: string) => [...cacheVariables(user), ['TMPDIR', `${scratchFolder}/${user}`]];
+
 const profile = `${confMark}
 if [ -n "$USER" ] && [ "$USER" != root ] && [ -O "${scratchFolder}/$USER" ]; then
-${cacheVariables('$USER')
+${loginVariables('$USER')
   .map(([name, value]) => `  export ${name}="\${${name}:-${value}}"\n`)
   .join('')}fi
 `;
@@ -41,7 +44,7 @@ const sshdText = (users: readonly User[]) =>
   `${confMark}\n${users
     .map(
       ({ name }) =>
-        `Match User ${name}\n  SetEnv ${cacheVariables(name)
+        `Match User ${name}\n  SetEnv ${loginVariables(name)
           .map(pair => pair.join('='))
           .join(' ')}\n`,
     )
@@ -59,14 +62,24 @@ export async function createScratch(host: Host): Promise<void> {
   if (!(await host.sizeOf(scratchFolder))) await host.ensureFolder(scratchFolder, { mode: 0o755 });
 }
 
+/** Like `entriesAt`, but a folder on which its user has mounted something that root cannot read is `null`. */
+async function foldersAt(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry | null>> {
+  return await entriesAt(host, paths).catch(async () => {
+    if (paths.length === 1) return new Map(paths.map(path => [path, null]));
+    const each = await Promise.all(paths.map(path => foldersAt(host, [path])));
+    return new Map(each.flatMap(map => [...map]));
+  });
+}
+
 /** @throws Error if somebody else could have prepared a user's folder */
 export async function keepScratch(host: Host, users: readonly User[]): Promise<void> {
   await createScratch(host);
   const folderOf = ({ name }: User) => `${scratchFolder}/${name}`;
   const roots = [`${scratchFolder}/`, jobsFolder, marksFolder];
-  const entries = await entriesAt(host, [...roots, ...users.map(folderOf)]);
+  const entries = await foldersAt(host, [...roots, ...users.map(folderOf)]);
   for (const path of roots) {
     const entry = entries.get(path);
+    if (entry === null) throw new Error(`cannot read ${path}: check its disk`);
     if (!entry) await host.ensureFolder(path, { mode: 0o711 });
     else if (entry.uid !== 0 || (entry.mode & 0o022) !== 0)
       throw new Error(`users can change ${path}: give it to root, with mode 755`);
@@ -77,7 +90,7 @@ export async function keepScratch(host: Host, users: readonly User[]): Promise<v
   const foreign: User[] = [];
   for (const user of users) {
     const entry = entries.get(folderOf(user));
-    if (entry && belongsTo(entry, user.uid)) continue;
+    if (entry === null || (entry && belongsTo(entry, user.uid))) continue;
     if (entry && !marks.includes(user.name)) {
       foreign.push(user);
       continue;
@@ -120,7 +133,25 @@ export async function isScratchTight(host: Host): Promise<boolean> {
 /** Cleans each folder with the rights of its owner, who may have been removed from the cluster. */
 export async function cleanScratch(host: Host, nowMs: number): Promise<void> {
   const folders = (await host.listFolder(marksFolder)).map(name => `${scratchFolder}/${name}`);
-  for (const [folder, { uid }] of await entriesAt(host, folders)) {
+  // An epilog may have run out of time, or the lab may have its own.
+  const old = [
+    jobsFolder,
+    '-mindepth',
+    '1',
+    '-maxdepth',
+    '1',
+    '-mtime',
+    '+30',
+    '(',
+    '-empty',
+    '-delete',
+    '-o',
+    '-print',
+    ')',
+  ];
+  const left = (await host.run('find', old, { timeoutMs: commandTimeoutMs })).stdout.match(/^\/.+/gm) ?? [];
+  for (const [folder, entry] of await foldersAt(host, [...folders, ...left.slice(-200)])) {
+    const uid = entry?.uid ?? 0;
     if (uid === 0) continue;
     const isIdle =
       (await host.run('pgrep', ['--uid', String(uid)], { timeoutMs: commandTimeoutMs })).exitCode === 1;

@@ -44,13 +44,21 @@ export async function removeLimits(host: Host): Promise<void> {
   await keepUnits(host, Object.fromEntries(Object.values(files).map(path => [path, undefined])));
 }
 
-/** Memory of all logins that the kernel could free only by ending programs, in MiB. */
-async function usedMib(host: Host): Promise<number> {
-  const lines = (await textOrEmpty(host, '/sys/fs/cgroup/user.slice/memory.stat')).matchAll(
-    /^(?:anon|shmem) (\d+)/gm,
-  );
+/** Memory of all logins that the kernel cannot reclaim, in MiB. */
+async function usedMib(host: Host, kinds = /^(?:anon|shmem) (\d+)/gm): Promise<number> {
+  const lines = (await textOrEmpty(host, '/sys/fs/cgroup/user.slice/memory.stat')).matchAll(kinds);
   return [...lines].reduce((sum, [, bytes]) => sum + Number(bytes), 0) / 2 ** 20;
 }
+
+/** @throws Error if files in a tmpfs take most of the logins' memory. They stay after their owner has logged out. */
+export async function checkRoom(host: Host): Promise<void> {
+  const [mib, limitMib] = [await usedMib(host, /^shmem (\d+)/gm), await presentLimitMib(host)];
+  if (mib > 0.7 * limitMib)
+    throw new Error('files take most of their memory: delete large files in /tmp and /dev/shm');
+}
+
+const presentLimitMib = async (host: Host) =>
+  Number(/^MemoryMax=(\d+)/m.exec(await textOrEmpty(host, files.all))?.[1] ?? Number.POSITIVE_INFINITY);
 
 /** @throws Error with the reason why logins are not limited, and the fix */
 export async function keepLimits(host: Host, view: ClusterView, own: ViewNode): Promise<void> {
@@ -67,10 +75,7 @@ export async function keepLimits(host: Host, view: ClusterView, own: ViewNode): 
   // One user must leave room for the others to log in.
   const eachMib = mib - Math.ceil(shares.logins.memoryMib / 5);
   const hidesGpus = !isGraphical && (await gpusOf(host).cards(view.wallMs)).length > 0;
-  const formerMib = Number(
-    /^MemoryMax=(\d+)/m.exec(await textOrEmpty(host, files.all))?.[1] ?? Number.POSITIVE_INFINITY,
-  );
-  if (mib < formerMib && (await usedMib(host)) > eachMib)
+  if (mib < (await presentLimitMib(host)) && (await usedMib(host)) > eachMib)
     throw new Error(
       `they already use more than their ${mib} MiB: end their programs, or run "clusterctl share set --login-memory SIZE"`,
     );

@@ -34,8 +34,12 @@ export class Alerts {
     // A problem is a check and a member, because its text changes while it lasts.
     const present = new Map<string, HealthResult>(
       failing.flatMap(check => {
+        // A lasting warning must not hide a failure.
+        const severity = check.state === 'warning' ? ':warning' : '';
         const named = memberNames.filter(name => check.detail.split(/[^\w.-]+/).includes(name));
-        return (named.length > 0 ? named : ['']).map(name => [`${check.name}:${name}`, check] as const);
+        return (named.length > 0 ? named : ['']).map(
+          name => [`${check.name}:${name}${severity}`, check] as const,
+        );
       }),
     );
     const changed = new Set(present.keys()).symmetricDifference(new Set(announced));

@@ -41,9 +41,6 @@ export async function refusalOf(
   hasHomes: boolean,
 ): Promise<string> {
   for (const user of after.users) {
-    const former = before.users.find(({ name }) => name === user.name);
-    if (user.sshKeys.some(key => !former?.sshKeys.includes(key) && !isPublicKey(key)))
-      return `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`;
     const closed = groupsAddedTo(user, before).find(each => closedGroups.includes(each));
     if (closed !== undefined)
       return `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`;
@@ -61,6 +58,17 @@ export async function refusalOf(
     if (entry && !belongsTo(entry, uid)) return foreignHomeText(home, entry.uid);
   }
   return '';
+}
+
+/** Names a user who gets an SSH key that sshd would ignore; empty if there is none. */
+export function keyRefusal(before: UserSettings, after: UserSettings): string {
+  const known = before.users.flatMap(({ sshKeys }) => sshKeys);
+  const user = after.users.find(({ sshKeys }) =>
+    sshKeys.some(key => !known.includes(key) && !isPublicKey(key)),
+  );
+  return user
+    ? `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`
+    : '';
 }
 
 async function accountRefusal(host: Host, { name, uid }: User, before: UserSettings): Promise<string> {

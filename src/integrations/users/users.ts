@@ -9,7 +9,7 @@ import { type Integration, newerSettings, type SettingsChecker } from '../integr
 import { messageOf, oneLine } from '../service-error.ts';
 import { matchAccounts, systemGroups, withTheirId } from './accounts.ts';
 import { matchHomes } from './homes.ts';
-import { refusalOf, warningsAbout } from './new-accounts.ts';
+import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
 import {
   changesBetween,
   isSystemId,
@@ -60,7 +60,7 @@ export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Int
 const settings: SettingsChecker = {
   onEveryMember: true,
   inForce: decided => (decided ? settingsOf(decided) : noUsers),
-  async judge(host, view, wanted) {
+  async judge(host, view, wanted, options) {
     const decided = view.settings[service];
     const before = decided ? settingsOf(decided) : noUsers;
     // If the current settings are unreadable, refuse the change. Applying it would delete all users and reuse their IDs.
@@ -68,7 +68,10 @@ const settings: SettingsChecker = {
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
     if ('refused' in after) return after;
-    const refused = await refusalOf(host, before, after, await hasHomes(host, view)).catch(messageOf);
+    // Older versions accepted incomplete keys, and one of those must not stop a restore.
+    const refused =
+      (!options?.isRestored && keyRefusal(before, after)) ||
+      (await refusalOf(host, before, after, await hasHomes(host, view)).catch(messageOf));
     if (refused !== '') return { refused };
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
     if (changes.some(each => each.includes('group sudo')) && !(await host.which('sudo')))

@@ -7,6 +7,7 @@ import type { Host } from '../../host.ts';
 import { firstUserId } from '../../limits.ts';
 import { isSystemId, settingsIn, type User } from '../../users/settings.ts';
 import { outputOf, squeue } from '../commands.ts';
+import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { isServing } from '../plan/candidates.ts';
 
 /** The associations in this account belong to ClusterOS. Users that an operator has put into another account are left alone. */
@@ -90,13 +91,27 @@ async function matchAssociations(host: Host, users: readonly User[]): Promise<vo
   }
 }
 
+/** When limits come into force, SLURM blocks the waiting jobs that have no association, until somebody gives them an account. */
+async function unblockJobs(host: Host): Promise<void> {
+  const waiting = await squeue(host, '--all', '--states', 'PENDING', '--format', '%F %r');
+  for (const id of new Set(waiting.match(/^\d+(?= InvalidAccount$)/gm)))
+    await outputOf(
+      host,
+      `giving job ${id} an account`,
+      ['scontrol', 'update', `JobId=${id}`, `Account=${account}`],
+      undefined,
+      /no longer pending|already finished/,
+    );
+}
+
 /** Returns a step that updates the associations when the users have changed. It rejects with a ServiceError. */
 export function regularAssociations() {
   let last = { goal: '', atMs: 0 };
   return async (host: Host, view: ClusterView, { token }: { readonly token: number }): Promise<void> => {
-    const goal = `${token} ${view.settings.users?.version} ${await textOrEmpty(host, '/etc/passwd')}`;
+    const goal = `${token} ${await pidOf(host, slurmctld)} ${view.settings.users?.version} ${await textOrEmpty(host, '/etc/passwd')}`;
     if (!isServing(view) || (goal === last.goal && Math.abs(view.wallMs - last.atMs) < intervalMs)) return;
     await matchAssociations(host, settingsIn(view)?.users ?? []);
+    if (hasLimits(view)) await unblockJobs(host);
     last = { goal, atMs: view.wallMs };
   };
 }

@@ -109,8 +109,11 @@ ${device === undefined ? '' : interfaces}${gpuLines}${scratchLines}exit 0
 }
 
 const scratchLines = `# A container has neither of these folders.
-[ -n "$SLURM_JOB_USER" ] && [ -z "$SLURM_CONTAINER" ] || exit 0
-case $TMPDIR in '' | /tmp | ${jobsFolder}/*)
+if [ -z "$SLURM_JOB_USER" ] || [ -n "$SLURM_CONTAINER" ]; then
+  case $TMPDIR in ${scratchFolder}/*) echo 'export TMPDIR=/tmp' ;; esac
+  exit 0
+fi
+case $TMPDIR in '' | /tmp | "${scratchFolder}/$SLURM_JOB_USER" | ${jobsFolder}/*)
   [ ! -O "${jobsFolder}/$SLURM_JOB_ID" ] || echo "export TMPDIR=${jobsFolder}/$SLURM_JOB_ID"
 esac
 [ -O "${scratchFolder}/$SLURM_JOB_USER" ] || exit 0

@@ -59,9 +59,9 @@ export function slurmConfText({
   const isAccounted = accountingHost !== undefined;
   const defaults = Object.entries({
     MailProg: files.mailProgram,
-    // Each task of an array counts as a job.
-    MaxArraySize: 50_001,
-    MaxJobCount: 200_000,
+    // Each task of an array counts as a job. A longer queue could not be copied to the standbys.
+    MaxArraySize: 20_001,
+    MaxJobCount: 80_000,
     ...(hasScratch && { TmpFS: scratchFolder }),
     ...(isAccounted && fairShare),
     ...(isAccounted && enforcesLimits && { AccountingStorageEnforce: 'limits' }),

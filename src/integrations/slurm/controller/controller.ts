@@ -144,7 +144,7 @@ async function confsFor(
     clusterName: view.clusterName,
     controllers: [{ hostName, ip: view.self.ip }],
     memoryPerCpuMib: memoryPerCpuMib(view),
-    // SLURM would cancel the jobs of users without an association. The first dump follows the first associations.
+    // SLURM refuses the jobs of users without an association, so wait until the accounting has run once.
     enforcesLimits:
       hasLimits(view) && (await host.listFolder(folders.state)).includes(basename(files.accountingDump)),
     ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: 'localhost' } : {}),
