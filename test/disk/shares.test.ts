@@ -48,6 +48,7 @@ test('a user of the image can compile, and has Python, uv, git and tmux', async 
   }) as [DiskMachine];
   await machine.powerOn();
   await root("mknod -m 666 /dev/nvidia0 c 195 0; ssh-keygen -q -N '' -t ed25519 -f /root/.ssh/id_ed25519");
+  await root('cd /root/.ssh; { echo; cat id_ed25519.pub; } >>authorized_keys');
   await until(machine, 'SLURM', 'sinfo -h -t idle -o %G | grep gpu');
   for (const name of ['ada', 'bob'])
     await root(`clusterctl user add ${name} --ssh-key /root/.ssh/id_ed25519.pub --timeout 3m`);
@@ -92,6 +93,7 @@ test('a job and a workspace get the second core, their memory and their GPU', as
 });
 
 test("a pod without limits gets the first core, and no more than the pods' memory", async () => {
+  await until(machine, 'k3s to be ready', 'clusterctl service show k3s | grep -E "^server .* ready"');
   const script = `grep Cpus_allowed_list /proc/self/status; ${fill(300)} && echo fits; ${fill(900)}`;
   await until(
     machine,
@@ -104,7 +106,7 @@ test("a pod without limits gets the first core, and no more than the pods' memor
     "kubectl get pod greedy -o 'jsonpath={.status.phase}' | grep -E 'Failed|Succeeded'",
   );
   assert.match(
-    await root('kubectl logs greedy; kubectl get pod greedy -o yaml'),
+    await root('kubectl logs greedy; kubectl get pod greedy -o yaml | grep exitCode'),
     /list:\s0\n.*\nfits\n.*exitCode: 137/s,
   );
 });

@@ -71,7 +71,6 @@ export const files = {
    */
   homeManifest: `${data}/server/manifests/clusteros-home.yaml`,
   gpuManifest: `${data}/server/manifests/clusteros-gpus.yaml`,
-  podSlice: '/etc/systemd/system/kubepods.slice.d/40-clusteros.conf',
   /** Manifest of the storage provisioner that is bundled with k3s. The file does not exist if an operator has disabled the component. */
   localStorage: `${data}/server/manifests/local-storage.yaml`,
   /** This file exists once a server has accepted the node. */

@@ -37,7 +37,7 @@ async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
   await stopWithContainers(host, kind);
   if (kind === 'server') await setAside(host, nowMs);
   // Remove the settings file last. If this pass is interrupted, the next pass resumes the cleanup only if that file still exists.
-  for (const path of [files.serverToken, files.formerTokens, files.joinToken, files.podSlice, files.config])
+  for (const path of [files.serverToken, files.formerTokens, files.joinToken, files.config])
     await host.removeFile(path);
 }
 

@@ -1,15 +1,28 @@
 // Keeps pods within their share of this machine (../../shares/README.md).
 import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
 import type { Counterparts } from '../../counterparts.ts';
-import { confMark, textOrEmpty } from '../../file-text.ts';
+import { textOf, textOrEmpty } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
+import { messageOf, oneLine } from '../../service-error.ts';
 import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../shares/division.ts';
 import { Ledger } from '../../shares/ledger.ts';
-import { processorsInOrder } from '../../shares/processors.ts';
-import { hasSystemd, keepUnits } from '../../systemd.ts';
+import { numbersIn, processorsInOrder } from '../../shares/processors.ts';
+import { systemctl } from '../../systemd.ts';
 import { ownBooking } from '../api/member-requests.ts';
 import { files, podGpusMark } from '../names.ts';
 import { nodeOf } from '../view.ts';
+
+/** kubelet limits the memory of its slice, but gives it all processors whenever it starts. */
+async function confineCores(host: Host, { cores }: Share): Promise<void> {
+  const present = await textOf(host, '/sys/fs/cgroup/kubepods.slice/cpuset.cpus');
+  if (present === undefined) return;
+  const wanted = (await processorsInOrder(host))
+    .slice(0, cores || 1)
+    .toSorted((a, b) => a - b)
+    .join();
+  if (numbersIn(present.trim()).join() !== wanted)
+    await systemctl(host, 'set-property', '--runtime', 'kubepods.slice', `AllowedCPUs=${wanted}`);
+}
 
 export class PodShare {
   readonly #ledger: Ledger;
@@ -26,11 +39,6 @@ export class PodShare {
   async claim(host: Host, view: ClusterView): Promise<Share | undefined> {
     const own = nodeOf(view, view.self.id);
     const share = own && (await this.#ledger.claim(host, view, own));
-    if (share && share.cores !== this.#granted?.cores && (await hasSystemd(host))) {
-      // kubelet limits the memory of its slice, but gives it only a CPU weight.
-      const cpus = (await processorsInOrder(host)).slice(0, share.cores || 1);
-      await keepUnits(host, { [files.podSlice]: `${confMark}\n[Slice]\nAllowedCPUs=${cpus.join(' ')}\n` });
-    }
     this.#granted = share;
     // k3s looks for NVIDIA's runtime only when it starts.
     return (
@@ -53,6 +61,7 @@ export class PodShare {
   ): Promise<ServiceReport> {
     const [granted, own] = [this.#granted, nodeOf(view, view.self.id)];
     if (!granted || !own) return report;
+    const unconfined = await confineCores(host, granted).then(() => '', messageOf);
     const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusMark);
     const marked = hasRuntime ? { ...report, evidence: [...(report.evidence ?? []), podGpusMark] } : report;
     const warning = (reason: string, detail: string) =>
@@ -68,6 +77,8 @@ export class PodShare {
           'Kubernetes still books more than its share. If this lasts, delete the pods that use a GPU here, and write "kubelet-arg+" in your own k3s settings',
         );
     }
+    if (unconfined)
+      return warning('cores-unconfined', oneLine(`pods can use the cores of jobs: ${unconfined}`));
     if (!fitsIn(sharesOf(view, own)?.pods ?? granted, granted))
       return warning('share-pending', 'pods get their whole share when the running jobs have ended');
     if (granted.gpus && !hasRuntime && own.capabilities.some(each => each.startsWith('gpu=nvidia')))
