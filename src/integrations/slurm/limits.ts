@@ -136,3 +136,5 @@ export const logLineLengthMax = 500;
 export const jobNameLengthMax = 64;
 /** Maximum number of jobs shown on the web page and in `clusterctl top`. A longer list would not fit in a message to another member. */
 export const jobsListedMax = 300;
+/** Priority of the user who has used the least. Even among hundreds of users, one rank then outweighs any waiting time. */
+export const fairShareWeight = 1_000_000;

@@ -3,7 +3,7 @@
 // nodes (in SLURM 22.05, they lose their port setting).
 import { confMark } from '../../file-text.ts';
 import { scratchFolder } from '../../logins/scratch.ts';
-import { messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
+import { fairShareWeight, messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
 import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';
@@ -106,10 +106,10 @@ ${unlessSet('TaskPluginParam', 'SlurmdOffSpec')}${unlessSet('GresTypes', gresTyp
 ${local ?? `Include ${files.operatorConf}\n`}`;
 }
 
-/** Past use decides. Among equals, a user's only job comes first (job-submit.ts), and then the oldest. */
+/** A user's only job comes first (job-submit.ts). Then past use decides, and then age. */
 const fairShare = {
   PriorityType: 'priority/multifactor',
-  PriorityWeightFairshare: 1_000_000,
+  PriorityWeightFairshare: fairShareWeight,
   PriorityWeightAge: 1000,
   PriorityCalcPeriod: 1,
 };

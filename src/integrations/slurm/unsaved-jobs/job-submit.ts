@@ -1,7 +1,7 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
 // has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job. It also breaks ties in fair share, and warns about mail that nobody would get.
-import { requestsMax } from '../limits.ts';
+// job. It also lets a user's only job go first, and warns about mail that nobody would get.
+import { fairShareWeight, requestsMax } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { requestFields } from './job-request.ts';
 
@@ -67,21 +67,23 @@ local function keep(job)
   environment["${requestVariable}"] = request
 end
 
--- SLURM updates fair share once a minute. Until then, a user's only job would wait behind an array that was submitted just before.
-local function prefer_only_job(job)
-  if job.array_inx then return end
-  for _, other in pairs(slurm.jobs) do
-    if other.user_id == job.user_id and other.job_state % 256 < 3 then return end
-  end
-  job.site_factor = 2000
-end
-
 local function content(path)
   local file = io.open(path)
   if not file then return end
   local all = file:read("*a")
   file:close()
   return all
+end
+
+-- A user's only job outranks fair share. SLURM updates that once a minute, and until then a new user has no share at all.
+local function prefer_only_job(job)
+  if job.array_inx or (job.min_nodes > 1 and job.min_nodes ~= slurm.NO_VAL) then return end
+  -- Without this weight, accounting is off, or the lab has a policy of its own.
+  if not content("${files.controllerConf}"):find("\\nPriorityWeightFairshare=${fairShareWeight}\\n", 1, true) then return end
+  for _, other in pairs(slurm.jobs) do
+    if other.user_id == job.user_id and other.job_state % 256 < 3 then return end
+  end
+  job.site_factor = ${2 * fairShareWeight}
 end
 
 local function warn_about_mail(job)
