@@ -33,6 +33,7 @@ async function pass(host: Host): Promise<readonly ServiceReport[]> {
   const { hosts } = theLab();
   const view = {
     settings: {},
+    wallMs: Date.now(),
     clusterId: 'c',
     clusterName: 'lab',
     operations: [],

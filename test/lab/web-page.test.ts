@@ -132,7 +132,6 @@ test('with 30 nodes and 1,000 jobs, the page is three screens long, and shows a 
   );
   await large.goto(pageAddress);
   assert.match((await large.locator('#nodes tbody tr').first().textContent()) ?? '', /^node-20dead/);
-  await large.screenshot({ path: '/tmp/large.png', fullPage: true });
   assert.ok((await large.evaluate<number>('document.documentElement.scrollHeight')) < 3 * 1080);
 });
 
