@@ -35,7 +35,7 @@ try {
         await ssh(
           'ada',
           b,
-          `${enter}; echo ${await ssh('ada', a, `${enter}; tar -cz --exclude=.venv project | base64 -w0`)} | base64 -d | tar -xz`,
+          `${enter}; echo ${await ssh('ada', a, `${enter}; tar -cz --exclude=.venv project | base64 -w0`).then(text => text.trim())} | base64 -d | tar -xz`,
         );
       await measure('first import on another node', b, 'uv run -q train.py');
       await measure('later import', b, 'uv run -q train.py');

@@ -75,6 +75,8 @@ async function runsOnAll(host: Host): Promise<void> {
   const output = await shell(host, 'srun -N3 -l hostname');
   const names = output.split('\n').map(line => line.replace(/^\d+: /, ''));
   assert.deepEqual(names.sort(), ['node-a', 'node-b', 'node-c']);
+  // srun returns before the epilog has run. If slurmd dies during it, slurmctld asks again only after two to three minutes.
+  await waitFor(async () => (await shell(host, 'squeue -h')) === '', { what: 'the job to leave the queue' });
 }
 
 test('three hosts form a SLURM cluster that runs a job on all of them', async () => {
