@@ -107,7 +107,8 @@ function untilReported(member: string, reason: string): Promise<true> {
 async function jobRunsOn(names: readonly string[]): Promise<void> {
   const [first = ''] = names;
   const nodes = ['-N', String(names.length), '-w', names.join(',')];
-  const argv = ['timeout', '20', 'srun', '--mem', '10', ...nodes, 'hostname'];
+  const name = crypto.randomUUID();
+  const argv = ['timeout', '20', 'srun', '-J', name, '--mem', '10', ...nodes, 'hostname'];
   let last = '';
   await waitFor(
     async () => {
@@ -121,6 +122,10 @@ async function jobRunsOn(names: readonly string[]): Promise<void> {
       explain: async () => `${last}${await nodesText()}`,
     },
   );
+  // A fault during the job's epilog would keep its core busy for minutes.
+  const hasEnded = async () =>
+    (await hostOf(first).run(['squeue', '-h', '-t', 'CG', '-n', name])).stdout === '';
+  await waitFor(hasEnded, { timeoutMs: 60_000, what: 'the epilog to end' });
 }
 
 /** Returns the nodes and jobs that slurmctld reports, and the last lines of its log. */
