@@ -138,11 +138,16 @@ test('after a lost member is removed, another member gets its copy, and files st
   await until(d, { what: 'the new member to mount the home folders' }, async () => {
     return (await asAda(d, 'cat note')).stdout === 'hello\n';
   });
-  await lab.powerOff('node-c');
-  await until(a, { what: 'node-c to be marked dead' }, async () => {
-    return (await control(a, 'members', '--state', 'dead', '-o', 'json')).includes('node-c');
+  // The hardest member to lose is the one that created the volume: it manages the volume, and the others first knew it by name.
+  const info = await done(a, ['gluster', 'volume', 'info']);
+  const lost = lab.hosts.find(({ ip }) => info.includes(`Brick1: ${ip}:`));
+  assert.ok(lost, info);
+  await lab.powerOff(lost.name);
+  await until(d, { what: `${lost.name} to be marked dead` }, async () => {
+    return (await control(d, 'members', '--state', 'dead', '-o', 'json')).includes(lost.name);
   });
-  await control(a, 'member', 'remove', 'node-c', '--yes', '--no-rotate');
-  assert.deepEqual(await untilCopied(a), ['node-a', 'node-b', 'node-d']);
+  await control(d, 'member', 'remove', lost.name, '--yes', '--no-rotate');
+  const others = lab.hosts.filter(each => each !== lost).map(({ name }) => name);
+  assert.deepEqual(await untilCopied(d), others);
   assert.equal(await done(d, ['cat', '/srv/clusteros/home/ada/note']), 'hello\n');
 });

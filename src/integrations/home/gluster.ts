@@ -3,6 +3,7 @@
 import type { Host } from '../host.ts';
 import { addressOf } from '../host-names.ts';
 import { ServiceError } from '../service-error.ts';
+import { waitUntil } from '../wait-until.ts';
 import { glusterTimeoutMs } from './limits.ts';
 import { files, volumeName } from './names.ts';
 
@@ -42,18 +43,39 @@ export interface Peer {
   readonly ip: string;
   /** Stays true for up to half a minute after GlusterFS has lost contact with the machine. */
   readonly isConnected: boolean;
+  /** Whether the handshake after its invitation is over. */
+  readonly hasJoined: boolean;
+  /** glusterd knows the machine that invited it only by name, if its address has one. */
+  readonly isKnownByAddress: boolean;
 }
 
 export async function peersOn(host: Host): Promise<readonly Peer[]> {
-  const text = await gluster(host, 'pool list');
-  const peers = text
-    .split('\n')
-    .slice(1)
-    .map(line => line.split('\t').map(word => word.trim()))
-    .map(([, ip = '', state]) => ({ ip, isConnected: state === 'Connected' }))
-    .filter(({ ip }) => ip !== '' && ip !== 'localhost');
-  // glusterd lists the machine that invited it by name, if its address has one.
-  return Promise.all(peers.map(async each => ({ ...each, ip: await addressOf(host, each.ip) })));
+  const entries = (await gluster(host, 'peer status')).split(/^Hostname: /m).slice(1);
+  return Promise.all(
+    entries.map(async entry => {
+      const lines = entry.split('\n');
+      const address = lines.find(line => /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(line));
+      return {
+        ip: address ?? (await addressOf(host, lines[0] ?? '')),
+        isConnected: entry.includes('(Connected)'),
+        hasJoined: entry.includes('State: Peer in Cluster'),
+        isKnownByAddress: address !== undefined,
+      };
+    }),
+  );
+}
+
+/**
+ * Adds the machine at `ip` to the pool, or tells the pool this address of a peer. The command returns before the handshake is over. A peer
+ * that completes it during a change gets the commit without the lock and never answers, which blocks all changes for minutes.
+ * @throws ServiceError
+ */
+export async function probePeer(host: Host, ip: string): Promise<void> {
+  const command = `peer probe ${ip}`;
+  await gluster(host, command);
+  const hasJoined = async () => (await peersOn(host)).some(each => each.ip === ip && each.hasJoined);
+  if (!(await waitUntil(host, { timeoutMs: glusterTimeoutMs, pollMs: 500 }, hasJoined)))
+    throw failed(command, 'the handshake did not end: see "gluster peer status"');
 }
 
 /** Returns the number of files that are not yet in sync across all copies, and the addresses of the copies that do not respond. */

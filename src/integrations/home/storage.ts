@@ -8,7 +8,7 @@ import { action, type Step, waiting } from '../step.ts';
 import { isActive } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { allowStop, isDiskMissing, isMovingCopy, mountDisk, wantsToStopCopy } from './disk.ts';
-import { gluster, peersOn, placeOn, type Volume, volumeOn } from './gluster.ts';
+import { gluster, peersOn, placeOn, probePeer, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
 import { entriesAt } from './owners.ts';
@@ -99,9 +99,27 @@ export async function missingStorageStep(
   // The copy comes first, because a change to the volume can wait for a long time.
   const restart = isServed ? await processes.missingStep(host, view, volume) : undefined;
   if (restart) return restart;
+  const naming = isServed ? await missingAddressStep(host, volume, desired) : undefined;
+  if (naming) return naming;
   if (desired.manages) return planVolume(desired, { volume, ...(await observePeers(host, desired)) })[0];
   return isServed ? undefined : waiting('volume', 'waiting to be added to the GlusterFS volume');
 }
+
+/** A name stops resolving when its member is removed. GlusterFS must know the address by then, to find the copy that it has to replace. */
+async function missingAddressStep(
+  host: Host,
+  { copies }: Volume,
+  { awaited }: Desired,
+): Promise<Step | undefined> {
+  const peers = await peersOn(host);
+  if (!peers.every(each => each.isConnected && each.hasJoined)) return undefined;
+  const unknown = awaited.find(
+    ip => copies.includes(ip) && !peers.some(each => each.ip === ip && each.isKnownByAddress),
+  );
+  return unknown === undefined ? undefined : probeStep(unknown);
+}
+
+const probeStep = (ip: string) => action('volume', `connect to ${ip}`, host => probePeer(host, ip));
 
 /**
  * Makes this machine's copy unreachable for users, also if it is left over from an earlier role. An older agent left it open, so this also
@@ -119,7 +137,8 @@ export async function hideCopy(host: Host): Promise<void> {
 const hasCopy = (node: ViewNode) => hasMark(node, marks.copy);
 
 export async function evidenceOn(host: Host): Promise<readonly string[]> {
-  const copy = (await host.listFolder(files.copy)).includes('.glusterfs') ? [marks.copy] : [];
+  // This folder appears when the copy is first served. With an earlier sign, a second member would start to manage a half-made volume.
+  const copy = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00') ? [marks.copy] : [];
   return [...copy, ...(await spaceEvidence(host))];
 }
 
@@ -171,7 +190,7 @@ export function planVolume(
   const change = (summary: string, command: string) =>
     action('volume', summary, host => gluster(host, command));
   const joining = reachable.find(each => !peers.includes(each));
-  if (joining) return [change(`connect to ${joining}`, `peer probe ${joining}`)];
+  if (joining) return [probeStep(joining)];
   if (!volume) {
     // Never create an empty volume while the files exist on a machine that is down.
     if (copiesAway.length > 0)
@@ -190,8 +209,9 @@ export function planVolume(
         : placeOn(ip);
     return [change('create the volume', `volume create ${volumeName} ${copies} force`)];
   }
-  const differing = Object.entries(options).find(([key, value]) => volume.options[key] !== value);
-  if (differing) return [change(`set ${differing[0]}`, `volume set ${volumeName} ${differing.join(' ')}`)];
+  const differing = Object.entries(options).filter(([key, value]) => volume.options[key] !== value);
+  const [first] = differing;
+  if (first) return [change(`set ${first[0]}`, `volume set ${volumeName} ${differing.flat().join(' ')}`)];
   if (!volume.isStarted) return [change('start the volume', `volume start ${volumeName}`)];
   const fresh = storage.filter(
     each => !volume.copies.includes(each) && (each === ip || reachable.includes(each)),
