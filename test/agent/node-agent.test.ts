@@ -6,6 +6,7 @@ import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openAdminClient } from '../../src/api/admin-client.ts';
 import { freePort } from '../free-port.ts';
 import { unprivileged } from '../unprivileged.ts';
 import { bench, run, startAgent, stopAgent } from './agent-process.ts';
@@ -164,4 +165,17 @@ test('the help starts without loading the code of the integrations', async () =>
   assert.equal(code, 0, stderr);
   assert.match(stderr, /registry\.ts/);
   assert.doesNotMatch(stderr, /reconciler\.ts|x509/);
+});
+
+test('settings that are refused because of a conflict leave their secret as it was', async t => {
+  const { folder, flags } = await bench(t);
+  await startAgent(t, [...flags, '--set=bootstrap=expect:1'], 'agent.ready');
+  const client = openAdminClient(`unix:${folder}/agent.sock`, 60_000);
+  t.after(() => client.close());
+  const service = 'backup';
+  const set = (password: string) =>
+    client.configure({ service, from: 0, settings: Buffer.from(JSON.stringify({ password })) });
+  await set('first');
+  await assert.rejects(set('second'), { code: 'settings-changed-meanwhile' });
+  assert.equal((await client.callService({ service, verb: 'password' })).answer, '"first"');
 });

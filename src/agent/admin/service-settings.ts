@@ -4,7 +4,7 @@ import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
 import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
-import { decide, storeSecret } from './decide.ts';
+import { decide, refusalTexts, storeSecret } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { invalid, rejected } from './refusal.ts';
 import { exclusiveOf, integrationNamed } from './services.ts';
@@ -32,6 +32,9 @@ export const configure: Handler<'Configure'> = async (
         'jobs-would-end',
         `these settings would terminate ${harms.join('; ')}. To apply them anyway, use --force`,
       );
+    // The leader checks this too, but the secrets are stored by then. They come first, so that no member sees settings without them.
+    if ((agent.state.settings[service]?.version ?? 0) > from)
+      throw rejected('settings-changed-meanwhile', refusalTexts['settings-changed-meanwhile']);
     for (const [name, text] of Object.entries(judged.secrets ?? {})) await storeSecret(admin, name, text);
     const summary = changes.join('; ').slice(0, historyMessageMax);
     await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });
