@@ -40,7 +40,17 @@ export const newReportState: readonly Edit[] = [
 
 /** Writes a checkout of the later version to `folder`. */
 export function writeNextVersion(folder: string, more: readonly Edit[] = []): void {
-  for (const name of ['bin', 'src', 'proto', 'deploy', 'docs', 'package.json', 'CHANGELOG.md', 'SECURITY.md'])
+  for (const name of [
+    'bin',
+    'src',
+    'proto',
+    'deploy',
+    'docs',
+    'examples',
+    'package.json',
+    'CHANGELOG.md',
+    'SECURITY.md',
+  ])
     cpSync(join(root, name), join(folder, name), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   for (const [file, after, added] of [...edits, ...more]) {

@@ -84,12 +84,15 @@ test('a drain that a person has made in SLURM is shown, and "member resume" ends
 test("a lab's own check drains its member without ending a job, and an operator's drain outlasts it", async () => {
   const job = await sbatch(`-w ${worker.name} --wrap 'sleep 900'`);
   await untilOutput(controller, `squeue -h -j ${job} -o %T`, /RUNNING/);
-  worker.writeFile('/root/scratch', '#!/bin/sh\n[ -d /scratch ] || { echo /scratch is missing; exit 1; }\n');
+  worker.writeFile(
+    '/root/scratch',
+    '#!/bin/sh\n[ -d /scratch/data ] || { echo /scratch/data is missing; exit 1; }\n',
+  );
   await guide.follow('Add a health check', shellOn(worker, '/root'));
   await untilNode(controller, worker.name, /^draining ClusterOS: failed health check: checks.d\/scratch/);
-  await untilStatus(controller, /^health +failing +node-.: \S+scratch failed: \/scratch is missing/m);
+  await untilStatus(controller, /^health +failing +node-.: \S+scratch failed: \/scratch\/data is missing/m);
   await control(controller, 'member', 'drain', worker.name, '--reason', 'new fans', '--no-wait');
-  await shell(worker, 'mkdir /scratch');
+  await shell(worker, 'mkdir -p /scratch/data');
   await untilNode(controller, worker.name, /^draining ClusterOS: new fans$/m);
   assert.equal(await shell(controller, `squeue -h -j ${job} -o %T`), 'RUNNING\n');
   await shell(controller, `scancel ${job}; clusterctl member resume ${worker.name}`);
