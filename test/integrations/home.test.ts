@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceReport } from '../../src/integrations/cluster-view.ts';
+import { makesChanges } from '../../src/integrations/home/entries.ts';
 import type { Volume } from '../../src/integrations/home/gluster.ts';
 import { homeIntegration } from '../../src/integrations/home/home.ts';
 import { desiredIn, planVolume } from '../../src/integrations/home/storage.ts';
@@ -68,6 +69,21 @@ test('the volume is not changed before GlusterFS has noticed that a machine is o
   const [step] = stepsOfA({ copies: ids, volume, silent: ['c'] });
   assert.match(step ?? '', /100\.64\.0\.3/);
   assert.match(stepsOfA({ copies: ids, volume })[0] ?? '', /^set /);
+});
+
+test('one member creates the home folders, also while all are still mounting them', () => {
+  const makers = (a: Partial<ServiceReport>, state: MemberState = 'alive') => {
+    const starting = { role: 'mount', state: 'starting' } as const;
+    const reports = { a: { ...starting, ...a }, b: starting, c: starting };
+    return ['b', 'c'].filter(id => makesChanges(viewOf(id, { a: state }, reports)));
+  };
+  assert.equal(makesChanges(viewOf('a', {}, {})), true);
+  assert.deepEqual(makers({}), []);
+  assert.deepEqual(makers({ role: 'storage' }), [], 'no report on the mount yet');
+  assert.deepEqual(makers({ state: 'ready', evidence: ['keeps-entries'] }), []);
+  assert.deepEqual(makers({ state: 'ready' }), ['b'], 'an older agent');
+  assert.deepEqual(makers({ state: 'failing' }), ['b']);
+  assert.deepEqual(makers({}, 'dead'), ['b']);
 });
 
 test('a member is not removed while the other copies are incomplete', () => {

@@ -1,7 +1,7 @@
 // Controls the entries of /home. Only root may create one, because a user who owns /home/NAME can run code as NAME at the next login.
 // Every member checks the homes of its own accounts. One storage member makes the changes, because only it can act as root in the volume.
 import { relative } from 'node:path';
-import type { ClusterView, ServiceReport } from '../cluster-view.ts';
+import type { ClusterView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { firstUserId } from '../limits.ts';
@@ -90,6 +90,22 @@ async function localAccounts(host: Host): Promise<readonly Home[]> {
     .filter(({ uid }) => uid >= firstUserId && uid !== squashedId);
 }
 
+const mountReport = ({ reports }: ViewNode) =>
+  reports.find(each => each.service === service && each.role === 'mount');
+
+/**
+ * Whether this member makes the changes: it does if no storage member before it can. One that is still mounting keeps its turn, because
+ * all members mount a new volume at the same moment. Two members can still overlap while one recovers. Pure.
+ */
+export function makesChanges(view: ClusterView): boolean {
+  const isAble = (node: ViewNode) => {
+    const report = mountReport(node);
+    if (node.state !== 'alive' || report?.state === 'failing') return false;
+    return report?.state !== 'ready' || report.evidence?.includes(ableMark) === true;
+  };
+  return storageMembers(view).find(each => each.id === view.self.id || isAble(each))?.id === view.self.id;
+}
+
 /** Returns the changes that this storage member must make. Pure. */
 function changesFor(
   view: ClusterView,
@@ -97,16 +113,10 @@ function changesFor(
   wanted: readonly Home[],
   taken: readonly Home[],
 ): readonly Change[] {
-  const evidenceOf = ({ reports }: ClusterView['nodes'][number]) =>
-    reports.find(each => each.service === service && each.role === 'mount')?.evidence ?? [];
-  // If two clients create the same folder in GlusterFS, both can fail.
-  const first = storageMembers(view).find(
-    each => each.id === view.self.id || (each.state === 'alive' && evidenceOf(each).includes(ableMark)),
-  );
-  if (first?.id !== view.self.id) return [];
+  if (!makesChanges(view)) return [];
   const reported = view.nodes
     .filter(({ id, state }) => id !== view.self.id && state === 'alive')
-    .flatMap(evidenceOf)
+    .flatMap(each => mountReport(each)?.evidence ?? [])
     .flatMap(each => {
       const [, uid, home] = takenPattern.exec(each) ?? [];
       return home === undefined ? [] : [{ home, uid: Number(uid) }];
@@ -128,7 +138,7 @@ function changesFor(
       .map(
         (each): Change => [
           `create ${each.home}`,
-          create,
+          createScript,
           ...argumentsOf(each),
           each.uid === squashedId ? '' : '/etc/skel',
         ],
@@ -143,8 +153,11 @@ mv "./$1" "$(mktemp --directory moved-aside.XXXXXX)"`;
 /**
  * Creates the folder $1 for the UID $2, with the files in $3. The folder appears complete, and with the right owner, in one step. Its group
  * can traverse it, because SLURM uses that group's permissions to read containers.
+ *
+ * The folder is never empty, so that a second member's rename(2) fails on all copies. GlusterFS does not lock the folder that a rename
+ * replaces: if a file is created in it meanwhile, only some copies replace it, and they never agree again (a split-brain).
  */
-const create = `for parent in $(dirname "$1" | tr / ' '); do
+export const createScript = `for parent in $(dirname "$1" | tr / ' '); do
   [ -e "$parent" ] || mkdir --mode=755 "$parent"
   [ ! -L "$parent" ] && [ -O "$parent" ] || { echo "its parent folder does not belong to root" >&2; exit 1; }
   cd "$parent"
@@ -155,6 +168,7 @@ work=$(mktemp --directory .new.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/home"
 [ ! -d "$3" ] || cp -RP "$3/." "$work/home"
+[ -n "$(ls -A "$work/home")" ] || touch "$work/home/.keep"
 chmod -R go= "$work/home"
 chmod 710 "$work/home"
 chown -hR "$2:$2" "$work/home"
