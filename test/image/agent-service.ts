@@ -119,5 +119,9 @@ export async function done(
 
 async function agentLog(machine: ServiceMachine): Promise<string> {
   const argv = ['journalctl', '--unit', agentUnit, '--lines', '20', '--output', 'cat', '--no-pager'];
-  return `the agent's log on ${machine.name}:\n${(await machine.run(argv)).stdout}`;
+  const lines = (await machine.run(argv)).stdout.replace(
+    /^\{.*"time":"[^T]*T([^"]*)".*"msg":"(.*)"\}$/gm,
+    '$1 $2',
+  );
+  return `the agent's log on ${machine.name}:\n${lines}`;
 }

@@ -30,7 +30,10 @@ const partsOf = async (host: Host) =>
 /** Waits until three members have complete copies, and returns the names of these members. */
 async function untilCopied(host: Host): Promise<readonly string[]> {
   let copies: readonly string[] = [];
-  await until(host, { what: 'three complete copies' }, async () => {
+  const explain = async () =>
+    (await control(host, 'service', 'show', 'home')) +
+    (await host.run(['gluster', 'volume', 'heal', 'home', 'info'], { timeoutMs: 60_000 })).stdout;
+  await until(host, { what: 'three complete copies', explain }, async () => {
     const storage = (await partsOf(host)).filter(({ role }) => role === 'storage');
     copies = storage.map(each => each.member).sort();
     return storage.length === 3 && storage.every(({ state, detail }) => state === 'ready' && detail === '');

@@ -318,8 +318,11 @@ test('a new agent closes a cluster that an older agent left open, and root can r
     { what: "the administrator's home to be moved aside" },
     async () => !(await exists(b, '/home/admin')),
   );
-  assert.equal(await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']), '755\n700\n');
-  assert.notEqual((await a.run(['systemctl', 'is-active', 'inside'])).exitCode, 0);
+  // Each agent starts on its own, and a mount shows the attributes that another member has changed only a second later.
+  await until(a, { what: "both folders to be closed, and eve's program to end" }, async () => {
+    const modes = await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']);
+    return modes === '755\n700\n' && (await a.run(['systemctl', 'is-active', 'inside'])).exitCode !== 0;
+  });
   await untilHealthy(a);
   const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
   assert.match(refusal.stderr, /\/home\/bea belongs to somebody else/);
