@@ -1,6 +1,7 @@
 // Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { createScript } from '../../src/integrations/home/entries.ts';
 import { done } from '../image/agent-service.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
@@ -67,6 +68,47 @@ test('/home is mounted again while a shell is inside it, and a job that is launc
   await runJobOn(worker);
   await shell(worker, 'systemctl stop shell');
   await untilSettled(lab);
+});
+
+test('members that create the same home folders at once leave three equal copies', async () => {
+  for (const each of lab.hosts) {
+    each.writeFile('/opt/create.sh', createScript);
+    await shell(each, 'systemctl start srv-clusteros-repair.mount; mkdir -p /srv/clusteros/repair/race');
+  }
+  const race = `cd /srv/clusteros/repair
+    for n in $(seq 100); do sh -e /opt/create.sh race/$n 65534 ''; touch /home/race/$n/$(hostname); done`;
+  await Promise.all(lab.hosts.map(each => attempt(each, race)));
+  for (const each of lab.hosts) {
+    await shell(each, 'systemctl stop srv-clusteros-repair.mount');
+    await untilOutput(each, 'ls /srv/clusteros/home/race/*/* | wc -l', /^300\n$/);
+  }
+  await untilOutput(host, 'gluster volume heal home info | grep -c "entries: 0"', /^3\n$/);
+});
+
+test('a split-brain is reported until the documented command has resolved it', async () => {
+  await done(host, asUser('echo kept > /home/ada/split && sync /home/ada/split'));
+  // Each copy blames the other two for a missed write, and lists the file in its index of pending heals.
+  const info = await shell(host, 'gluster volume info');
+  const blame = (each: Host) => {
+    const blamed = [0, 1, 2].filter(at => !info.includes(`Brick${at + 1}: ${each.ip}:`));
+    return `import os; [os.setxattr('ada/split', f'trusted.afr.home-client-{n}', bytes([0, 0, 0, 1]) + bytes(8)) for n in [${blamed}]]`;
+  };
+  const list = `import os, uuid; open(f".glusterfs/indices/xattrop/{uuid.UUID(bytes=os.getxattr('ada/split', 'trusted.gfid'))}", 'w')`;
+  const inCopy = (each: Host, code: string) =>
+    done(each, ['env', '--chdir=/srv/clusteros/home', 'python3', '-c', code]);
+  await untilOutput(host, 'ls /srv/clusteros/home/.glusterfs/indices/dirty | grep -vc ^dirty', /^0\n$/);
+  for (const each of lab.hosts) await inCopy(each, blame(each));
+  for (const each of lab.hosts) await inCopy(each, list);
+  // An idle agent compares the copies only every ten minutes.
+  await shell(others[0], 'systemctl restart node-agent');
+  await untilStatus(host, /DEGRADED.*copies contradict each other/s);
+  assert.match(await shell(host, 'gluster volume heal home info split-brain'), /^\/ada\/split$/m);
+  await shell(
+    host,
+    `gluster volume heal home split-brain source-brick ${host.ip}:/srv/clusteros/home /ada/split`,
+  );
+  await untilSettled(lab);
+  assert.equal(await done(others[0], asUser('cat /home/ada/split')), 'kept\n');
 });
 
 test('a copy that cannot start is reported, and returns when the cause is gone', async () => {

@@ -78,12 +78,21 @@ export async function probePeer(host: Host, ip: string): Promise<void> {
     throw failed(command, 'the handshake did not end: see "gluster peer status"');
 }
 
-/** Returns the number of files that are not yet in sync across all copies, and the addresses of the copies that do not respond. */
-export async function healStatus(host: Host): Promise<{ files: number; offline: readonly string[] }> {
+interface HealStatus {
+  /** Number of files that are not in sync across all copies. */
+  readonly files: number;
+  /** Whether there is a file of which GlusterFS cannot tell the good copy. */
+  readonly hasSplitBrain: boolean;
+  /** Addresses of the copies that do not respond. */
+  readonly offline: readonly string[];
+}
+
+export async function healStatus(host: Host): Promise<HealStatus> {
   const text = await gluster(host, `volume heal ${volumeName} info summary`);
   const counts = [...text.matchAll(/^Total Number of entries: (\d+)$/gm)];
   return {
     files: counts.reduce((sum, [, count]) => sum + Number(count), 0),
+    hasSplitBrain: /^Number of entries in split-brain: [1-9]/m.test(text),
     offline: [...text.matchAll(/^Brick (\S+):\/\S+\nStatus: (?!Connected)/gm)].map(([, ip = '']) => ip),
   };
 }

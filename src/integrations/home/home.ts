@@ -45,6 +45,12 @@ const unfiltered = {
     'fallocate(2) can fill the disk until the copy restarts: if this lasts, run "systemctl restart glusterd" while nobody uses /home',
 };
 
+const splitBrain = {
+  reason: 'split-brain',
+  detail:
+    'some files in /home cannot be used because their copies contradict each other: see "Resolve a split-brain" in troubleshooting.md',
+};
+
 type Parts = Pick<Context, 'dataDir' | 'retry'>;
 
 /** @param homesIn returns the folders that other services need */
@@ -173,6 +179,12 @@ async function withCopying(host: Host, view: ClusterView, report: ServiceReport)
     const detail =
       'the copy of the home folders does not respond: check its disk, then run "systemctl restart glusterd"';
     return { ...incomplete, state: 'failing', step: 'copy', reason: 'copy-offline', detail };
+  }
+  if (status?.hasSplitBrain) {
+    // The query takes no locks, so it can catch a file in the middle of a change. Warn when it is seen again.
+    const isKnown = storageMembers(view).some(each => hasMark(each, marks.splitBrain));
+    const finding = isKnown ? splitBrain : { detail: 'comparing the copies again' };
+    return { ...report, ...finding, evidence: [...incomplete.evidence, marks.splitBrain] };
   }
   if (status?.files)
     return { ...incomplete, detail: 'copying changed files to the members that are missing them' };

@@ -29,6 +29,8 @@ export const marks = {
   copy: 'copy',
   /** A copy is missing some files, or it is unknown whether one does. */
   incomplete: 'incomplete',
+  /** The copies contradicted each other when they were last compared. */
+  splitBrain: 'split-brain',
   /** The copy has just started, so some members may not have connected to it yet. */
   young: 'young',
   /** Followed by the size of the system disk in MiB, if the copy is on that disk. */
