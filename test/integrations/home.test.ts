@@ -83,6 +83,7 @@ test('one member creates the home folders, also while all are still mounting the
   assert.deepEqual(makers({ state: 'ready', evidence: ['keeps-entries'] }), []);
   assert.deepEqual(makers({ state: 'ready' }), ['b'], 'an older agent');
   assert.deepEqual(makers({ state: 'failing' }), ['b']);
+  assert.deepEqual(makers({}, 'degraded'), []);
   assert.deepEqual(makers({}, 'dead'), ['b']);
 });
 

@@ -6,6 +6,7 @@ import { commandTimeoutMs } from '../limits.ts';
 import { ServiceError } from '../service-error.ts';
 import { isBusy, runUnconfined } from '../systemd.ts';
 import { files } from './names.ts';
+import { stopRepairMounts } from './repair-mount.ts';
 
 const unit = 'clusteros-home-disk.service';
 const work = '/run/clusteros/home-disk';
@@ -69,7 +70,7 @@ if [ -d ${files.copy} ]; then
   systemctl stop glusterd
   copy
 fi
-[ ! -e ${files.repairUnit} ] || systemctl stop ${files.repairUnit.split('/').at(-1)}
+${stopRepairMounts}
 umount ${work}/new
 cp --archive /etc/fstab /etc/fstab.before-clusteros 2>/dev/null || : >/etc/fstab.before-clusteros
 { cat /etc/fstab.before-clusteros; echo; echo "UUID=$uuid $place ext4 nofail,nosuid,nodev,x-systemd.before=glusterd.service 0 2"; } >/etc/fstab.new

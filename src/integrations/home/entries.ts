@@ -100,7 +100,7 @@ const mountReport = ({ reports }: ViewNode) =>
 export function makesChanges(view: ClusterView): boolean {
   const isAble = (node: ViewNode) => {
     const report = mountReport(node);
-    if (node.state !== 'alive' || report?.state === 'failing') return false;
+    if (node.state === 'dead' || node.state === 'left' || report?.state === 'failing') return false;
     return report?.state !== 'ready' || report.evidence?.includes(ableMark) === true;
   };
   return storageMembers(view).find(each => each.id === view.self.id || isAble(each))?.id === view.self.id;
@@ -172,4 +172,4 @@ mkdir "$work/home"
 chmod -R go= "$work/home"
 chmod 710 "$work/home"
 chown -hR "$2:$2" "$work/home"
-mv --no-target-directory "$work/home" "./$name"`;
+mv --no-target-directory "$work/home" "./$name" || [ -d "./$name" ]`;

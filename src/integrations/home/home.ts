@@ -145,7 +145,7 @@ function storageGroup({ dataDir, retry }: Parts): RoleGroup {
       if (pid !== brick.pid) brick = { pid, sinceMs: view.wallMs };
       const young = Math.abs(view.wallMs - brick.sinceMs) < reconnectMs ? [marks.young] : [];
       last = await withCopying(host, view, { ...last, evidence: [...(await evidenceOn(host)), ...young] });
-      if (last.state === 'ready' && (await isUnfiltered(host)))
+      if (last.state === 'ready' && last.reason === '' && (await isUnfiltered(host)))
         last = { ...last, ...unfiltered, evidence: [...(last.evidence ?? []), marks.unfiltered] };
       const isCopying = last.evidence?.includes(marks.incomplete) === true;
       isBusy =
@@ -182,7 +182,9 @@ async function withCopying(host: Host, view: ClusterView, report: ServiceReport)
   }
   if (status?.hasSplitBrain) {
     // The query takes no locks, so it can catch a file in the middle of a change. Warn when it is seen again.
-    const isKnown = storageMembers(view).some(each => hasMark(each, marks.splitBrain));
+    const isKnown = storageMembers(view).some(
+      each => each.id === view.self.id && hasMark(each, marks.splitBrain),
+    );
     const finding = isKnown ? splitBrain : { detail: 'comparing the copies again' };
     return { ...report, ...finding, evidence: [...incomplete.evidence, marks.splitBrain] };
   }

@@ -21,6 +21,8 @@ export const files = {
   private: '/srv/clusteros',
   /** Mount point at which root on a storage member has full access to the home folders. */
   repair: '/srv/clusteros/repair',
+  /** The same for the agent. */
+  agentMount: '/srv/clusteros/agent',
   /** This member's copy of the home folders. It contains ordinary files, which can be recovered without GlusterFS. */
   copy: '/srv/clusteros/home',
   authority: '/etc/ssl/glusterfs.ca',
@@ -28,7 +30,6 @@ export const files = {
   key: '/etc/ssl/glusterfs.key',
   /** If this file exists, glusterd also encrypts the connections between the storage members, and accepts only peers with a certificate. */
   secureAccess: '/var/lib/glusterd/secure-access',
-  repairUnit: '/etc/systemd/system/srv-clusteros-repair.mount',
   /** Exists while the agent mounts /home. The kernel lists a GlusterFS mount before the client has reached any server. */
   mounting: '/run/clusteros/mounting-home',
   glusterdDropIn: '/etc/systemd/system/glusterd.service.d/70-clusteros.conf',
