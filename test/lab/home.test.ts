@@ -17,7 +17,7 @@ let d: Host;
 after(() => lab?.stop());
 
 const asAda = (host: Host, script: string) =>
-  host.run(['runuser', '-u', 'ada', '--', 'sh', '-c', `cd && ${script}`], { timeoutMs: 60_000 });
+  host.run(['runuser', '-u', 'ada', '--', 'sh', '-c', `cd && ${script}`], { timeoutMs: 150_000 });
 
 const partsOf = async (host: Host) =>
   JSON.parse(await control(host, 'service', 'show', 'home', '-o', 'json')).parts as readonly {
@@ -30,13 +30,16 @@ const partsOf = async (host: Host) =>
 /** Waits until three members have complete copies, and returns the names of these members. */
 async function untilCopied(host: Host): Promise<readonly string[]> {
   let copies: readonly string[] = [];
-  const explain = async () =>
-    (await control(host, 'service', 'show', 'home')) +
+  const heals = async () =>
     (await host.run(['gluster', 'volume', 'heal', 'home', 'info'], { timeoutMs: 60_000 })).stdout;
+  const explain = async () => `${await control(host, 'service', 'show', 'home')}${await heals()}`;
   await until(host, { what: 'three complete copies', explain }, async () => {
     const storage = (await partsOf(host)).filter(({ role }) => role === 'storage');
     copies = storage.map(each => each.member).sort();
-    return storage.length === 3 && storage.every(({ state, detail }) => state === 'ready' && detail === '');
+    if (storage.length !== 3 || storage.some(({ state, detail }) => state !== 'ready' || detail !== ''))
+      return false;
+    // The last report of a member that was off also says "ready".
+    return (await heals()).match(/^Status: Connected\nNumber of entries: 0$/gm)?.length === 3;
   });
   return copies;
 }
@@ -102,8 +105,12 @@ test('writing continues after a member with a copy loses power, and no synced li
   await until(a, { what: 'more lines to be synced' }, async () => (await last()) > atFailure + 100);
   await lab.powerOn('node-c');
   await untilBooted(c);
-  assert.equal((await untilCopied(a)).length, 3);
+  const atReturn = await last();
+  await until(c, { what: 'the copy to catch up while the file is being written' }, async () => {
+    return Number.parseInt(await done(c, ['wc', '-l', '/srv/clusteros/home/ada/log']), 10) > atReturn;
+  });
   await done(a, ['systemctl', 'stop', 'writer']);
+  assert.equal((await untilCopied(a)).length, 3);
   const count = (await last()) + 1;
   const sums: string[] = [];
   for (const each of [a, b, c]) {
@@ -148,6 +155,9 @@ test('after a lost member is removed, another member gets its copy, and files st
   await lab.powerOff(lost.name);
   await until(d, { what: `${lost.name} to be marked dead` }, async () => {
     return (await control(d, 'members', '--state', 'dead', '-o', 'json')).includes(lost.name);
+  });
+  await until(d, { what: 'the others to be alive' }, async () => {
+    return JSON.parse(await control(d, 'members', '--state', 'alive', '-o', 'json')).length === 3;
   });
   await control(d, 'member', 'remove', lost.name, '--yes', '--no-rotate');
   const others = lab.hosts.filter(each => each !== lost).map(({ name }) => name);

@@ -171,7 +171,11 @@ test('add a machine with a ticket', async () => {
 });
 
 test('rename a machine', async () => {
-  const setName = () => done(d, ['sed', '-i', 's/^name: .*/name: gpu-1/', d.paths.config]);
+  const setName = async () => {
+    const hasStopped = async () => (await d.run(['systemctl', 'is-failed', agentUnit])).exitCode === 0;
+    await untilOn(d, { what: 'the removed agent to stop' }, hasStopped);
+    await done(d, ['sed', '-i', 's/^name: .*/name: gpu-1/', d.paths.config]);
+  };
   await follow('Rename a machine', {
     values: { atlas: d.name },
     on: line => (line.startsWith('clusterctl') ? a : d),

@@ -5,8 +5,8 @@ import { after } from 'node:test';
 import { Guide, shellOn } from '../guide.ts';
 import { done, until, untilHealthy } from '../image/agent-service.ts';
 import { missingForPackage } from '../package/requirements.ts';
+import { controllerOf } from '../soak/cluster.ts';
 import { testUnless } from '../test-unless.ts';
-import type { MemberRow } from './agent-host.ts';
 import { debianTree } from './debian-tree.ts';
 import {
   connectByLan,
@@ -20,7 +20,6 @@ import type { Host } from './host.ts';
 import { installPackage } from './installed-package.ts';
 import { Lab } from './lab.ts';
 import { missingForSystemd } from './requirements.ts';
-import { serves } from './slurm-controller.ts';
 import { control, untilBooted } from './systemd-cluster.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -53,11 +52,6 @@ async function login(user: string, host: Host, script: string): Promise<string> 
 
 const shell = (host: Host, script: string) => done(host, ['sh', '-ec', script], 120_000);
 const exists = async (host: Host, path: string) => (await host.run(['test', '-e', path])).exitCode === 0;
-
-async function controller(): Promise<Host> {
-  const rows = JSON.parse(await control(a, 'members', '-o', 'json')) as readonly MemberRow[];
-  return lab.host(rows.find(row => serves(row, 'controller'))?.name ?? 'the controller');
-}
 
 test('the package forms a cluster next to another firewall, and users can run jobs on all members', async () => {
   lab = await Lab.start({ hosts: 4, tree: debianTree('trixie') });
@@ -122,7 +116,7 @@ srun --mem=10 -w node-a --container '/tmp/b;id>injected' sh -c 'echo ran'`,
 });
 
 test('the account slurm cannot make root change a file', async () => {
-  const host = await controller();
+  const host = await controllerOf(lab);
   const plant = `ln -sf /etc/target/log /var/log/slurm/slurmd.log; mv /var/lib/slurm/accounting /var/lib/slurm/mine
 cd /var/lib/slurm/slurmctld; mv unrecorded former; ln -s /etc/target unrecorded`;
   await shell(host, 'mkdir /etc/target');
@@ -143,7 +137,7 @@ cd /var/lib/slurm/slurmctld; mv unrecorded former; ln -s /etc/target unrecorded`
 });
 
 test('slurmctld gets a new log file after logrotate has renamed the old one', async () => {
-  const host = await controller();
+  const host = await controllerOf(lab);
   await shell(host, 'cd /var/log/slurm; mv slurmctld.log slurmctld.log.1; pkill -USR2 -x slurmctld');
   await until(host, { what: 'a job in the new log' }, async () => {
     await login('ada', host, 'srun --mem=10 true');
@@ -155,7 +149,7 @@ let lanAddresses: readonly [string, string];
 let target: Host;
 
 test('every listening socket is reachable exactly as docs/security.md says', async () => {
-  target = await controller();
+  target = await controllerOf(lab);
   const member = members.find(each => each !== target) ?? a;
   lanAddresses = await connectByLan(target, outsider);
   // These ports are in use only on a tailnet, or with packages that the hosts do not have.
@@ -215,7 +209,7 @@ test("the LAN can reach the owner's own services but not those of users, unless 
 });
 
 test("a user's lost job does not run inside the agent's unit, and cannot keep the agent busy", async () => {
-  const host = await controller();
+  const host = await controllerOf(lab);
   // sbatch blocks when the agent resubmits this job. The licence makes slurmctld log a line that is hard to match.
   host.writeFile('/tmp/job', '#!/bin/sh\n#SBATCH --wait\n');
   await login(
@@ -232,7 +226,7 @@ test("a user's lost job does not run inside the agent's unit, and cannot keep th
   for (let tries = 0; tries < 5 && cgroup === ''; tries++) {
     await shell(host, `${submit}; kill -KILL $(pidof slurmctld)`);
     const find =
-      'for _ in $(seq 150); do pid=$(pgrep --uid eve -x sbatch) && exec cat /proc/$pid/cgroup; sleep 0.2; done';
+      'for _ in $(seq 150); do pid=$(pgrep --newest --uid eve -x sbatch) && cat /proc/$pid/cgroup && exit; sleep 0.2; done';
     cgroup = await shell(host, find);
   }
   assert.match(cgroup, /^0::.*\/user\.slice\//m);
@@ -266,7 +260,7 @@ async function squat(host: Host, ...ports: readonly string[]) {
 }
 
 test("a user who holds SLURM's ports on both standbys neither receives a login nor prevents a failover", async () => {
-  const former = await controller();
+  const former = await controllerOf(lab);
   const standbys = members.filter(each => each !== former);
   const squatters = await Promise.all(standbys.map(each => squat(each, '6817', '6819')));
   await waitFor(() => squatters.every(({ stdout }) => stdout.length > 0), { what: 'eve to listen' });
@@ -355,9 +349,10 @@ test('the table is loaded at boot, before the agent starts', async () => {
   await shell(c, 'systemctl disable node-agent');
   await lab.powerOff(c.name);
   await lab.powerOn(c.name);
-  await until(c, { what: 'glusterd to start' }, async () =>
-    (await listeningPorts(c)).some(({ port }) => port === '24007'),
-  );
+  await until(c, { what: 'sshd and glusterd to start' }, async () => {
+    const ports = (await listeningPorts(c)).map(({ port }) => port);
+    return ports.includes('22') && ports.includes('24007');
+  });
   assert.deepEqual(await openPorts(outsider, c.ip, ['22', '24007']), ['22']);
   await shell(c, 'systemctl start node-agent');
   await untilHealthy(c);
@@ -371,7 +366,9 @@ test('removing a member or the package removes the table and the reservations, a
     { what: 'the agent to stop' },
     async () => (await c.run(['systemctl', 'is-active', 'node-agent'])).exitCode !== 0,
   );
-  assert.deepEqual(await openPorts(c, a.ip, ['22', '6818', '24007']), ['22']);
+  await until(a, { what: 'only SSH to be open to the removed member' }, async () => {
+    return (await openPorts(c, a.ip, ['22', '6818', '24007'])).join() === '22';
+  });
   await done(b, ['dpkg', '--remove', 'clusteros'], 120_000);
   for (const each of [b, c]) {
     assert.doesNotMatch(await tablesOn(each), /clusteros/);

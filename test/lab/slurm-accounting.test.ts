@@ -8,7 +8,7 @@ import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForAccounting } from './requirements.ts';
 import { controllerSeenBy } from './slurm-controller.ts';
-import { submit, untilEndedOnce } from './slurm-queue.ts';
+import { stateCopied, submit, untilEndedOnce } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 const test = testUnless(missingForAccounting(), 300_000);
@@ -42,11 +42,6 @@ const untilRecorded = (host: Host, job: string, record: string) =>
   });
 
 const runs = async (host: Host, program: string) => (await host.run(['pgrep', '-x', program])).exitCode === 0;
-
-const dumpIn = async (host: Host) => {
-  const { stdout } = await host.run(['stat', '-c', '%.Y', '/var/lib/slurm/slurmctld/accounting.sql.gz']);
-  return Number(stdout);
-};
 
 let holder: Host;
 /** ID of a job that is running while accounting is enabled and moved. */
@@ -121,29 +116,17 @@ test('after a failover, the new controller has all records from the last copy', 
   const job = await runToItsEnd('true');
   ended.push(job);
   await untilRecorded(holder, job, `${job}|COMPLETED|0:0|games`);
-  const recordedAt = Date.now() / 1000;
-  await waitFor(async () => (await dumpIn(holder)) > recordedAt, {
+  // A dump that ends later may still have begun before the job was recorded. One with this account has not.
+  assert.equal(
+    (await holder.run(['sacctmgr', '--immediate', 'add', 'account', 'after-the-job'])).exitCode,
+    0,
+  );
+  const search = ['zgrep', '-q', 'after-the-job', '/var/lib/slurm/slurmctld/accounting.sql.gz'];
+  await waitFor(async () => (await holder.run(search)).exitCode === 0, {
     timeoutMs: 60_000,
     what: 'the accounting records to be saved',
   });
-  const kept = await dumpIn(holder);
-  await waitFor(
-    async () => {
-      const { parts } = (await clusterctl(holder, ['service', 'show', 'slurm'])) as {
-        readonly parts: readonly {
-          readonly role: string;
-          readonly copy: string;
-          readonly copiedAtMs: number;
-        }[];
-      };
-      return parts.filter(each => each.role === 'standby' && each.copiedAtMs >= kept * 1000).length === 2;
-    },
-    {
-      timeoutMs: 30_000,
-      what: 'two standbys to copy the accounting records',
-      explain: async () => JSON.stringify([kept, await clusterctl(holder, ['service', 'show', 'slurm'])]),
-    },
-  );
+  await stateCopied(holder, 2);
   await cluster.lab.powerOff(holder.name);
   const other = cluster.lab.host(names.find(name => name !== holder.name) ?? '');
   // It takes two seconds to detect the failure. Until then, the old controller is still reported.

@@ -64,11 +64,11 @@ async function parts(): Promise<readonly Part[]> {
   return (JSON.parse(stdout) as { readonly parts: readonly Part[] }).parts;
 }
 
-async function holder(): Promise<string> {
-  const found = (await parts()).find(({ holds }) => holds);
-  assert.ok(found, 'no member has the controller role');
-  return found.member;
-}
+const holder = () =>
+  waitFor(async () => (await parts()).find(({ holds }) => holds)?.member, {
+    what: 'a member to have the controller role',
+    timeoutMs: 60_000,
+  });
 
 /** Waits until `member` reports `said` for its role. `said` is the reason for a fault or, without a fault, the state of the role. */
 function untilSaid(member: string, role: string, said: string, timeoutMs = 60_000): Promise<Part> {

@@ -70,7 +70,12 @@ interface Part {
  * Waits until slurmctld on `holder` has saved its queue, and until this number of standbys have a copy of the saved queue. slurmctld saves
  * its queue every few seconds, but only after a change. Therefore, this function changes the comment of `job`, which must not have ended.
  */
-export async function queueKept(holder: Host, job: string, standbys: number): Promise<void> {
+export async function queueKept(
+  holder: Host,
+  job: string,
+  standbys: number,
+  ask: Ask = clusterctl,
+): Promise<void> {
   const beganAt = Number((await holder.run(['date', '+%s.%N'])).stdout);
   const { exitCode, stderr } = await holder.run(['scontrol', 'update', `jobid=${job}`, `comment=${beganAt}`]);
   assert.equal(exitCode, 0, stderr);
@@ -82,7 +87,7 @@ export async function queueKept(holder: Host, job: string, standbys: number): Pr
     },
     { timeoutMs: 30_000, what: 'slurmctld to save its queue' },
   );
-  await untilCopied(holder, savedAt * 1000, standbys);
+  await untilCopied(holder, savedAt * 1000, standbys, ask);
 }
 
 /** Waits until this number of standbys have a copy of everything that is now in the state folder on `holder`. */
@@ -94,17 +99,29 @@ export async function stateCopied(holder: Host, standbys: number): Promise<void>
   }
 }
 
-async function untilCopied(holder: Host, sinceMs: number, standbys: number): Promise<void> {
+/** Runs clusterctl, and resolves with its parsed output. */
+type Ask = (host: Host, args: readonly string[]) => Promise<unknown>;
+
+async function untilCopied(
+  holder: Host,
+  sinceMs: number,
+  standbys: number,
+  ask: Ask = clusterctl,
+): Promise<void> {
   let last: unknown;
   await waitFor(
     async () => {
-      last = await clusterctl(holder, ['service', 'show', 'slurm']);
+      last = await ask(holder, ['service', 'show', 'slurm']);
       const { parts } = last as { readonly parts: readonly Part[] };
       const have = parts.filter(
         ({ role, copy, copiedAtMs }) => role === 'standby' && copy === 'current' && copiedAtMs >= sinceMs,
       );
       return have.length >= standbys;
     },
-    { what: `${standbys} standbys to copy the queue`, explain: () => JSON.stringify(last) },
+    {
+      what: `${standbys} standbys to copy the queue`,
+      timeoutMs: 60_000,
+      explain: () => JSON.stringify(last),
+    },
   );
 }

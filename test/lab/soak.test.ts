@@ -15,7 +15,8 @@ import { hasFailed, soak, tableOf } from '../soak/soak.ts';
 import { testUnless } from '../test-unless.ts';
 import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
-import { untilBooted } from './systemd-cluster.ts';
+import { queueKept } from './slurm-queue.ts';
+import { control, untilBooted } from './systemd-cluster.ts';
 
 const test = testUnless(missingForSoak(), 900_000);
 let lab: Lab;
@@ -72,6 +73,7 @@ test('a restart of the agent keeps slurmctld running, and a stop moves it', asyn
   const starts = await controllerStarts(lab);
   await shell(host, 'systemctl restart node-agent');
   await untilSettled(lab);
+  assert.equal(await controllerOf(lab, host), host);
   assert.equal(await controllerStarts(lab), starts);
   const sinceMs = performance.now();
   await shell(host, 'systemctl stop node-agent');
@@ -91,7 +93,8 @@ test('after a power cut, a user sees the job that only the former controller had
     { what: 'the long job to start' },
     async () => (await shell(host, `squeue -h -j ${long} -o %T`)) === 'RUNNING\n',
   );
-  await shell(host, `scontrol update jobid=${twice} starttime=now+1hour; scontrol release ${twice}; sleep 7`);
+  await shell(host, `scontrol update jobid=${twice} starttime=now+1hour; scontrol release ${twice}`);
+  await queueKept(host, long, 2, async (on, args) => JSON.parse(await control(on, ...args, '-o', 'json')));
   // From now on, the standbys get no copies. The forged lease stands in for the last two seconds of a real one.
   const forge = 'read -r _ token <$lease; echo 999999999999 $token >$lease.new; mv $lease.new $lease';
   await shell(
