@@ -198,8 +198,9 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
   if (!memory.attempts.tryNow(view.wallMs))
     throw memory.failure ?? new Waiting('mount', 'mounting the home folders again');
   try {
-    // The attempt at boot knows nothing about the members, so it may be waiting for one that is off.
-    await startMount(host, hasDied || (isGluster && former !== text));
+    // The attempt at boot knows nothing about the members, so it may be waiting for one that is off. Look again, because it may have
+    // begun since this pass did.
+    await startMount(host, hasDied || (former !== text && (await unitState(host)).state === 'activating'));
     await findClient(host, memory);
     memory.failure = undefined;
   } catch (error) {
@@ -213,13 +214,21 @@ async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
   await host.writeFile(files.mounting, '', { mode: 0o644, isVolatile: true });
   if (isInTheWay) {
     // Programs may have their working directory in the dead mount, so only a lazy unmount succeeds.
-    await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', homeFolder]);
+    if (await presentMount(host))
+      await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', homeFolder]);
     await systemctl(host, 'stop', unit);
   }
   // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.
   if (!(await presentMount(host)))
     await host.writeFile(volumesFolder, 'The shared home folders are not mounted.\n', { mode: 0o600 });
   await systemctl(host, 'start', unit);
+  // systemd also reports success for an attempt that it has ended after the timeout.
+  if (!(await isMounted(host)))
+    throw new ServiceError(
+      'home-unavailable',
+      false,
+      `${homeFolder} was not mounted: see "journalctl -u ${unit}"`,
+    );
   await host.removeFile(files.mounting);
 }
 
