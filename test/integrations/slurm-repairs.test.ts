@@ -111,6 +111,45 @@ test('after a failover, nodes with running jobs register again, even if slurmctl
   assert.notEqual(controller.reason, '', '"clusterctl status" warns only about reports with a reason');
 });
 
+test('after a crash, an interactive job is cancelled only if each of its nodes has seen it end', async () => {
+  const { bench, host, pass } = await readyMachine();
+  const { squeue, scontrol } = Object.fromEntries(host.programs);
+  assert.ok(squeue && scontrol);
+  const submitted = '2026-03-01T12:00:00';
+  const jobs = [
+    { kind: 'ended', nodes: 'atlas', epilogAfterS: 0 },
+    { kind: 'running', nodes: 'atlas' },
+    { kind: 'requeued batch job', nodes: 'atlas', epilogAfterS: 1, batchFlag: 2 },
+    { kind: 'reused ID', nodes: 'atlas', epilogAfterS: -1 },
+    { kind: 'partly silent', nodes: 'atlas,boron', epilogAfterS: 1 },
+    { kind: 'shrunk', nodes: 'boron', epilogAfterS: 1 },
+  ];
+  for (const [at, { epilogAfterS }] of jobs.entries())
+    if (epilogAfterS !== undefined)
+      host.put(`/run/clusteros-ended-jobs/${at}`, `${at} ${Date.parse(submitted) / 1000 + epilogAfterS}\n`);
+  const stdout = jobs
+    .map(({ nodes, batchFlag = 0 }, at) => `${at} ${batchFlag} ${submitted} ${nodes}\n`)
+    .join('');
+  host.programs.set('squeue', (args, ...rest) =>
+    /BatchFlag/.test(args.join()) ? { stdout } : squeue(args, ...rest),
+  );
+  host.programs.set('scontrol', (args, ...rest) =>
+    args.includes('hostnames') ? { stdout: `${args.at(-1)?.replace(',', '\n')}\n` } : scontrol(args, ...rest),
+  );
+  const cancelled: unknown[] = [];
+  host.programs.set('scancel', ([at]) => {
+    cancelled.push(jobs[Number(at)]?.kind);
+    return {};
+  });
+  host.kill('slurmctld');
+  host.put('/var/lib/slurm/slurmctld/hash.1/job.1/script', '');
+  bench.wallMs = 1_000_000;
+  await pass();
+  bench.wallMs += registrationDelayMs;
+  await pass();
+  assert.deepEqual(cancelled, ['ended']);
+});
+
 test("a worker stays ready while the controller's agent has not reported yet", async () => {
   const { node, pass } = await readyMachine();
   node.reports = [];

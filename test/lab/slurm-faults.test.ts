@@ -13,12 +13,23 @@ import {
   startAgent,
   untilCluster,
 } from './agent-host.ts';
+import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
 import { compileShim, missingForShim } from './shim.ts';
-import { endJob, queueKept, runAsUser, runUntilEnded, submit, untilJob } from './slurm-queue.ts';
+import {
+  asUser,
+  blockSaving,
+  endJob,
+  queueKept,
+  runAsUser,
+  runUntilEnded,
+  submit,
+  untilJob,
+  untilJobEndsSaved,
+} from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 interface Part {
@@ -126,6 +137,24 @@ async function jobRunsOn(names: readonly string[]): Promise<void> {
   const hasEnded = async () =>
     (await hostOf(first).run(['squeue', '-h', '-t', 'CG', '-n', name])).stdout === '';
   await waitFor(hasEnded, { timeoutMs: 60_000, what: 'the epilog to end' });
+}
+
+/** Starts a job on these hosts, from the first one. `end` lets it complete, and checks that it has succeeded. */
+async function startInteractive(program: 'srun' | 'salloc', hosts: readonly [Host, ...Host[]]) {
+  const nodes = ['-N', String(hosts.length), '-w', hosts.map(({ name }) => name).join()];
+  const script = `echo $SLURM_JOB_ID; ${runUntilEnded}`;
+  const client = await hosts[0].spawn([...asUser, program, '--mem=10', ...nodes, 'sh', '-c', script]);
+  const explain = () => client.stderr.join('\n');
+  const id = await waitFor(() => client.stdout[0], {
+    what: `${program} to start`,
+    timeoutMs: 60_000,
+    explain,
+  });
+  const end = async () => {
+    endJob(hosts, id);
+    assert.equal((await client.exited).exitCode, 0, explain());
+  };
+  return { id, end };
 }
 
 /** Returns the nodes and jobs that slurmctld reports, and the last lines of its log. */
@@ -248,19 +277,29 @@ test('a slurmctld that was stopped with SIGSTOP is continued', async () => {
   await allWell();
 });
 
-test('a job that ended just before slurmctld crashed does not count as running for long', async () => {
+test('jobs that ended just before slurmctld crashed do not count as running for long, and others continue', async () => {
   const controller = hostOf(await holder());
-  const worker = hostOf(workers.find(name => name !== controller.name) ?? '');
+  const [worker, second, third] = others(controller.name).map(hostOf);
+  assert.ok(worker && second && third);
+  const continuing = await startInteractive('salloc', [third]);
+  const ended = await startInteractive('srun', [controller, second]);
   const job = await submit(controller, runUntilEnded, '-w', worker.name);
   await untilJob(controller, job, /JobState=RUNNING/);
   await queueKept(controller, job, 0);
+  const pipe = await blockSaving(controller);
   endJob([worker], job);
-  await untilJob(controller, job, /JobState=COMPLETED/);
-  await shell(controller, 'kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"');
-  // slurmctld continues with the saved queue, in which the job is running.
+  await ended.end();
+  for (const id of [job, ended.id]) await untilJob(controller, id, /JobState=COMPLETED/);
+  await shell(controller, `kill -KILL "$(cat /run/slurmctld/slurmctld.pid)"; rm ${pipe}`);
+  // slurmctld continues with the saved queue, in which the jobs are running.
   await untilSaid(controller.name, 'controller', 'ready');
   await untilJob(controller, job, /JobState=(?!RUNNING)/, 135_000);
+  await untilJob(controller, ended.id, /JobState=CANCELLED/, 135_000);
+  await untilJob(controller, continuing.id, /JobState=RUNNING/);
+  await continuing.end();
   await shell(controller, `scancel ${job}`);
+  // The next test kills slurmctld again, which must not bring these jobs back.
+  await untilJobEndsSaved(controller);
 });
 
 test('if another program uses the port of slurmctld, the problem is reported, and another node takes over', async () => {

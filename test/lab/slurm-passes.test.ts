@@ -10,6 +10,7 @@ import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { shell } from './machine.ts';
 import { missingForSlurm } from './requirements.ts';
+import { untilJobEndsSaved } from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 const runner = fileURLToPath(new URL('slurm-runner.ts', import.meta.url));
@@ -135,6 +136,8 @@ test('a node that was deleted from SLURM is registered again automatically', asy
 test('if slurmctld is killed, workers report it, and the node of the controller restarts it exactly once', async () => {
   const [a, b] = theLab().hosts;
   assert.ok(a && b);
+  // The saved queue may still list the last job as running, and there is no agent here to correct that later.
+  await untilJobEndsSaved(a);
   await shell(a, 'kill -9 $(cat /run/slurmctld/slurmctld.pid)');
   const [worker] = await pass(b);
   assert.deepEqual([worker?.state, worker?.reason], ['failing', 'controller-unreachable']);

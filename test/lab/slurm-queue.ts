@@ -6,7 +6,7 @@ import { shell } from './machine.ts';
 import { waitFor } from './wait-for.ts';
 
 /** Runs a command as the ordinary user "games", which exists on every Debian system. */
-const asUser = ['setpriv', '--reuid', 'games', '--regid', 'games', '--clear-groups'];
+export const asUser = ['setpriv', '--reuid', 'games', '--regid', 'games', '--clear-groups'];
 
 export function runAsUser(on: Host, argv: readonly string[], options?: Parameters<Host['run']>[1]) {
   return on.run([...asUser, ...argv], options);
@@ -60,6 +60,38 @@ export async function untilJob(
 export const untilEndedOnce = (on: Host, job: string, timeoutMs?: number, explain?: () => Promise<string>) =>
   untilJob(on, job, /JobState=COMPLETED .*Restarts=0 /, timeoutMs, explain);
 
+const savedQueue = '/var/lib/slurm/slurmctld/job_state';
+
+/** Keeps slurmctld from saving its queue again: opening a pipe without a reader waits forever. @returns the path of the pipe */
+export async function blockSaving(holder: Host): Promise<string> {
+  const pipe = `${savedQueue}.new`;
+  await waitFor(() => shell(holder, `mkfifo --mode=666 ${pipe}`), {
+    what: 'slurmctld to finish saving its queue',
+  });
+  return pipe;
+}
+
+/** Waits until the saved queue contains `mark`. @returns the time of the save in seconds since 1970 */
+async function untilSaved(holder: Host, mark: string): Promise<number> {
+  const look = () => shell(holder, `grep -q ${mark} ${savedQueue} && stat -c %.Y ${savedQueue}`);
+  return Number(await waitFor(look, { timeoutMs: 30_000, what: 'slurmctld to save its queue' }));
+}
+
+/** Waits until all jobs have ended, and slurmctld has saved that. */
+export async function untilJobEndsSaved(holder: Host): Promise<void> {
+  const queue = () => shell(holder, 'squeue -h');
+  await waitFor(async () => (await queue()) === '', {
+    what: 'all jobs to end',
+    timeoutMs: 60_000,
+    explain: queue,
+  });
+  // A submission forces a save. After a crash, this job may return, but it holds no resources.
+  const name = crypto.randomUUID();
+  const job = await submit(holder, 'true', '--hold', '-J', name);
+  await untilSaved(holder, name);
+  await shell(holder, `scancel ${job}`);
+}
+
 interface Part {
   readonly role: string;
   readonly copy: string;
@@ -76,17 +108,9 @@ export async function queueKept(
   standbys: number,
   ask: Ask = clusterctl,
 ): Promise<void> {
-  const beganAt = Number((await holder.run(['date', '+%s.%N'])).stdout);
-  const { exitCode, stderr } = await holder.run(['scontrol', 'update', `jobid=${job}`, `comment=${beganAt}`]);
-  assert.equal(exitCode, 0, stderr);
-  const savedAt = await waitFor(
-    async () => {
-      const argv = ['stat', '-c', '%.Y', '/var/lib/slurm/slurmctld/job_state'];
-      const at = Number((await holder.run(argv)).stdout);
-      return at > beganAt ? at : undefined;
-    },
-    { timeoutMs: 30_000, what: 'slurmctld to save its queue' },
-  );
+  const mark = crypto.randomUUID();
+  await shell(holder, `scontrol update jobid=${job} comment=${mark}`);
+  const savedAt = await untilSaved(holder, mark);
   await untilCopied(holder, savedAt * 1000, standbys, ask);
 }
 

@@ -8,7 +8,15 @@ import type { Host } from './host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { missingForSlurm } from './requirements.ts';
 import { controllerSeenBy, untilStandbys } from './slurm-controller.ts';
-import { jobText, queueKept, runAsUser, stateCopied, submit, untilEndedOnce } from './slurm-queue.ts';
+import {
+  blockSaving,
+  jobText,
+  queueKept,
+  runAsUser,
+  stateCopied,
+  submit,
+  untilEndedOnce,
+} from './slurm-queue.ts';
 import { waitFor } from './wait-for.ts';
 
 interface Recovered {
@@ -59,11 +67,7 @@ test('jobs are submitted right before the controller loses power', async () => {
 
   const saved = await submit(one, 'true', '--hold', '-J', 'saved');
   await queueKept(cluster.lab.host(former), saved, 2);
-  // slurmctld would save its queue again within seconds. Block that save: opening a pipe without a reader waits forever.
-  const blockSaving = ['mkfifo', '--mode=666', '/var/lib/slurm/slurmctld/job_state.new'];
-  await waitFor(async () => (await cluster.lab.host(former).run(blockSaving)).exitCode === 0, {
-    what: 'slurmctld to finish saving its queue',
-  });
+  await blockSaving(cluster.lab.host(former));
   const small = ['--mem=20', '-x', former];
   const plain = await submit(
     one,

@@ -138,3 +138,5 @@ export const jobNameLengthMax = 64;
 export const jobsListedMax = 300;
 /** Priority of the user who has used the least. Even among hundreds of users, one rank then outweighs any waiting time. */
 export const fairShareWeight = 1_000_000;
+/** Number of ended jobs that a node remembers. Only those of the last seconds before a crash of slurmctld matter. */
+export const epilogsKept = 512;

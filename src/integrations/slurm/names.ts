@@ -71,6 +71,8 @@ export const folders = {
   mail: '/run/slurmctld',
   /** Has a file for each running job with GPUs, which contains SLURM's numbers of these GPUs. */
   gpuJobs: '/run/clusteros-gpu-jobs',
+  /** A ring of files in which the epilog notes the last jobs that ended on this machine. */
+  endedJobs: '/run/clusteros-ended-jobs',
   /** Options from recent job submissions. They are in the state folder, so standby nodes copy them too. */
   requests: '/var/lib/slurm/slurmctld/requests',
   /** Jobs that slurmctld acknowledged but did not save. They are in the state folder, so standby nodes copy them too. */

@@ -36,7 +36,7 @@ import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
 import { accountingFromStart, settingsChecker } from './config/settings-check.ts';
 import { missingControllerStep, takenBy } from './controller/controller.ts';
-import { registerAgain, registerQuestion } from './controller/ended-jobs.ts';
+import { epilogsQuestion, recentEpilogs, registerAgain, registerQuestion } from './controller/ended-jobs.ts';
 import { LeaseLender } from './controller/handover.ts';
 import { ControllerLease } from './controller/lease.ts';
 import { controllerMaintenance } from './controller/maintenance.ts';
@@ -131,6 +131,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       if (question === credentialQuestion) return credentialFor(host);
       if (question === keyHashQuestion) return runningKeyHash(host);
       if (question === registerQuestion) return registerAgain(host);
+      if (question === epilogsQuestion) return recentEpilogs(host);
       if (question === resumeQuestion)
         return resumeInSlurm(host, parts.foreignDrain.node?.name ?? '').then(() => '');
       if (question === saveQuestion) return parts.accounting.run(() => saveState(host));

@@ -2,6 +2,7 @@
 import { confMark } from '../../file-text.ts';
 import { clientPattern, files as homeFiles } from '../../home/names.ts';
 import { cacheVariables, jobsFolder, scratchFolder } from '../../logins/scratch.ts';
+import { epilogsKept } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
 
@@ -73,6 +74,7 @@ const epilog = `#!/bin/sh
 ${confMark}
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 rm -f "${folders.gpuJobs}/$SLURM_JOB_ID"
+mkdir -p -m 700 ${folders.endedJobs} && date "+$SLURM_JOB_ID %s" >"${folders.endedJobs}/$((SLURM_JOB_ID % ${epilogsKept}))"
 folder=${jobsFolder}/$SLURM_JOB_ID
 if ${hasJobsFolder} && [ -d "$folder" ] && ! rmdir "$folder"; then
   cd / && timeout --signal=KILL 120 setpriv --reuid="$SLURM_JOB_UID" --regid="$SLURM_JOB_GID" --clear-groups \\

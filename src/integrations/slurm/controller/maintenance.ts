@@ -10,7 +10,7 @@ import { recordOf } from '../unsaved-jobs/job-records.ts';
 import { repeatedJobs } from '../unsaved-jobs/repeated-jobs.ts';
 import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
-import { endedJobs } from './ended-jobs.ts';
+import { endedAllocations, endedJobs } from './ended-jobs.ts';
 import { keepNodes } from './node-states.ts';
 
 export function controllerMaintenance(parts: {
@@ -35,6 +35,7 @@ export function controllerMaintenance(parts: {
       },
     },
     { problem: 'cannot check whether jobs ended during the last failover', run: endedJobs(counterparts) },
+    { problem: 'cannot release the resources of ended jobs', run: endedAllocations(counterparts) },
     { problem: 'cannot check whether jobs ran twice', run: repeatedJobs(counterparts, record) },
     {
       problem: 'cannot check the user IDs',
