@@ -303,6 +303,9 @@ export class Election {
         return true;
       case 'reconfigure':
         return leading.reconfigure(action.voters, action.learners, nowMs);
+      case 'hand-over':
+        leading.transfer(0, action.successor, nowMs);
+        return false;
       case 'step-aside':
         leading.transfer(0, '', nowMs);
         return false;

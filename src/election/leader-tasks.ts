@@ -8,6 +8,8 @@ import {
   admissionRefillMs,
   caughtUpLagMax,
   formerSelfWaitMs,
+  handOverRetryMaxMs,
+  handOverRetryMinMs,
   provenAdmissionMs,
 } from './limits.ts';
 import type { Conflict, MemberAdvice } from './messages.ts';
@@ -20,7 +22,9 @@ export type LeaderAction =
   | { readonly kind: 'propose'; readonly command: Command }
   | (VoterChoice & { readonly kind: 'reconfigure' })
   /** The leader should no longer be a voter. It transfers leadership, and its successor then removes it from the set of voters. */
-  | { readonly kind: 'step-aside' };
+  | { readonly kind: 'step-aside' }
+  /** The leader's disk is full, and `successor` is a healthy voter. */
+  | { readonly kind: 'hand-over'; readonly successor: string };
 
 /** Placeholder for a node without a member record. */
 const unknown = { alive: false, problem: '', weakLink: '', site: '' };
@@ -40,6 +44,8 @@ export class LeaderTasks {
   #admissions = { left: admissionBurst, atMs: 0 };
   /** When the leader last admitted a node that had stayed connected for `admissionProofMs`. */
   #provenAtMs = Number.NEGATIVE_INFINITY;
+  /** Earliest time for the next attempt to hand over because of a full disk. */
+  #handOverAtMs = 0;
 
   /** @param clusterVersion highest cluster version that this agent supports */
   constructor(own: string, clusterVersion: number) {
@@ -91,11 +97,28 @@ export class LeaderTasks {
     if (raft.replica.reconfiguring) return undefined;
     const candidates = this.#candidates(raft, state, nowMs);
     const choice = decideConfiguration(raft.configuration, candidates, state.voting.wanted, this.#own);
-    if (!choice) return undefined;
+    if (!choice) return this.#handOverIfFull(raft.configuration, candidates, nowMs);
     // A sole voter has no peer to transfer leadership to. Instead, it remains leader until its replacement has the whole log, and then
     // steps down.
     const mayLead = choice.voters.includes(this.#own) || raft.configuration.voters.length === 1;
     return mayLead ? { kind: 'reconfigure', ...choice } : { kind: 'step-aside' };
+  }
+
+  /** `Raft.setFit` tries one transfer. That attempt can fail, or all voters may be unfit at the time. */
+  #handOverIfFull(
+    { voters }: Configuration,
+    candidates: readonly VoterCandidate[],
+    nowMs: number,
+  ): LeaderAction | undefined {
+    const own = candidates.find(({ id }) => id === this.#own);
+    if (own?.problem !== 'disk-full' || own.forMs < handOverRetryMinMs || nowMs < this.#handOverAtMs)
+      return undefined;
+    const successor = candidates.find(
+      ({ id, alive, caughtUp, problem }) => voters.includes(id) && alive && caughtUp && problem === '',
+    );
+    if (!successor) return undefined;
+    this.#handOverAtMs = nowMs + Math.min(own.forMs, handOverRetryMaxMs);
+    return { kind: 'hand-over', successor: successor.id };
   }
 
   /** Returns true if the admission limits allow the leader to admit this node now. If so, also counts the admission towards the limits. */

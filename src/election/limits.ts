@@ -126,3 +126,7 @@ export const nestingMax = 32;
 export const runsMax = 16;
 /** Maximum length of such a command, in characters. */
 export const runScriptLengthMax = 8192;
+/** A leader with a full disk tries again to transfer its leadership after this delay. Each attempt blocks proposals, so the delay grows. */
+export const handOverRetryMinMs = 10_000;
+/** Longest delay between these attempts. */
+export const handOverRetryMaxMs = 5 * 60_000;

@@ -69,7 +69,7 @@ function supervise(): { readonly exits: Exit[]; readonly words: string[]; stop()
   };
 }
 
-/** Transfers leadership to the node with the small disk. The node only accepts leadership if its disk has enough space. */
+/** Transfers leadership to the node with the small disk. */
 async function haveItLead(): Promise<void> {
   const leads = async () => {
     const { name } = (await clusterctl(host(), ['leader', 'transfer', small])) as { readonly name: string };

@@ -224,6 +224,22 @@ inCluster('S25: a leader with a full disk transfers leadership in time', 3, 25, 
   await world.settleDown();
 });
 
+inCluster(
+  'S82: a leader with a full disk hands over as soon as another voter has room',
+  3,
+  10,
+  async world => {
+    for (const { disk } of world.machines) disk.freeBytes = 4 * 1024 * 1024;
+    await world.run(10_000);
+    const { term } = leaderOf(world);
+    await world.run(30_000);
+    assert.equal(leaderOf(world).term, term, 'voters with full disks do not pass the leadership around');
+    const healthy = followerOf(world);
+    healthy.disk.freeBytes = 1024 ** 3;
+    await world.runUntil(() => healthy.leads, 20_000, 'the voter with room leads');
+  },
+);
+
 inCluster('S74: the only voter of two machines can be demoted', 2, 10, async world => {
   const former = world.leader();
   const [successor] = world.machines.filter(each => each !== former);
