@@ -92,6 +92,8 @@ export const callsPerConnectionMax = 32;
 export const peerCallIdleMs = 60_000;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
+/** How long an operator's leadership transfer is retried. The last attempt must end before clusterctl's default timeout. */
+export const handOverTimeoutMs = 5000;
 /** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */

@@ -1,5 +1,5 @@
 // Shows and changes the leader and the voters.
-import { handOverSeenMs } from '../limits.ts';
+import { handOverSeenMs, handOverTimeoutMs } from '../limits.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 import type { Answer } from '../runtime/consensus.ts';
 import { checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
@@ -34,36 +34,43 @@ export async function confirmed({ agent, peers }: AdminContext): Promise<Answer>
   return peers.confirm(peerNamed(agent, leader)).catch(() => ({ index: 0, refused: 'no-answer' }));
 }
 
-/** Transfers leadership to a voter, or to the most up-to-date voter if `member` is empty. Returns the new leader. */
+/**
+ * Transfers leadership to a voter, or to the most up-to-date voter if `member` is empty. Returns the new leader. Raft gives one attempt
+ * only a second, which a network gap or a slow disk can exceed, so failed attempts are repeated for `handOverTimeoutMs`.
+ */
 export const transferLeader: Handler<'TransferLeader'> = async (admin, { member }) => {
   const { agent, peers } = admin;
   const target = member === '' ? '' : memberNamed(admin, member).id;
+  const former = agent.leadership.leader;
+  if (former === '') throw noLeader(agent);
+  const isDone = () =>
+    target === '' ? !['', former].includes(agent.leadership.leader) : agent.leadership.leader === target;
+  let refused = '';
+  for (const untilMs = agent.nowMs + handOverTimeoutMs; !isDone() && agent.nowMs < untilMs; ) {
+    const { leader } = agent.leadership;
+    if (leader !== '')
+      refused = await peers.handOver(peerNamed(agent, leader), target).catch(({ message }: Error) => message);
+    if (refused === 'no-such-voter')
+      throw rejected(
+        'no-voter',
+        member === ''
+          ? 'no other voter is reachable'
+          : `${member} is not a voter, so it cannot become the leader`,
+      );
+    await agent.until(isDone, handOverSeenMs);
+  }
+  if (isDone()) return showLeader(admin, {});
   const { leader } = agent.leadership;
-  if (leader === '' || leader === target) return showLeader(admin, {});
-  const refused = await peers
-    .handOver(peerNamed(agent, leader), target)
-    .catch(({ message }: Error) => message);
-  if (refused === 'no-such-voter')
-    throw rejected(
-      'no-voter',
-      member === ''
-        ? 'no other voter is reachable'
-        : `${member} is not a voter, so it cannot become the leader`,
-    );
-  if (refused !== '')
-    throw unavailable(
-      'not-transferred',
-      `cannot transfer leadership: ${agent.nameOf(leader)} is still the leader (${refused}). Try again`,
-    );
-  await agent.until(() => !['', leader].includes(agent.leadership.leader), handOverSeenMs);
-  const next = await showLeader(admin, {});
+  if (leader === '') throw noLeader(agent);
   // If the target's election takes too long, for example because of slow disks, another voter can win.
-  if (target !== '' && next.id !== target)
-    throw unavailable(
-      'not-transferred',
-      `cannot transfer leadership: ${next.name} is the leader instead of ${member}. Try again`,
-    );
-  return next;
+  const outcome =
+    leader === former
+      ? `is still the leader${refused && ` (${refused})`}`
+      : `is the leader instead of ${member}`;
+  throw unavailable(
+    'not-transferred',
+    `cannot transfer leadership: ${agent.nameOf(leader)} ${outcome}. Try again`,
+  );
 };
 
 /** Returns this agent's view of each node's voting role and the reason for that role. */
