@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { testUnless } from '../test-unless.ts';
-import { clusterctl, clusterctlText, untilCluster } from './agent-host.ts';
+import { type AgentEvent, clusterctl, clusterctlText, untilCluster } from './agent-host.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { recoveryTimeoutMs } from './limits.ts';
 import type { Machine } from './machine.ts';
@@ -98,9 +98,14 @@ test('a leader transfers leadership before it stops', async () => {
   const stopped = cluster.agentOn(leader.name);
   stopped.kill('SIGTERM');
   assert.equal((await stopped.child.exited).exitCode, 0, stopped.logTail());
-  // Do not wait for the new name. Without a transfer, an ordinary election would also choose a new leader after a while.
-  assert.notEqual((await leaderSeenBy(host)).name, leader.name);
-  const { term } = await confirmedLeader(host);
+  // Without a transfer, an ordinary election would also choose a new leader, but only after the agent has stopped.
+  const stopping = await stopped.untilEvent('agent.stopping');
+  const before = stopped.events.slice(0, stopped.events.indexOf(stopping));
+  const isLaterTerm = ({ event, fields }: AgentEvent) =>
+    event.startsWith('leader.') && Number(fields.term) > leader.term;
+  assert.ok(before.some(isLaterTerm), stopped.logTail());
+  const { name, term } = await confirmedLeader(host);
+  assert.notEqual(name, leader.name);
   assert.ok(term > leader.term, `the term is still ${term}`);
   await cluster.restart(leader.name);
   await untilCluster(host, 20, 'members=4');

@@ -92,13 +92,14 @@ test('Prometheus scrapes all members, and promtool accepts the metrics and the r
 });
 
 test('every metric in the alert rules and the dashboard exists', async () => {
-  const names = new Set((await ask('label/__name__/values')) as readonly string[]);
   const used = globSync(`${files}{alerts.yaml,dashboard.json}`)
     .flatMap(file => readFileSync(file, 'utf8').match(/(clusteros|process)_[a-z_]+/g) ?? [])
     // This cluster has no Kubernetes, and no job has run yet.
     .filter(name => !name.startsWith('clusteros_kubernetes_') && name !== 'clusteros_slurm_jobs');
   assert.ok(used.length > 10);
-  for (const name of used) assert.ok(names.has(name), name);
+  // SLURM's metrics come from the controller, which may be scraped later than the leader.
+  for (const name of new Set(used))
+    await until(name, async () => ((await ask('label/__name__/values')) as readonly string[]).includes(name));
 });
 
 test('an alert fires when a member dies, and ends when it returns', async () => {

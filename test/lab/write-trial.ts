@@ -58,11 +58,12 @@ export class WriteTrial {
       async () => {
         const seen = await Promise.all(hosts.map(host => ask(host, client => client.members())));
         const all = seen.every(
-          ({ members }) => members.filter(({ admitted }) => admitted).length === hosts.length,
+          ({ members }) =>
+            members.filter(({ role }) => role === 'leader' || role === 'voter').length === hosts.length,
         );
         return all ? seen[0]?.members : undefined;
       },
-      { what: 'all members to be admitted' },
+      { what: 'all members to be voters' },
     );
     for (const { id, name } of members) this.#names.set(id, name);
     this.#writers = [
@@ -75,6 +76,8 @@ export class WriteTrial {
       this.#writer(0, 'voters wanted', ['3', '5'], value => ({ count: Number(value) })),
     ];
     this.resume();
+    // Until the joint configuration has ended, nothing works without the first voter. Two commits in a row end it.
+    await this.progress(this.#writers.length + 1);
   }
 
   resume(): void {
