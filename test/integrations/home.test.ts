@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceReport } from '../../src/integrations/cluster-view.ts';
 import { makesChanges } from '../../src/integrations/home/entries.ts';
-import type { Volume } from '../../src/integrations/home/gluster.ts';
+import { peersOn, type Volume } from '../../src/integrations/home/gluster.ts';
 import { homeIntegration } from '../../src/integrations/home/home.ts';
 import { desiredIn, planVolume } from '../../src/integrations/home/storage.ts';
+import type { Host } from '../../src/integrations/host.ts';
 import type { Retry } from '../../src/integrations/reconciler.ts';
 import type { MemberState } from '../../src/membership/member.ts';
 import { clusterView, viewNode } from './views.ts';
@@ -96,4 +97,32 @@ test('a member is not removed while the other copies are incomplete', () => {
   assert.equal(harm({ b: { state: 'starting' } }, 'dead'), '', 'a member that is off can be replaced');
   const evidence = ['copy', 'incomplete'];
   assert.match(harm({ b: { evidence }, c: { evidence } }), /the only copy of some files/);
+});
+
+const hostThatPrints = (stdout: string) =>
+  ({ run: async () => ({ exitCode: 0, stdout, stderr: '' }) }) as unknown as Host;
+
+test('the address of a peer is found although GlusterFS calls it by its name again', async () => {
+  // From GlusterFS 11.1, whose text output for the first peer was "Hostname: node-a" and "Other names: node-a".
+  const host = hostThatPrints(`<cliOutput><opRet>0</opRet><opErrno>0</opErrno><opErrstr/><peerStatus>
+    <peer>
+      <hostname>node-a</hostname>
+      <hostnames><hostname>100.64.0.1</hostname><hostname>node-a</hostname></hostnames>
+      <connected>1</connected><state>3</state><stateStr>Peer in Cluster</stateStr>
+    </peer>
+    <peer>
+      <hostname>100.64.0.3</hostname>
+      <hostnames><hostname>100.64.0.3</hostname></hostnames>
+      <connected>0</connected><state>4</state><stateStr>Accepted peer request</stateStr>
+    </peer>
+  </peerStatus></cliOutput>`);
+  assert.deepEqual(await peersOn(host), [
+    { ip: '100.64.0.1', isConnected: true, hasJoined: true, isKnownByAddress: true },
+    { ip: '100.64.0.3', isConnected: false, hasJoined: false, isKnownByAddress: true },
+  ]);
+});
+
+test('a refused query for the peers is an error, not an empty pool', async () => {
+  const host = hostThatPrints('<cliOutput><opRet>-1</opRet><opErrstr>no memory</opErrstr></cliOutput>');
+  await assert.rejects(peersOn(host), /"gluster peer status" failed: no memory/);
 });

@@ -49,21 +49,32 @@ export interface Peer {
   readonly isKnownByAddress: boolean;
 }
 
+/**
+ * Reads the XML, because the text output skips the first of a peer's names on the assumption that it is the current one. After glusterds
+ * have exchanged their lists, the skipped name can be the address (GlusterFS 11.1, gf_cli_output_peer_hostnames).
+ * @throws ServiceError
+ */
 export async function peersOn(host: Host): Promise<readonly Peer[]> {
-  const entries = (await gluster(host, 'peer status')).split(/^Hostname: /m).slice(1);
+  const xml = await gluster(host, 'peer status --xml');
+  // With --xml, the exit code is 0 even if glusterd has refused.
+  if (elements(xml, 'opRet')[0] !== '0') throw failed('peer status', elements(xml, 'opErrstr')[0] ?? xml);
   return Promise.all(
-    entries.map(async entry => {
-      const lines = entry.split('\n');
-      const address = lines.find(line => /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(line));
+    elements(xml, 'peer').map(async peer => {
+      const names = elements(peer, 'hostname');
+      const address = names.find(name => /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(name));
       return {
-        ip: address ?? (await addressOf(host, lines[0] ?? '')),
-        isConnected: entry.includes('(Connected)'),
-        hasJoined: entry.includes('State: Peer in Cluster'),
+        ip: address ?? (await addressOf(host, names[0] ?? '')),
+        isConnected: elements(peer, 'connected')[0] === '1',
+        hasJoined: elements(peer, 'stateStr')[0] === 'Peer in Cluster',
         isKnownByAddress: address !== undefined,
       };
     }),
   );
 }
+
+/** The contents of all elements with this name. Enough for gluster's XML, which has no attributes and never nests an element in itself. */
+const elements = (xml: string, name: string): readonly string[] =>
+  [...xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs'))].map(([, content = '']) => content);
 
 /**
  * Adds the machine at `ip` to the pool, or tells the pool this address of a peer. The command returns before the handshake is over. A peer
