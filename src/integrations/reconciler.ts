@@ -70,6 +70,7 @@ export async function reconcile(
   });
   const [first = ''] = parts;
   let part = '';
+  let summary = '';
   try {
     await fence.admit(host, assignment);
     for (let taken = 0; taken < stepsPerPassMax; taken++) {
@@ -82,7 +83,7 @@ export async function reconcile(
         (before.state === 'failing' || before.state === 'starting') &&
         before.step === step.part;
       if (!goesOn && step.part !== part) onReport(report({ step: step.part, detail: step.summary }));
-      part = step.part;
+      ({ part, summary } = step);
       await retry(
         () => step.run(host),
         error =>
@@ -90,7 +91,8 @@ export async function reconcile(
           !(error instanceof ServiceError && (error.permanent || error.hasWaited)),
       );
     }
-    return report({ step: part, detail: `the role is still not ready after ${stepsPerPassMax} steps` });
+    const detail = oneLine(`still not ready after ${stepsPerPassMax} steps; the last one was: ${summary}`);
+    return report({ step: part, detail });
   } catch (error) {
     if (error instanceof Waiting) return report({ step: error.part, detail: oneLine(error.detail) });
     const { reason, message: detail } = serviceErrorFrom(error);
