@@ -102,6 +102,15 @@ test('a split-brain is reported until the documented command has resolved it', a
   // An idle agent compares the copies only every ten minutes.
   await shell(others[0], 'systemctl restart node-agent');
   await untilStatus(host, /DEGRADED.*copies contradict each other/s);
+  // The warning must outlast comparisons that fail.
+  const comparer = '/usr/lib/*/glusterfs/glfsheal';
+  for (const each of lab.hosts) {
+    each.writeFile('/opt/fail', '#!/bin/sh\necho failed >> /run/comparisons\nexit 1\n');
+    await shell(each, `chmod +x /opt/fail; mount --bind /opt/fail ${comparer}`);
+  }
+  await untilOutput(others[0], 'cat /run/comparisons', /(failed\n){3}/);
+  await untilStatus(host, /DEGRADED.*copies contradict each other/s);
+  for (const each of lab.hosts) await shell(each, `umount --lazy ${comparer}`);
   assert.match(await shell(host, 'gluster volume heal home info split-brain'), /^\/ada\/split$/m);
   await shell(
     host,

@@ -170,8 +170,15 @@ async function capabilities(host: Host): Promise<string[]> {
 async function withCopying(host: Host, view: ClusterView, report: ServiceReport): Promise<ServiceReport> {
   if (report.state !== 'ready') return report;
   const incomplete = { ...report, evidence: [...(report.evidence ?? []), marks.incomplete] };
+  const contradicting = { ...report, evidence: [...incomplete.evidence, marks.splitBrain] };
+  const own = storageMembers(view).find(({ id }) => id === view.self.id);
+  // Only a comparison of all copies can show that a split-brain is over.
+  const uncompared =
+    own && storageReport(own)?.reason === splitBrain.reason
+      ? { ...contradicting, ...splitBrain }
+      : incomplete;
   // The query would wait for the missing member, whose copy is certain to fall behind.
-  if (!storageMembers(view).every(isHere)) return incomplete;
+  if (!storageMembers(view).every(isHere)) return uncompared;
   // GlusterFS rejects the query if the volume has only one copy.
   if (storageMembers(view).length === 1) return report;
   const status = await healStatus(host).catch(() => undefined);
@@ -182,15 +189,14 @@ async function withCopying(host: Host, view: ClusterView, report: ServiceReport)
   }
   if (status?.hasSplitBrain) {
     // The query takes no locks, so it can catch a file in the middle of a change. Warn when it is seen again.
-    const isKnown = storageMembers(view).some(
-      each => each.id === view.self.id && hasMark(each, marks.splitBrain),
-    );
-    const finding = isKnown ? splitBrain : { detail: 'comparing the copies again' };
-    return { ...report, ...finding, evidence: [...incomplete.evidence, marks.splitBrain] };
+    const isKnown = own && hasMark(own, marks.splitBrain);
+    return { ...contradicting, ...(isKnown ? splitBrain : { detail: 'comparing the copies again' }) };
   }
+  const isCompared = status?.offline.length === 0;
+  if (!isCompared && uncompared.reason !== '') return uncompared;
   if (status?.files)
     return { ...incomplete, detail: 'copying changed files to the members that are missing them' };
-  return status?.offline.length === 0 ? report : incomplete;
+  return isCompared ? report : incomplete;
 }
 
 /**
