@@ -9,11 +9,11 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 # Start a three-machine cluster on this computer. KEEP=1 leaves it running; DEMO_INSTALL=0 refuses to install packages.
 demo: node_modules/.installed
-	@$(NODE) test/lab/demo.ts
+	@$(NODE) test/harness/demo/demo.ts
 
 # Stop the cluster that "make demo KEEP=1" left running.
 demo-stop: node_modules/.installed
-	@$(NODE) test/lab/demo.ts --stop
+	@$(NODE) test/harness/demo/demo.ts --stop
 
 # Run the static checks, the unit tests, the simulator with a few seeds, and one real cluster with a SLURM job. Takes about ten
 # minutes. As root, first installs missing packages; DEMO_INSTALL=0 prevents this, and skips the tests that need them.
@@ -27,10 +27,10 @@ test-all: node_modules/.installed
 # Run clusters with real SLURM in network namespaces, and break machines, agents and disks. Takes about 45 minutes. SUITE=trixie uses the
 # programs of that Debian release.
 test-lab: node_modules/.installed
-	@$(NODE) $(if $(SUITE),test/lab/on-debian.ts $(SUITE),test/run.ts --tier lab)
+	@$(NODE) $(if $(SUITE),test/harness/lab/on-debian.ts $(SUITE),test/run.ts --tier lab)
 
 # Run Kubernetes with real k3s on lab hosts. Takes an hour. The first run also compiles k3s, which takes up to 45 minutes
-# (test/k3s/README.md).
+# (test/harness/k3s/README.md).
 test-k3s: node_modules/.installed
 	@$(NODE) test/run.ts --tier k3s
 
@@ -73,12 +73,12 @@ test-disk: node_modules/.installed
 # Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs root
 # and Go.
 test-pods: node_modules/.installed
-	@$(NODE) test/run.ts test/disk/kubernetes.test.ts test/disk/shares.test.ts
+	@$(NODE) test/run.ts test/vm/disk/kubernetes.test.ts test/vm/disk/shares.test.ts
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
 # the faults, and MINUTES=10 their duration. Needs root.
 soak: node_modules/.installed
-	@$(NODE) test/soak/main.ts
+	@$(NODE) test/harness/soak/main.ts
 
 # Build the Debian packages in dist/. ARCH=arm64 and VERSION=1.2.3 select the architecture and version; RELEASE=1 makes smaller packages and
 # takes a minute longer.

@@ -1,9 +1,9 @@
 // Compares replicated home folders on three machines with a folder on a local disk: small files, git and one large file. Needs root and
 // mmdebstrap.
-import { clusterctl, done, installAgents, untilHealthy } from '../test/image/agent-service.ts';
-import { debianTree } from '../test/lab/debian-tree.ts';
-import { Lab } from '../test/lab/lab.ts';
-import { untilBooted } from '../test/lab/systemd-cluster.ts';
+import { clusterctl, done, installAgents, untilHealthy } from '../test/harness/cluster/agent-service.ts';
+import { untilBooted } from '../test/harness/cluster/systemd-cluster.ts';
+import { debianTree } from '../test/harness/lab/debian-tree.ts';
+import { Lab } from '../test/harness/lab/lab.ts';
 
 const runs = 5;
 const work = {

@@ -4,12 +4,12 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { clusterctlText, peerAddress, untilCluster } from '../test/lab/agent-host.ts';
-import { LabCluster } from '../test/lab/lab-cluster.ts';
+import { clusterctlText, peerAddress, untilCluster } from '../test/harness/agents/agent-host.ts';
+import { LabCluster } from '../test/harness/agents/lab-cluster.ts';
 
 const attackMs = 120_000;
 const calls = 100;
-const attacker = fileURLToPath(new URL('../test/lab/fixtures/attacker.ts', import.meta.url));
+const attacker = fileURLToPath(new URL('../test/harness/fixtures/attacker.ts', import.meta.url));
 
 const cluster = new LabCluster({ 'integrations.slurm.enabled': false });
 const names = () => cluster.hosts.map(({ name }) => name);

@@ -1,8 +1,8 @@
 // Measures what an idle member costs, with replicated homes and accounting: the agent with its children, and beside it the daemons that it
 // manages. Needs root and mmdebstrap. CLUSTEROS_TEST_PACKAGE=FILE measures another package.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Host } from '../test/lab/host.ts';
-import { controllerOf, shell, startCluster } from '../test/soak/cluster.ts';
+import { controllerOf, shell, startCluster } from '../test/harness/cluster/cluster.ts';
+import type { Host } from '../test/harness/lab/host.ts';
 
 const runs = 5;
 const runS = 60;

@@ -1,10 +1,10 @@
 // Measures what the web page costs: the CPU time and memory of an agent with five open pages, compared with the same agent without any. The
 // cluster has three members with real SLURM, and a job is running. Run "npm run bench:page" as root.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { untilCluster } from '../test/lab/agent-host.ts';
-import type { Host } from '../test/lab/host.ts';
-import { LabCluster } from '../test/lab/lab-cluster.ts';
-import { submit } from '../test/lab/slurm-queue.ts';
+import { untilCluster } from '../test/harness/agents/agent-host.ts';
+import { LabCluster } from '../test/harness/agents/lab-cluster.ts';
+import type { Host } from '../test/harness/lab/host.ts';
+import { submit } from '../test/harness/slurm/slurm-queue.ts';
 
 const viewers = 5;
 const rounds = 5;

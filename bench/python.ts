@@ -1,7 +1,8 @@
 // Creates an environment with numpy, scipy and pandas on one node, and imports it on another. Compares a project in the replicated home
 // folder with plain uv on local disks. Every run starts with empty caches, and downloads from a server in the lab. Needs root.
-import type { Host } from '../test/lab/host.ts';
-import { giveUv, newProject, sciencePackages, startLab } from '../test/people/cluster.ts';
+
+import { giveUv, newProject, sciencePackages, startLab } from '../test/harness/cluster/people.ts';
+import type { Host } from '../test/harness/lab/host.ts';
 
 const runs = 5;
 const places = {

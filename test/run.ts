@@ -8,12 +8,12 @@ import { join, relative } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
-import { diskImage, makeImage, missingForDisk } from './disk/image.ts';
-import { buildK3s, isBuilt, olderK3sVersion } from './k3s/build.ts';
-import { isReleaseBuilt } from './k3s/release.ts';
-import { installPackages, isRoot } from './lab/requirements.ts';
-import { quickPackages, tierPackages } from './packages.ts';
-import { buildTools, missingForTailnet } from './tailnet/tools.ts';
+import { diskImage, makeImage, missingForDisk } from './harness/disk/image.ts';
+import { buildK3s, isBuilt, olderK3sVersion } from './harness/k3s/build.ts';
+import { isReleaseBuilt } from './harness/k3s/release.ts';
+import { installPackages, isRoot } from './harness/lab/requirements.ts';
+import { quickPackages, tierPackages } from './harness/packages.ts';
+import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
 process.chdir(root);
@@ -23,20 +23,20 @@ const tiers = {
   unit: 'test/{tidy,membership,election,agent,integrations,boot,setup,cli,compatibility,contract,deploy,scenarios}/**/*.test.ts',
   simulation: 'test/simulation/**/*.test.ts',
   k3s: 'test/lab/k3s*.test.ts',
-  package: 'test/package/**/*.test.ts',
+  package: 'test/faults/package/**/*.test.ts',
   lab: 'test/lab/!(k3s*).test.ts',
-  soak: 'test/soak/*.test.ts',
-  health: 'test/health/*.test.ts',
-  fleet: 'test/fleet/*.test.ts',
-  gpu: 'test/gpu/*.test.ts',
-  people: 'test/people/*.test.ts',
-  tailnet: 'test/tailnet/**/*.test.ts',
-  image: 'test/image/**/*.test.ts',
-  disk: 'test/disk/**/*.test.ts',
+  soak: 'test/faults/soak/*.test.ts',
+  health: 'test/faults/health/*.test.ts',
+  fleet: 'test/faults/fleet/*.test.ts',
+  gpu: 'test/faults/gpu/*.test.ts',
+  people: 'test/faults/people/*.test.ts',
+  tailnet: 'test/faults/tailnet/**/*.test.ts',
+  image: 'test/vm/image/**/*.test.ts',
+  disk: 'test/vm/disk/**/*.test.ts',
 } as const;
 
 /** The lab for a run without arguments. */
-const quickLab = 'test/lab/cluster.test.ts';
+const quickLab = 'test/faults/operations/cluster.test.ts';
 /** Number of seeds for each scenario in a run without arguments. */
 const quickSeeds = '2';
 

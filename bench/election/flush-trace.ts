@@ -1,7 +1,7 @@
 // Counts disk flushes with strace. strace slows the processes down, so do not measure anything else at the same time.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Child } from '../../test/lab/child.ts';
-import { waitFor } from '../../test/lab/wait-for.ts';
+import type { Child } from '../../test/harness/lab/child.ts';
+import { waitFor } from '../../test/harness/wait-for.ts';
 import type { Resources } from '../testbed/resources.ts';
 import { traceTimeoutMs, traceWindowMs } from './limits.ts';
 import type { Member } from './member.ts';

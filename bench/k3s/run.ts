@@ -1,15 +1,15 @@
 // Measures how long a machine needs to become a Ready Kubernetes node, with ClusterOS and by hand. Prints one Markdown table. Uses the real
-// k3s with simulated containers (test/k3s/README.md).
+// k3s with simulated containers (test/harness/k3s/README.md).
 // usage: node bench/k3s/run.ts [--runs N]
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
-import { peerAddress, startAgent, startAgents } from '../../test/lab/agent-host.ts';
-import type { Host } from '../../test/lab/host.ts';
-import { startByHand } from '../../test/lab/k3s-by-hand.ts';
-import { configure, isReady, k3sPath, nodesOn, untilRoles } from '../../test/lab/k3s-cluster.ts';
-import { Lab } from '../../test/lab/lab.ts';
-import { missingForK3s } from '../../test/lab/requirements.ts';
-import { waitFor } from '../../test/lab/wait-for.ts';
+import { peerAddress, startAgent, startAgents } from '../../test/harness/agents/agent-host.ts';
+import { startByHand } from '../../test/harness/k3s/k3s-by-hand.ts';
+import { configure, isReady, k3sPath, nodesOn, untilRoles } from '../../test/harness/k3s/k3s-cluster.ts';
+import type { Host } from '../../test/harness/lab/host.ts';
+import { Lab } from '../../test/harness/lab/lab.ts';
+import { missingForK3s } from '../../test/harness/lab/requirements.ts';
+import { waitFor } from '../../test/harness/wait-for.ts';
 import { Report } from '../testbed/report.ts';
 import { seconds, summary } from '../testbed/samples.ts';
 

@@ -1,7 +1,7 @@
 // Blocks the event loop of a Node program by running a busy loop in it through its inspector. This is a separate program, because it must
 // run in the network namespace where the inspector listens.
 // usage: node block-loop.ts DURATION-MS
-import { waitFor } from '../../test/lab/wait-for.ts';
+import { waitFor } from '../../test/harness/wait-for.ts';
 import { inspectorTimeoutMs } from './limits.ts';
 
 const inspector = 'http://127.0.0.1:9229/json/list';

@@ -1,6 +1,6 @@
 // A cluster of agents that run the same program. Starts, kills and restarts them, and collects their log lines.
-import { resultOf } from '../../test/lab/machine.ts';
-import { untilGone } from '../../test/lab/processes.ts';
+import { resultOf } from '../../test/harness/lab/machine.ts';
+import { untilGone } from '../../test/harness/lab/processes.ts';
 import { AgentGroup, type AgentSpec, logTailOf } from '../testbed/agent-group.ts';
 import type { Network } from '../testbed/network.ts';
 import type { Resources } from '../testbed/resources.ts';

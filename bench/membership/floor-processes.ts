@@ -2,9 +2,9 @@
 // environment as the agents, so that all of them share the same memory pages.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Child } from '../../test/lab/child.ts';
-import { runOutside } from '../../test/lab/network.ts';
-import { waitFor } from '../../test/lab/wait-for.ts';
+import type { Child } from '../../test/harness/lab/child.ts';
+import { runOutside } from '../../test/harness/lab/network.ts';
+import { waitFor } from '../../test/harness/wait-for.ts';
 import { invocationOf } from '../testbed/process-cost.ts';
 import type { Resources } from '../testbed/resources.ts';
 import { floorCount, floorTimeoutMs } from './limits.ts';

@@ -1,5 +1,5 @@
 // Starts the ClusterOS agent of this checkout, and reads its log.
-import { clusterctlProgram } from '../../test/lab/agent-host.ts';
+import { clusterctlProgram } from '../../test/harness/agents/agent-host.ts';
 import { adminSocketOf, agentArgv, agentVersion, fieldsOf, prepareAgents } from '../testbed/agent-process.ts';
 import type { Contender, Observation, ObservationKind } from './contender.ts';
 

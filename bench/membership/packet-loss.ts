@@ -1,6 +1,6 @@
 // Drops a random share of the packets that arrive in a network namespace. Uses `numgen random` of nftables, because some kernels lack
 // netem.
-import { runOutside } from '../../test/lab/network.ts';
+import { runOutside } from '../../test/harness/lab/network.ts';
 
 /** Drops `percent` % of the packets from the address `from`, or of all packets if `from` is not set. Replaces earlier rules. */
 export async function losePackets(namespace: string, percent: number, from?: string): Promise<void> {

@@ -1,6 +1,6 @@
 // Pauses a running agent: either the whole process with SIGSTOP, or only the event loop of a Node program.
 import { fileURLToPath } from 'node:url';
-import { resultOf } from '../../test/lab/machine.ts';
+import { resultOf } from '../../test/harness/lab/machine.ts';
 import type { Network } from '../testbed/network.ts';
 import { invocationOf } from '../testbed/process-cost.ts';
 import type { Resources } from '../testbed/resources.ts';

@@ -1,6 +1,6 @@
 // Reads the log of a running agent, and tracks the state that the agent reports for each member. The time of an event is the time at which
 // its log line arrives here.
-import type { Child } from '../../test/lab/child.ts';
+import type { Child } from '../../test/harness/lab/child.ts';
 import type { AgentSpec } from '../testbed/agent-group.ts';
 import type { Contender, Observation } from './contender.ts';
 

@@ -2,8 +2,8 @@
 // and until the first job on the node prints its output.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startAgent } from '../../test/lab/agent-host.ts';
-import type { Host } from '../../test/lab/host.ts';
+import { startAgent } from '../../test/harness/agents/agent-host.ts';
+import type { Host } from '../../test/harness/lab/host.ts';
 import { checkMs } from './limits.ts';
 
 export interface Join {

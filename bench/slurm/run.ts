@@ -4,12 +4,17 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { clusterctl, clusterctlText, peerAddress, startAgents } from '../../test/lab/agent-host.ts';
-import type { Host } from '../../test/lab/host.ts';
-import { Lab } from '../../test/lab/lab.ts';
-import { missingForSlurm } from '../../test/lab/requirements.ts';
-import { untilEndedOnce } from '../../test/lab/slurm-queue.ts';
-import { waitFor } from '../../test/lab/wait-for.ts';
+import {
+  clusterctl,
+  clusterctlText,
+  peerAddress,
+  startAgents,
+} from '../../test/harness/agents/agent-host.ts';
+import type { Host } from '../../test/harness/lab/host.ts';
+import { Lab } from '../../test/harness/lab/lab.ts';
+import { missingForSlurm } from '../../test/harness/lab/requirements.ts';
+import { untilEndedOnce } from '../../test/harness/slurm/slurm-queue.ts';
+import { waitFor } from '../../test/harness/wait-for.ts';
 import { logProgress } from '../testbed/progress.ts';
 import { Report } from '../testbed/report.ts';
 import { seconds, summary } from '../testbed/samples.ts';

@@ -1,6 +1,6 @@
 // Submits small jobs one at a time, and records the accepted jobs and the longest time between two accepted jobs.
-import type { Host } from '../../test/lab/host.ts';
-import { runAsUser } from '../../test/lab/slurm-queue.ts';
+import type { Host } from '../../test/harness/lab/host.ts';
+import { runAsUser } from '../../test/harness/slurm/slurm-queue.ts';
 import { submitTimeoutMs } from './limits.ts';
 
 export class Submissions {

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Child } from '../../test/lab/child.ts';
+import type { Child } from '../../test/harness/lab/child.ts';
 import { addressOf, numbersTo } from './network.ts';
 import type { Resources } from './resources.ts';
 

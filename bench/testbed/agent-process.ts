@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newClusterKey, nodeAgent as program } from '../../test/lab/agent-host.ts';
+import { newClusterKey, nodeAgent as program } from '../../test/harness/agents/agent-host.ts';
 import type { AgentSpec } from './agent-group.ts';
 import { outputOf } from './debian-package.ts';
 

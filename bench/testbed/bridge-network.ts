@@ -1,7 +1,7 @@
 // A network with one namespace per agent, each connected to a bridge. A benchmark can disconnect an agent, drop packets on a link, and
 // measure the traffic of each agent. There is no ARP, so packets to a disconnected agent are lost silently. The similar network in
-// test/lab/network.ts supports only 26 hosts.
-import { runOutside } from '../../test/lab/network.ts';
+// test/harness/lab/network.ts supports only 26 hosts.
+import { runOutside } from '../../test/harness/lab/network.ts';
 import { mtuBytes } from './limits.ts';
 import { addressOf, type Network, numbersTo } from './network.ts';
 import type { Resources } from './resources.ts';

@@ -1,6 +1,6 @@
 // The network that the agents use: an address and a network namespace for each agent number, starting with 1. In the simplest network, all
 // agents share the loopback interface of one namespace.
-import { runOutside } from '../../test/lab/network.ts';
+import { runOutside } from '../../test/harness/lab/network.ts';
 import type { Resources } from './resources.ts';
 
 export interface Network {

@@ -1,5 +1,5 @@
 // Lists missing programs, each with the command that installs it.
-import { isInstalled, missingForLab } from '../../test/lab/requirements.ts';
+import { isInstalled, missingForLab } from '../../test/harness/lab/requirements.ts';
 
 /** Returns one line for each missing requirement. @param programs maps each program to its Debian package */
 export function missingPrograms(programs: Readonly<Record<string, string>>): string[] {

@@ -3,10 +3,10 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Child } from '../../test/lab/child.ts';
-import { environment } from '../../test/lab/machine.ts';
-import { deleteNamespace, namespaceNames, runOutside } from '../../test/lab/network.ts';
-import { identityOf, isRunning, untilGone } from '../../test/lab/processes.ts';
+import { Child } from '../../test/harness/lab/child.ts';
+import { environment } from '../../test/harness/lab/machine.ts';
+import { deleteNamespace, namespaceNames, runOutside } from '../../test/harness/lab/network.ts';
+import { identityOf, isRunning, untilGone } from '../../test/harness/lab/processes.ts';
 
 const madeByBench = /^cbench-(\d+)-/;
 let count = 0;

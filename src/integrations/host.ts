@@ -1,5 +1,5 @@
-// Gives integrations access to the machine's processes and files, without a shell. Tests use a fake (test/integrations/memory-host.ts).
-// test/contract/host.suite.ts checks that the fake behaves like the real host.
+// Gives integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
+// test/unit/contract/host.suite.ts checks that the fake behaves like the real host.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:fs';
 import {

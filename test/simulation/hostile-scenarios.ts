@@ -5,8 +5,8 @@ import type { PeerMessage, TransportEvent } from '../../src/agent/runtime/enviro
 import { v1 } from '../../src/api/proto.ts';
 import { admissionBurst, replaceVoterAfterMs } from '../../src/election/limits.ts';
 import type { ElectionMessage, MessageOf } from '../../src/election/messages.ts';
-import { carried, claimOf } from '../membership/records.ts';
-import { variantsOf } from '../variants.ts';
+import { variantsOf } from '../harness/variants.ts';
+import { carried, claimOf } from '../unit/membership/records.ts';
 import { decideThrough, haveVoters, inCluster } from './acts.ts';
 import { hostileMessage } from './hostile-messages.ts';
 import type { Machine } from './machine.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { clusterVersionMax, emptyState } from '../../src/election/cluster-state.ts';
 import { planRecovery } from '../../src/election/recovery.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import {
   allHold,
   clusterIdOf,

@@ -5,7 +5,7 @@ import type { Assignment, ClusterView } from '../../src/integrations/cluster-vie
 import { beginsInMs } from '../../src/integrations/exclusive-role.ts';
 import type { Integration } from '../../src/integrations/integration.ts';
 import { roleLeaseAloneMs } from '../../src/integrations/limits.ts';
-import { MemoryHost } from '../integrations/memory-host.ts';
+import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import { haveVoters } from './acts.ts';
 import { scenario } from './scenario.ts';
 import { World } from './world.ts';

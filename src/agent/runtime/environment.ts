@@ -71,7 +71,7 @@ export interface Greeting {
 
 /**
  * Streams to peers over mTLS, at most one for each pair of nodes. Implemented by `GrpcPeerTransport` in src/agent/peers/transport.ts, and
- * tested by test/contract/transport.suite.ts.
+ * tested by test/unit/contract/transport.suite.ts.
  */
 export interface PeerTransport {
   /** Starts listening and emitting events. Rejects with a StartError if it cannot listen on the address. */

@@ -1,5 +1,5 @@
-// Client for tailscaled's LocalAPI: HTTP over a Unix socket. The fake in test/integrations/tailscale/fake-tailscaled.ts and a real
-// tailscaled both pass test/contract/local-api.suite.ts.
+// Client for tailscaled's LocalAPI: HTTP over a Unix socket. The fake in test/unit/integrations/tailscale/fake-tailscaled.ts and a real
+// tailscaled both pass test/unit/contract/local-api.suite.ts.
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';

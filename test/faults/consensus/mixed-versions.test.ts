@@ -1,0 +1,75 @@
+// Runs this version in one cluster with a later one that has a new report state, a new record field and a new log command.
+import assert from 'node:assert/strict';
+import {
+  clusterctlText,
+  membersOn,
+  type RunningAgent,
+  startAgent,
+  startAgents,
+  untilCluster,
+} from '../../harness/agents/agent-host.ts';
+import { untilOutput } from '../../harness/cluster/observe.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import { Lab } from '../../harness/lab/lab.ts';
+import { missingForSlurm } from '../../harness/lab/requirements.ts';
+import { newReportState, writeNextVersion } from '../../harness/release/next-version.ts';
+import { temporaryFolder } from '../../harness/temporary-folder.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+import { waitFor } from '../../harness/wait-for.ts';
+
+const timeoutMs = 120_000;
+
+testUnless(missingForSlurm())('jobs keep running while each of two versions leads in turn', async t => {
+  const folder = await temporaryFolder(t);
+  writeNextVersion(folder, newReportState);
+  const lab = await Lab.start({ hosts: 3 });
+  t.after(() => lab.stop());
+  const [a, , c] = lab.hosts as [Host, Host, Host];
+  const [first, second, third] = (await startAgents(lab.hosts)) as [RunningAgent, RunningAgent, RunningAgent];
+  await untilCluster(a, 120, 'members=3', 'healthy');
+  const upgrade = async (agent: RunningAgent) => {
+    await agent.crash();
+    return startAgent(agent.machine, { peers: [], program: `${folder}/bin/node-agent` });
+  };
+  const lead = (name: string) =>
+    waitFor(
+      async () =>
+        (await membersOn(a)).some(each => each.name === name && each.role === 'leader') ||
+        (await clusterctlText(a, ['leader', 'transfer', name])),
+      { what: `${name} to lead`, timeoutMs },
+    );
+  const long = await a.spawn([
+    'srun',
+    '-N3',
+    '--mem=10',
+    'sh',
+    '-c',
+    `until [ -e ${folder}/end ]; do sleep 0.5; done`,
+  ]);
+  await untilOutput(a, 'squeue -h -o %T', /RUNNING/);
+
+  const newer = await upgrade(third);
+  const ovenFrom = async (host: Host) =>
+    (await membersOn(host)).flatMap(({ services }) => services).find(({ service }) => service === 'oven')
+      ?.state;
+  assert.equal(await waitFor(() => ovenFrom(a), { what: 'the new report', timeoutMs }), 'starting');
+  assert.equal(await ovenFrom(c), 'warming');
+  for (const [leader, other] of [
+    [c, a],
+    [a, c],
+  ] as const) {
+    await lead(leader.name);
+    await newer.untilEvent('banner.older-members', { timeoutMs });
+    await clusterctlText(other, ['ticket', 'create']);
+    const { stdout, stderr } = await other.run(['srun', '-N3', '--mem=10', 'hostname'], { timeoutMs });
+    assert.equal(stdout.match(/node-/g)?.length, 3, stderr);
+  }
+
+  const all = [newer, await upgrade(second), await upgrade(first)];
+  await waitFor(() => all.some(({ events }) => events.some(({ event }) => event === 'banner.set')), {
+    what: 'the new command',
+    timeoutMs,
+  });
+  await a.run(['touch', `${folder}/end`]);
+  assert.equal((await long.exited).exitCode, 0, long.stderr.join('\n'));
+});

@@ -1,0 +1,145 @@
+// Upgrades three members with homes and accounting under load. A fourth member submits the jobs, and never needs a reboot.
+import assert from 'node:assert/strict';
+import { globSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { version } from '../../../src/api/version.ts';
+import { untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { shell, startCluster } from '../../harness/cluster/cluster.ts';
+import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { checkLoad, restartHalted, startLoad } from '../../harness/cluster/steady-load.ts';
+import { must } from '../../harness/command.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { nextClusterVersion, writeNextVersion } from '../../harness/release/next-version.ts';
+import { missingForFleet, Site, versionsOf, withPostinst } from '../../harness/release/site.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForFleet());
+const guide = new Guide('faults/fleet/upgrade.test.ts');
+let lab: Lab;
+let site: Site;
+let login: Host;
+let storage: readonly Host[];
+after(async () => {
+  await lab?.stop();
+  site?.stop();
+});
+
+function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersion>[1] = []): void {
+  const folder = join(site.folder, VERSION);
+  mkdirSync(folder);
+  writeNextVersion(folder, edits);
+  must(process.execPath, [`${folder}/deploy/package/build.ts`], {
+    env: { VERSION, SOURCE_DATE_EPOCH: '1700000000' },
+  });
+  site.publish('debian', globSync(`${folder}/dist/clusteros_*.deb`));
+}
+
+test('a move to another Debian release is refused', async () => {
+  lab = await startCluster({ spares: 1 });
+  [storage, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
+  await shell(login, 'systemctl start node-agent');
+  site = new Site(login.ip);
+  site.publish('debian', [{ name: 'base-files', version: '14' }, { name: 'firmware' }, { name: 'library' }]);
+  await site.serve(login);
+  for (const host of lab.hosts) site.useAsMirror(host);
+  for (const host of storage) await shell(host, 'apt-get update; apt-get install --yes firmware');
+  await untilHealthy(login);
+  assert.match(
+    (await attempt(login, 'clusterctl upgrade --yes')).text,
+    /another release of the distribution/,
+  );
+  rmSync(join(site.folder, 'debian/pool/base-files_14_all.deb'));
+});
+
+test('a broken version stops at the canary, which is rolled back', async t => {
+  publishVersion('8.0.0', [
+    ['agent/commands/start.ts', 'const node = await openNode(config);', 'process.exit(1);'],
+  ]);
+  const agents = () =>
+    Promise.all(
+      storage.map(host => shell(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
+    );
+  const before = await agents();
+  const { exitCode, text } = await attempt(lab.host('node-a'), 'clusterctl upgrade --yes');
+  t.diagnostic(text);
+  assert.equal(exitCode, 1);
+  await untilStatus(
+    login,
+    /^upgrade +failed +stopped at node-d: the new agent kept exiting.*not rolled back.*clusterctl upgrade abort/ms,
+  );
+  assert.deepEqual(await versionsOf(lab.hosts, 'clusteros'), Array(4).fill(version));
+  assert.deepEqual(await agents(), before);
+  assert.match(await shell(login, 'dpkg-query --control-list clusteros'), /^postinst$/m);
+  assert.match(
+    await shell(
+      login,
+      'clusterctl run -- tar -tf /var/backups/clusteros/slurm-before-upgrade.tar.gz || true',
+    ),
+    /accounting.sql.gz/,
+  );
+});
+
+test('an upgrade with reboots loses no job and no write, although the leader is killed', async t => {
+  publishVersion('9.0.0');
+  site.publish('debian', [withPostinst('firmware', 'touch /run/reboot-required', '2')]);
+  await shell(login, 'clusterctl member drain node-c --reason fans');
+  await startLoad(lab, login);
+  const startMs = performance.now();
+  const halts: string[] = [];
+  const onHalt = async ({ name }: Host) => {
+    halts.push(name);
+    t.diagnostic(`${name} halted after ${secondsSince(startMs)} s`);
+    if (halts.length !== 2) return;
+    const [leader = ''] =
+      /node-./.exec(
+        await untilOutput(login, 'clusterctl leader -o json', new RegExp(`"name": "(?!${name})`)),
+      ) ?? [];
+    await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
+  };
+  let isOver = false;
+  const firmware = restartHalted(lab, storage, onHalt, () => isOver);
+  const patiently = (script: string) => login.run(['sh', '-c', script], { timeoutMs: 1_500_000 });
+  const said = await guide.follow('Upgrade', patiently).finally(() => {
+    isOver = true;
+  });
+  t.diagnostic(`${said}finished after ${secondsSince(startMs)} s`);
+  assert.equal(await firmware, 1, 'two machines were down at once');
+  assert.deepEqual(halts.toSorted(), ['node-a', 'node-b', 'node-c']);
+  assert.deepEqual(await versionsOf(lab.hosts, 'clusteros'), Array(4).fill('9.0.0'));
+  await untilOutput(
+    login,
+    'clusterctl events',
+    new RegExp(`the upgrade has finished.*cluster version ${nextClusterVersion}`, 's'),
+  );
+  await untilStatus(login, /^members +drained +node-c is drained: fans$/m);
+  await shell(login, 'clusterctl member resume node-c');
+  t.diagnostic(await checkLoad(lab, login));
+});
+
+test('a security update is shown, and the schedule installs it under a running job', async () => {
+  site.publish('security', [{ name: 'library', version: '2' }], 'trixie-security');
+  site.publish('debian', [{ name: 'firmware', version: '3' }]);
+  await shell(
+    login,
+    "apt-get install --yes library; sed -i 'p; s/debian trixie/security trixie-security/' /etc/apt/sources.list; apt-get update",
+  );
+  await untilStatus(login, /^updates +ok +1 security update pending on node-d/m);
+  await untilOutput(
+    login,
+    'clusterctl run -- curl -s localhost:7480/metrics',
+    /node_security_updates\{node="node-d"\} 1/,
+  );
+  await shell(login, 'sbatch --exclusive -w node-d -o /dev/null --wrap "sleep 3d"');
+  const now = (await shell(login, "date '+%a %H:%M'")).trim();
+  await guide.follow("clusterctl upgrade --schedule 'Sun 03:00'", shellOn(login, '/root'), {
+    values: { 'Sun 03:00': now },
+  });
+  await untilOutput(login, 'clusterctl upgrade status', /Upgrade done: 1 of 1/);
+  assert.deepEqual(await versionsOf([login], 'library'), ['2']);
+  assert.deepEqual(await versionsOf(storage, 'firmware'), ['2', '2', '2']);
+  assert.equal(await shell(login, 'squeue -h -o %T'), 'RUNNING\n');
+  guide.assertFinished();
+});

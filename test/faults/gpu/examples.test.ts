@@ -1,0 +1,67 @@
+// Runs the scripts in examples/ with the real frameworks. Each host has a LAN of its own, a docker0, and its name at 127.0.1.1.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { done } from '../../harness/cluster/agent-service.ts';
+import { atHome, loginPackages, missingForSoak, shell, startCluster } from '../../harness/cluster/cluster.ts';
+import { wheelsOf } from '../../harness/cluster/wheels.ts';
+import { must } from '../../harness/command.ts';
+import { debianTree } from '../../harness/lab/debian-tree.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSoak());
+const packages = [...loginPackages, 'python3-torch'];
+const frameworks = ['dask-jobqueue', 'submitit', 'snakemake', 'snakemake-executor-plugin-slurm'];
+let lab: Lab;
+after(() => lab?.stop());
+
+async function atOwnSite(host: Host): Promise<void> {
+  const lan = `192.168.${host.ip.split('.')[3]}`;
+  await shell(
+    host,
+    `echo 127.0.1.1 ${host.name} >>/etc/hosts; : >/etc/resolv.conf
+for each in docker0=172.17.0.1/16 lan0=${lan}.2/24; do
+  name=\${each%=*}; ip link add $name type veth peer name $name-end; ip address add \${each#*=} dev $name; ip link set $name up; ip link set $name-end up
+done
+ip route replace default via ${lan}.1`,
+  );
+}
+
+const run = (script: string) => atHome(lab.host('node-b'), `cd examples; ${script}`);
+const batch = (file: string) =>
+  run(`sbatch --wait --output=log ${file} >/dev/null || { cat log; false; }; cat log`);
+
+test('PyTorch trains with DDP on two hosts', async t => {
+  lab = await startCluster({ packages, prepare: atOwnSite });
+  await atHome(lab.host('node-b'), 'cp -r /usr/share/doc/clusteros/examples/jobs examples');
+  const output = await batch('ddp.sh');
+  t.diagnostic(output);
+  const [first, second] = output.matchAll(/^(node-.): weight (\S+)/gm);
+  assert.notEqual(first?.[1], second?.[1]);
+  assert.equal(first?.[2], second?.[2]);
+  assert.ok(Math.abs(Number(first?.[2]) - 3) < 0.1);
+});
+
+test('an MPI program runs on two hosts', async () => {
+  assert.match(await batch('mpi.sh'), /^2 ranks$/m);
+});
+
+test('dask, submitit and Snakemake each finish a workflow', async () => {
+  const [a, ...others] = lab.hosts as [Host, ...Host[]];
+  must('cp', ['-a', wheelsOf(debianTree('trixie', packages), frameworks), a.outside('/opt/wheels')]);
+  await done(
+    a,
+    [
+      'sh',
+      '-c',
+      `python3 -m venv /opt/env && /opt/env/bin/pip install --no-index -f /opt/wheels ${frameworks.join(' ')}`,
+    ],
+    600_000,
+  );
+  for (const host of others) must('cp', ['-a', a.outside('/opt/env'), host.outside('/opt/env')]);
+  const inEnv = (script: string) => run(`. /opt/env/bin/activate; ${script}`);
+  assert.equal(await inEnv('python3 dask_sum.py'), '328350\n');
+  assert.equal(await inEnv('python3 submitit_squares.py'), '[1, 4, 9]\n');
+  assert.equal(await inEnv('snakemake --executor slurm --jobs 2 >&2; cat squares.txt'), '4\n9\n');
+});

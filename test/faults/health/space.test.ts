@@ -1,0 +1,84 @@
+// A user fills the home folders on machines with small system disks. Then a copy moves to a disk of its own.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { done } from '../../harness/cluster/agent-service.ts';
+import {
+  asUser,
+  controllerOf,
+  missingForSoak,
+  shell,
+  startCluster,
+  untilSettled,
+} from '../../harness/cluster/cluster.ts';
+import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSoak(), 600_000);
+const guide = new Guide('faults/health/space.test.ts');
+let lab: Lab;
+let host: Host;
+after(() => lab?.stop());
+
+/** A lab host has no device files. The kernel frees a loop device when its last user has gone, once it has been detached. */
+const loopDevices =
+  'mknod /dev/loop-control c 10 237; for n in $(seq 0 63); do mknod /dev/loop$n b 7 $n; done';
+
+/** Puts the folders of the home copy, the agent and SLURM on one ext4 file system of 3 GB. */
+const smallSystemDisk = `${loopDevices}
+truncate --size=3G /disk.img; mkfs.ext4 -q /disk.img; mkdir /disk; mount -o loop /disk.img /disk
+for folder in /srv /var/lib/slurm /var/lib/clusteros /var/spool; do
+  mkdir -p $folder /disk$folder; cp -a $folder/. /disk$folder; mount --bind /disk$folder $folder
+done`;
+
+test('a user who fills the home folders gets "no space", and the cluster keeps working and warns', async () => {
+  lab = await startCluster({ prepare: each => shell(each, smallSystemDisk) });
+  host = await controllerOf(lab);
+  const atOnce = await host.run(asUser('fallocate --length 10G /home/ada/reserved'));
+  assert.notEqual(atOnce.exitCode, 0);
+  const fill = await host.run(asUser('dd if=/dev/zero of=/home/ada/big bs=1M conv=fsync'), {
+    timeoutMs: 400_000,
+  });
+  assert.match(fill.stderr, /No space left on device/);
+  const status = await untilStatus(host, /^home +warning +node-a, node-b and node-c: \/home is 100 % full/m);
+  assert.match(status, /^members +ok/m);
+  for (const each of lab.hosts)
+    await done(each, asUser(`sbatch --wait --mem=10 -w ${each.name} -o /dev/null --wrap true`));
+  const usage = await guide.follow('clusterctl home usage', shellOn(host, '/root'));
+  assert.match(usage, /^ada +[\d.]+ [GM]iB +(99|100) %$/m);
+});
+
+test('after the user has deleted the file, the warning ends and jobs can write again', async () => {
+  await done(host, asUser('rm /home/ada/big /home/ada/reserved'));
+  await untilSettled(lab);
+  await runJobOn(host);
+});
+
+test('a disk that is not empty is refused, and an empty one gets the copy', async t => {
+  const disk = (
+    await shell(host, 'truncate --size=4G /second.img; losetup --find --show /second.img')
+  ).trim();
+  t.after(() => shell(host, `losetup --detach ${disk}`));
+  await shell(host, `mkswap --quiet ${disk} 2>/dev/null`);
+  const refused = await attempt(host, `clusterctl home use-disk ${host.name} ${disk} --yes`);
+  assert.match(refused.text, /is not empty \(swap\)/);
+  await shell(host, `wipefs --quiet --all ${disk}`);
+  await untilOutput(host, `clusterctl member show ${host.name}`, /^if it stops +-$/m);
+  const values = { atlas: host.name, '/dev/sdb': disk };
+  await guide.follow('clusterctl home use-disk atlas /dev/sdb', shellOn(host, '/root'), { values });
+  await untilSettled(lab);
+  await runJobOn(host);
+  const copies =
+    'findmnt -n -o source --target /srv/clusteros/home; cat /srv/clusteros/home/ada/job-*; ls /srv';
+  await untilOutput(host, copies, new RegExp(`^${disk}\\n(${host.name}\\n){2}clusteros\\n$`));
+  // Without its disk, the member must not start a new copy on the system disk.
+  await shell(host, `mv ${disk} /root/device; systemctl stop glusterd; umount /srv/clusteros`);
+  await untilStatus(host, /^home +failing .*"mount \/srv\/clusteros" failed/m);
+  assert.equal(await shell(host, 'ls /srv/clusteros'), '');
+  await shell(host, `mv /root/device ${disk}`);
+  await untilSettled(lab);
+  await runJobOn(host);
+  guide.assertFinished();
+});

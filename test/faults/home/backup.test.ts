@@ -1,0 +1,144 @@
+// Backups with the real restic and GlusterFS, up to the loss of all three disks.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { topFolder } from '../../../src/integrations/backup/restic.ts';
+import { untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { atHome, loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { installPackage } from '../../harness/cluster/installed-package.ts';
+import { attempt, runJobOn, untilStatus } from '../../harness/cluster/observe.ts';
+import { type People, startLab } from '../../harness/cluster/people.ts';
+import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { must } from '../../harness/command.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import { debianTree } from '../../harness/lab/debian-tree.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import { Lab } from '../../harness/lab/lab.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSoak());
+const guide = new Guide('faults/home/backup.test.ts');
+let people: People;
+let lab: Lab;
+after(() => lab?.stop());
+
+const ada = (script: string) => people.ssh('ada', people.b, script);
+const listing = (host: Host) =>
+  atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");
+
+test('a user restores a deleted file with one command, and keeps her newer work', async t => {
+  people = await startLab();
+  ({ lab } = people);
+  await shell(
+    people.a,
+    'clusterctl user add bob --ssh-key /root/key.pub; clusterctl user set ada --shares 3 --group vision',
+  );
+  await ada(`echo thesis >thesis.tex; echo old >notes; echo '# mine' >>.bashrc; mkdir -m 2750 data; chgrp vision data
+head -c 3M /dev/urandom >'data/a [1] $x*'; echo code >data/planted; chmod 400 data/a*; ln -s /etc etc; ln -s /etc/shadow shadow`);
+  t.diagnostic(await guide.follow('Back up the home folders', shellOn(people.a, '/root')));
+  await untilStatus(people.c, /backup +ok +the last backup is less than an hour old/);
+  await ada('chmod o+x data');
+  const before = await listing(people.b);
+  t.diagnostic(await ada("rm -f data/a*; clusterctl home restore 'data/a [1] $x*'"));
+  assert.equal(await listing(people.b), before);
+  await ada('rm -r thesis.tex data/planted; echo new >notes');
+  t.diagnostic(await guide.follow('Restore files', shellOn(people.c, '/root')));
+  assert.equal(await ada('cat thesis.tex data/planted notes'), 'thesis\ncode\nnew\n');
+  await ada('clusterctl home restore notes --overwrite --yes; chmod o+x data');
+  assert.equal(await listing(people.c), before);
+});
+
+test("a user's links lead neither the backup nor the restore out of her home", async () => {
+  const { a, b, login, ssh } = people;
+  const saved = await shell(a, 'restic --no-cache -r /mnt/backup/lab -p /root/password ls -l latest');
+  assert.match(saved, /shadow -> \/etc\/shadow/);
+  assert.doesNotMatch(saved, /passwd|\.glusterfs/);
+  for (const what of ['../bob', '--user bob', '--all', '/etc/shadow'])
+    assert.match(
+      (await login('ada', b, `clusterctl home restore ${what}`)).text,
+      /only files in \/home\/ada/,
+    );
+  await shell(a, 'mkdir /opt/victim; echo safe >/opt/victim/file');
+  const state = async () =>
+    `${await shell(a, 'ls -la --full-time /opt/victim')}${await ssh('bob', b, 'ls -ld .; ls -lA')}`;
+  const before = await state();
+  for (const target of ['/opt/victim', '../bob'])
+    for (const what of ['data/planted', '. --overwrite --yes']) {
+      await ada(`rm -rf data; ln -s ${target} data; ln -sf /opt/victim/file notes`);
+      await login('ada', b, `clusterctl home restore ${what}`);
+      assert.equal(await state(), before);
+    }
+  assert.equal(await ada('cat data/planted notes'), 'code\nold\n');
+});
+
+test('a restore that failed halfway can be repeated', async () => {
+  const { a, b, login } = people;
+  const before = await listing(b);
+  const pack = (await shell(a, 'ls -S /mnt/backup/lab/data/*/* | head -n 1')).trim();
+  await shell(a, `cp -a ${pack} /root/pack; dd if=/dev/zero of=${pack} bs=1k seek=2900 count=1 conv=notrunc`);
+  await ada('rm -rf data');
+  assert.equal((await login('ada', b, 'clusterctl home restore data')).exitCode, 1);
+  await shell(a, `cp -a /root/pack ${pack}`);
+  await ada('clusterctl home restore data; rm -f data/*.incomplete-*');
+  assert.equal(await listing(b), before);
+  // This restic is killed while it writes.
+  const killed = `#!/bin/sh\ncase "$*" in *--target*) install -m 600 /dev/null ${topFolder}/home/ada/notes; exit 137 ;; esac\nexec /usr/bin/restic "$@"`;
+  a.writeFile('/usr/local/bin/restic', killed, { mode: 0o755 });
+  assert.equal((await login('ada', b, 'rm notes; clusterctl home restore notes')).exitCode, 1);
+  await shell(a, 'rm /usr/local/bin/restic');
+  await ada('test ! -s notes; clusterctl home restore notes');
+  assert.equal(await listing(b), before);
+});
+
+test('a full or unreachable target is reported', async () => {
+  const { a, c, outside } = people;
+  outside.writeFile('/root/.ssh/authorized_keys', await shell(a, 'cat /root/key.pub'));
+  await shell(a, `clusterctl home backup set sftp:root@${outside.ip}:/srv/backup --ssh-key /root/key`);
+  await shell(outside, 'systemctl stop ssh');
+  assert.equal((await attempt(a, 'clusterctl home backup now')).exitCode, 1);
+  await untilStatus(c, /DEGRADED.*the backup failed: .*sftp/s);
+  await shell(a, 'mkdir /mnt/small; mount -t tmpfs -o size=1M,mode=700 none /mnt/small');
+  assert.match((await attempt(a, 'clusterctl home backup set /mnt/small')).text, /the target is full/);
+  await untilStatus(c, /DEGRADED.*the target is full/s);
+});
+
+test('the nightly backup starts by itself', async () => {
+  const { a } = people;
+  await shell(
+    a,
+    `echo "{ repository: /mnt/backup/lab, at: '$(date -d '+80 seconds' +%H:%M)' }" | clusterctl service configure backup --file - --yes`,
+  );
+  await untilStatus(a, /backup +ok +the last backup is less than an hour old\n/);
+});
+
+test('after the loss of all disks, a new cluster restores the users, the settings and the homes', async t => {
+  const { a } = people;
+  await shell(a, 'clusterctl share set --login-memory 3G --yes');
+  // While a copy is missing, the backup reads the volume.
+  await ada('echo late >late');
+  await shell(people.c, 'systemctl stop node-agent');
+  await untilStatus(a, /node-c was shut down/);
+  await shell(a, 'clusterctl home backup now');
+  const state = async (host: Host) =>
+    `${await shell(host, 'clusterctl user list; clusterctl share list; ls -ln --time-style=+ /home | cut -c-25 | tail -n +2')}${await listing(host)}`;
+  const before = await state(a);
+  const kept = mkdtempSync(join(tmpdir(), 'clusteros-backup-'));
+  t.after(() => rmSync(kept, { recursive: true }));
+  must('cp', ['-a', a.outside('/mnt/backup'), a.outside('/root/password'), kept]);
+  await lab.stop();
+
+  lab = await Lab.start({ hosts: 3, tree: debianTree('trixie', loginPackages) });
+  const [first, second] = lab.hosts as [Host, Host];
+  for (const host of lab.hosts) await untilBooted(host);
+  await installPackage(lab.hosts);
+  for (const host of lab.hosts) await shell(host, 'systemctl start --no-block node-agent');
+  await untilHealthy(first);
+  must('cp', ['-a', join(kept, 'backup'), join(kept, 'password'), first.outside('/mnt')]);
+  t.diagnostic(await guide.follow('Restore a lost cluster', shellOn(first, '/mnt')));
+  assert.equal(await state(second), before);
+  await untilSettled(lab);
+  await runJobOn(second);
+  guide.assertFinished();
+});

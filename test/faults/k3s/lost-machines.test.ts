@@ -1,0 +1,71 @@
+// Two of three machines lose their disks, so ClusterOS and Kubernetes both lose their majority. The test recovers them with the steps from
+// docs/operations.md.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { nodeAgent } from '../../harness/agents/agent-host.ts';
+import {
+  ctl,
+  done,
+  k3sCluster,
+  k3sPath,
+  kubectl,
+  membersWith,
+  number,
+  untilRoles,
+  untilWhole,
+} from '../../harness/k3s/k3s-cluster.ts';
+import { missingForK3s } from '../../harness/lab/requirements.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+import { waitFor } from '../../harness/wait-for.ts';
+
+const test = testUnless(missingForK3s(), 1_200_000);
+const cluster = k3sCluster();
+after(() => cluster.stop());
+
+test('the remaining machine recovers with its data, and the reinstalled machines join it', async () => {
+  await cluster.start(3, async lab => {
+    await Promise.all(lab.hosts.map(number));
+  });
+  const [left, ...lost] = cluster.hosts;
+  assert.ok(left);
+  await untilRoles(left, { server: 3, agent: 0 });
+  await kubectl(left, ['create', 'configmap', 'kept']);
+  for (const { name } of lost) await cluster.lab.powerOff(name);
+
+  await cluster.agentOn(left.name).stop();
+  const recover = [nodeAgent, 'recover', '--from-this-node', '--config', left.paths.config, '--yes'];
+  const recovered = await left.run(recover, { timeoutMs: 60_000, env: { PATH: k3sPath } });
+  assert.equal(recovered.exitCode, 0, recovered.stderr);
+  await cluster.restart(left.name);
+  await waitFor(async () => (await ctl(left, ['leader'])).exitCode === 0 || undefined, {
+    what: 'a leader',
+    timeoutMs: 60_000,
+  });
+  // After a restart, an agent takes a few seconds to report its datastore.
+  let plan = '';
+  await waitFor(
+    async () => {
+      const { exitCode, stdout, stderr } = await ctl(left, ['k3s', 'recover', '--dry-run']);
+      plan = `${stdout}${stderr}`;
+      return exitCode === 0 || undefined;
+    },
+    { what: 'a datastore to recover from', timeoutMs: 90_000, explain: () => plan },
+  );
+  await done(left, ['k3s', 'recover', '--yes'], 600_000);
+  await waitFor(
+    async () => (await kubectl(left, ['get', 'configmap', 'kept', '-o', 'name'])).includes('kept'),
+    { what: 'the Kubernetes API to return the old data', timeoutMs: 300_000 },
+  );
+
+  for (const { name } of lost) {
+    await cluster.lab.powerOn(name);
+    const host = cluster.lab.host(name);
+    const wipe = 'rm -rf /var/lib/clusteros/* /etc/rancher/* /var/lib/rancher/* /var/log/clusteros';
+    await host.run(['bash', '-c', wipe]);
+    await number(host);
+    await cluster.add(name);
+  }
+  await untilRoles(left, { server: 3, agent: 0 });
+  await untilWhole(left, cluster.hosts);
+  assert.equal((await membersWith('server', left)).length, 3);
+});

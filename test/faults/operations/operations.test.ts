@@ -1,0 +1,212 @@
+// Follows docs/operations.md and docs/getting-started.md on machines with systemd. The commands come from the pages themselves, so a test
+// fails if a documented command stops working. The tests run in order on one cluster.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import type { MemberRow } from '../../harness/agents/agent-host.ts';
+import { agentUnit, done, installAgents, until as untilOn } from '../../harness/cluster/agent-service.ts';
+import { allowSsh, control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { exampleOf, type runBy } from '../../harness/documented-commands.ts';
+import { type FollowOptions, Guide, replaced, shellOn } from '../../harness/guide.ts';
+import { programsPath } from '../../harness/image/programs-disk.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { missingForSystemd } from '../../harness/lab/requirements.ts';
+import { serves } from '../../harness/slurm/slurm-controller.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSystemd(), 600_000);
+let lab: Lab;
+let a: Host;
+let b: Host;
+let c: Host;
+let d: Host;
+after(() => lab?.stop());
+
+const guide = new Guide('faults/operations/operations.test.ts');
+type Entry = (typeof runBy)['faults/operations/operations.test.ts'][number];
+
+interface Options extends FollowOptions {
+  /** Returns the machine for a command. Default: node-a. */
+  readonly on?: (line: string) => Host;
+}
+
+/** By default, `atlas` is node-b. */
+function follow(entry: Entry, { on = () => a, values, ...options }: Options = {}): Promise<string> {
+  const shell = (line: string) => shellOn(on(line), '/root', `${programsPath}/bin`)(line);
+  return guide.follow(entry, shell, { ...options, values: { atlas: b.name, ...values } });
+}
+
+/** Like `follow`, but the editor replaces the file with the YAML example under the heading. */
+function followWithExample(task: Entry): Promise<string> {
+  const names = { atlas: b.name, ceres: c.name, dione: a.name };
+  a.writeFile('/root/example.yaml', replaced(exampleOf(task), names));
+  return follow(task, { values: { editor: 'cp example.yaml' } });
+}
+
+const until = (what: string, look: () => Promise<boolean>) => untilOn(a, { what, timeoutMs: 90_000 }, look);
+const members = async () => JSON.parse(await control(a, 'members', '-o', 'json')) as readonly MemberRow[];
+const member = async (name: string) => (await members()).find(each => each.name === name);
+const untilMember = (name: string, state: string) =>
+  until(`${name} to be ${state}`, async () => (await member(name))?.state === state);
+const untilHealthy = () => control(a, 'wait', '--for', 'healthy', '--timeout', '100s');
+const newKey = (file: string) => done(a, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', file]);
+
+test('check the cluster', async () => {
+  lab = await startMembers(4, 3);
+  [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
+  await follow('clusterctl wait --for healthy --timeout 5m');
+  await follow('node-agent doctor');
+  const output = await follow('Check the cluster');
+  assert.match(output, /3 members \(alive: 3\)/);
+  assert.match(output, /srun --nodes 2 hostname\nnode-.\nnode-.\n/);
+});
+
+test('give people access', async () => {
+  await follow('Give people access from their own computers');
+  await follow('clusterctl access grant tag:monitoring viewer');
+  const list = await control(a, 'access', 'list');
+  assert.match(list, /tag:monitoring +viewer/);
+  assert.match(list, /ada@example.com +administrator/);
+  assert.doesNotMatch(list, /bob@/);
+});
+
+test('label machines', async () => {
+  await follow('Label machines');
+  await until('the tags to arrive', async () => {
+    return JSON.stringify((await member(b.name))?.tags) === '{"site":"north"}';
+  });
+});
+
+test('drain a machine', async () => {
+  assert.match(await follow('Drain a machine for maintenance'), /node-b is drained/);
+  await untilHealthy();
+});
+
+test('change the SLURM settings, and restore them from a backup', async () => {
+  a.writeFile('/root/plain.yaml', await control(a, 'service', 'settings', 'slurm'));
+  await followWithExample('Change SLURM settings');
+  const reset = async () => {
+    await control(a, 'service', 'configure', 'slurm', '--file', '/root/plain.yaml', '--yes');
+    assert.doesNotMatch(await control(a, 'service', 'settings', 'slurm'), /a100/);
+  };
+  await follow('Back up and restore', { before: line => (line.endsWith('--dry-run') ? reset() : undefined) });
+  await until('the partition gpu to return', async () => {
+    return /^gpu$/m.test((await a.run(['sinfo', '-h', '-o', '%R'])).stdout);
+  });
+  await untilHealthy();
+});
+
+test('change the Kubernetes settings before k3s is installed', async () => {
+  await followWithExample('Change Kubernetes settings');
+  assert.match(await control(a, 'service', 'settings', 'k3s'), /serviceCidr: 10.96.0.0\/16/);
+  const plan = await control(a, 'restore', '/root/cluster.json', '--dry-run');
+  assert.match(plan, /^k3s settings: not restored because the backup has no settings/m);
+});
+
+test('move the SLURM controller', async () => {
+  const controller = async () => (await members()).find(row => serves(row, 'controller'))?.name;
+  const target = (await controller()) === b.name ? c.name : b.name;
+  await until('the standbys to be ready', async () => {
+    return (await members()).filter(row => serves(row, 'standby')).length === 2;
+  });
+  await follow('Move the SLURM controller', { values: { atlas: target } });
+  await until(`${target} to be the controller`, async () => (await controller()) === target);
+  await untilHealthy();
+});
+
+test('release a job', async () => {
+  const ID = (await done(a, ['sbatch', '--parsable', '--hold', '-o', '/dev/null', '--wrap', 'true'])).trim();
+  await follow('Release jobs after a failover', { values: { ID } });
+  await until('the job to run', async () => {
+    return /JobState=COMPLETED/.test(await done(a, ['scontrol', 'show', 'job', ID]));
+  });
+});
+
+for (const [task, file] of [
+  ['Replace the munge key', '/etc/munge/munge.key'],
+  ['Replace the cluster key', '/etc/clusteros/cluster.key'],
+] as const)
+  test(task.toLowerCase(), async () => {
+    const hashOn = (host: Host) => done(host, ['sha256sum', file]);
+    const former = await hashOn(a);
+    await follow(task);
+    assert.notEqual(await hashOn(a), former);
+    assert.equal(await hashOn(c), await hashOn(a));
+    await untilHealthy();
+  });
+
+test('add a user, and share the home folders', async () => {
+  await newKey('/root/ada');
+  await newKey('/root/new');
+  assert.match(await follow('Add a user'), /user list\n.*\nada +20000/);
+  assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
+  a.writeFile('/home/ada/notes', 'from the local disk\n');
+  await follow('Run jobs');
+  await follow('Share the home folders');
+  assert.equal(await done(c, ['stat', '-f', '-c', '%t', '/home/ada']), '65735546\n', 'not a FUSE mount');
+  await follow('mount --bind / /mnt');
+  await follow('tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x');
+  await done(a, ['umount', '/mnt']);
+  assert.equal(await done(c, ['runuser', '-u', 'ada', 'cat', '/home/ada/notes']), 'from the local disk\n');
+});
+
+test('choose the voters', async () => {
+  const untilVoter = () =>
+    until('node-b to vote', async () => /voter|leader/.test((await member(b.name))?.role ?? ''));
+  await follow('Choose the voters', {
+    before: line => (line.includes('transfer') ? untilVoter() : undefined),
+  });
+  await until('node-b to lead', async () => (await member(b.name))?.role === 'leader');
+});
+
+test('add a machine with a ticket', async () => {
+  await allowSsh(a, d);
+  a.writeFile('/root/secret', `tskey-client-${'x'.repeat(20)}`, { mode: 0o600 });
+  // The agent stops at once, because its cluster key has been replaced.
+  await installAgents([d], [a]);
+  await done(d, ['systemctl', 'stop', agentUnit]);
+  await follow('Add a machine', { values: { NEW: d.ip, ID: 'client', FILE: 'secret' } });
+  await done(d, ['systemctl', 'start', agentUnit]);
+  await control(a, 'wait', '--for', 'members=4', '--for', 'healthy', '--timeout', '100s');
+});
+
+test('rename a machine', async () => {
+  const setName = async () => {
+    const hasStopped = async () => (await d.run(['systemctl', 'is-failed', agentUnit])).exitCode === 0;
+    await untilOn(d, { what: 'the removed agent to stop' }, hasStopped);
+    await done(d, ['sed', '-i', 's/^name: .*/name: gpu-1/', d.paths.config]);
+  };
+  await follow('Rename a machine', {
+    values: { atlas: d.name },
+    on: line => (line.startsWith('clusterctl') ? a : d),
+    before: line => (line.startsWith('mv') ? setName() : undefined),
+  });
+  await untilMember('gpu-1', 'alive');
+  await untilHealthy();
+});
+
+test('replace a machine', async () => {
+  await lab.powerOff(d.name);
+  await untilMember('gpu-1', 'dead');
+  const key = a.readFile(a.paths.clusterKey);
+  // The second command belongs on the new machine. Write its line to a file that no agent reads.
+  await follow('Replace a machine', { values: { atlas: 'gpu-1', node: 'next' } });
+  assert.equal(await member('gpu-1'), undefined);
+  assert.equal(a.readFile(a.paths.clusterKey), key);
+});
+
+test('recover from a lost majority, and remove a lost machine', async () => {
+  await Promise.all([lab.powerOff(b.name), lab.powerOff(c.name)]);
+  await follow('Recover from a lost majority');
+  await control(a, 'wait', '--for', 'leader', '--timeout', '60s');
+  await lab.powerOn(c.name);
+  await until('node-c to join the new cluster', async () => {
+    const row = await member(c.name);
+    return row !== undefined && serves(row, 'standby');
+  });
+  await untilMember(b.name, 'dead');
+  await follow('Remove a machine');
+  assert.equal(await member(b.name), undefined);
+});
+
+test('no documented command was left out', () => guide.assertFinished());

@@ -1,0 +1,129 @@
+// Tests that members get no new jobs after they have been drained, lost power, or been removed.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { clusterctlProgram, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
+import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import { must } from '../../harness/lab/machine.ts';
+import { missingForSlurm } from '../../harness/lab/requirements.ts';
+import { controllerSeenBy, untilStandbys } from '../../harness/slurm/slurm-controller.ts';
+import { jobText, runAsUser, submit, untilDraining, untilJob } from '../../harness/slurm/slurm-queue.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+import { waitFor } from '../../harness/wait-for.ts';
+
+const test = testUnless(missingForSlurm(), 300_000);
+const cluster = new LabCluster({});
+after(() => cluster.stop());
+
+const names = ['node-a', 'node-b', 'node-c', 'node-d'];
+const slurmSays = async (on: Host, node: string) =>
+  (await on.run(['scontrol', '-o', 'show', 'node', node], { timeoutMs: 15_000 })).stdout;
+const untilSlurmSays = (on: Host, node: string, pattern: RegExp) => {
+  let last = '';
+  return waitFor(
+    async () => {
+      last = await slurmSays(on, node);
+      return pattern.test(last);
+    },
+    { timeoutMs: 60_000, what: `SLURM to report ${pattern} for ${node}`, explain: () => last },
+  );
+};
+
+/** Returns a member that is neither the controller nor `except`. */
+async function aWorker(except: string): Promise<Host> {
+  const holder = await controllerSeenBy(cluster.lab.host(names.find(name => name !== except) ?? ''));
+  const name = names.find(each => each !== holder && each !== except);
+  return cluster.lab.host(name ?? '');
+}
+
+test('four hosts run SLURM', async () => {
+  await cluster.start(names.length);
+  const host = cluster.lab.host('node-d');
+  await untilCluster(host, 130, 'members=4', 'healthy');
+});
+
+test('draining a member waits for its jobs and lists them, --requeue moves them, and resuming the member ends the drain', async () => {
+  const worker = await aWorker('node-d');
+  const other = cluster.lab.host('node-d');
+  const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
+  await untilJob(other, job, /JobState=RUNNING/);
+  const drain = [clusterctlProgram, 'member', 'drain', worker.name, '--reason', 'new fans'];
+  // On a busy computer, the worker's report can take longer than the deadline below.
+  await must(other, [...drain, '--no-wait']);
+  await untilDraining(other, worker.name, job);
+  const late = await other.run([...drain, '--deadline', '3s'], { timeoutMs: 60_000 });
+  assert.equal(late.exitCode, 7, late.stderr);
+  assert.match(late.stderr, new RegExp(`SLURM jobs? ${job} \\(games\\).* still running`));
+  assert.match(await slurmSays(other, worker.name), /State=\S*DRAIN.* Reason=ClusterOS: new fans /);
+  const tied = await submit(other, 'true', '-w', worker.name);
+  const status = await other.run([clusterctlProgram, 'status']);
+  assert.equal(status.exitCode, 6);
+  assert.match(status.stdout, new RegExp(`^members +draining +${worker.name} is draining: new fans$`, 'm'));
+  // The job requests this machine by name. Remove the request, so that the job can run on another machine.
+  await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
+  const done = await other.run([...drain, '--requeue'], { timeoutMs: 90_000 });
+  assert.equal(done.exitCode, 0, done.stderr);
+  assert.match(done.stdout, /is drained/);
+  assert.match(
+    await jobText(other, job),
+    new RegExp(`JobState=PENDING|JobState=COMPLETING| NodeList=(?!\\S*${worker.name})`),
+  );
+  assert.match(await jobText(other, tied), /JobState=PENDING/);
+  await clusterctlText(other, ['member', 'resume', worker.name]);
+  await untilJob(other, tied, /JobState=COMPLETED/);
+  await other.run(['scancel', job]);
+});
+
+test('draining the controller first moves its role to another member', async () => {
+  const { first } = cluster;
+  const former = await controllerSeenBy(first);
+  const other = cluster.lab.host(names.find(name => name !== former) ?? '');
+  await untilStandbys(other);
+  const drain = [clusterctlProgram, 'member', 'drain', former, '--timeout', '20s'];
+  const { stdout, stderr } = await other.run(drain, { timeoutMs: 90_000 });
+  assert.match(stdout, /is drained/, stderr);
+  assert.notEqual(await controllerSeenBy(other), former, 'the drained member is still the controller');
+  await clusterctlText(other, ['member', 'resume', former]);
+  await untilSlurmSays(other, former, /State=IDLE\+DYNAMIC_NORM /);
+});
+
+test('a dead member gets no jobs until it returns', async () => {
+  const worker = await aWorker('node-d');
+  const other = cluster.lab.host('node-d');
+  await cluster.lab.powerOff(worker.name);
+  await untilSlurmSays(other, worker.name, /DRAIN.* Reason=ClusterOS: the member is dead /);
+  const srun = await runAsUser(other, ['srun', '-N3', 'hostname'], { timeoutMs: 60_000 });
+  assert.equal(srun.exitCode, 0, srun.stderr);
+  assert.doesNotMatch(srun.stdout, new RegExp(worker.name));
+  await cluster.lab.powerOn(worker.name);
+  await cluster.restart(worker.name);
+  await untilSlurmSays(other, worker.name, /State=IDLE\+DYNAMIC_NORM /);
+  const back = await runAsUser(other, ['srun', '-w', worker.name, 'hostname'], { timeoutMs: 60_000 });
+  assert.equal(back.stdout.trim(), worker.name, back.stderr);
+});
+
+test('removing a member removes its SLURM node, files and daemons, and requeues its job', async () => {
+  const worker = await aWorker('node-d');
+  const other = cluster.lab.host('node-d');
+  const job = await submit(other, 'sleep 1000', '-x', 'node-d', '-w', worker.name);
+  await untilJob(other, job, new RegExp(`JobState=RUNNING .* NodeList=${worker.name} `));
+  await runAsUser(other, ['scontrol', 'update', `jobid=${job}`, 'reqnodelist=']);
+  const agent = cluster.agentOn(worker.name);
+  await clusterctlText(other, ['member', 'remove', worker.name, '--force', '--yes'], 40_000);
+  const { exitCode } = await agent.child.exited;
+  assert.equal(exitCode, 4, 'the agent did not exit with the code for a removed member');
+  await waitFor(async () => /not found/.test(await nodeOrError(other, worker.name)), {
+    timeoutMs: 60_000,
+    what: 'SLURM to remove the node',
+  });
+  for (const program of ['slurmd', 'slurmctld', 'munged', 'slurmstepd'])
+    assert.equal((await worker.run(['pgrep', '-x', program])).exitCode, 1, program);
+  for (const file of ['/etc/munge/munge.key', '/etc/slurm/slurm.conf', '/etc/slurm/clusteros-slurmctld.conf'])
+    assert.equal((await worker.run(['test', '-e', file])).exitCode, 1, file);
+  assert.match(await jobText(other, job), / (JobState=PENDING|Restarts=1) /);
+});
+
+async function nodeOrError(on: Host, node: string): Promise<string> {
+  const { stdout, stderr } = await on.run(['scontrol', '-o', 'show', 'node', node], { timeoutMs: 15_000 });
+  return stdout + stderr;
+}

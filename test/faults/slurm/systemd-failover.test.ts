@@ -1,0 +1,16 @@
+// Causes each fault of `npm run lab:systemd-failover` once.
+import { after } from 'node:test';
+import { faults, SystemdCluster } from '../../harness/cluster/systemd-cluster.ts';
+import { missingForSystemd } from '../../harness/lab/requirements.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSystemd(), 900_000);
+let cluster: SystemdCluster | undefined;
+after(() => cluster?.stop());
+
+test('each job runs exactly once, even if the agent on the controller host is killed, frozen or stopped', async () => {
+  cluster = await SystemdCluster.start();
+  await cluster.beginLoad();
+  for (const _ of faults) await cluster.failOver();
+  await cluster.checkJobs();
+});

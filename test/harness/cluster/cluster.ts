@@ -1,0 +1,93 @@
+// A cluster as a lab would have it: three machines with systemd, the built package, replicated homes, accounting and an ordinary user.
+import { readFileSync } from 'node:fs';
+import type { MemberRow } from '../agents/agent-host.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { Lab } from '../lab/lab.ts';
+import { missingForSystemd } from '../lab/requirements.ts';
+import { compileShim, missingForShim } from '../lab/shim.ts';
+import { missingForPackage } from '../package/requirements.ts';
+import { serves } from '../slurm/slurm-controller.ts';
+import { waitFor } from '../wait-for.ts';
+import { done, untilHealthy } from './agent-service.ts';
+import { installPackage } from './installed-package.ts';
+import { control, untilBooted } from './systemd-cluster.ts';
+
+export const user = 'ada';
+
+export const missingForSoak = () => missingForSystemd() ?? missingForPackage() ?? missingForShim();
+
+export const shell = (host: Host, script: string) => done(host, ['bash', '-ec', script], 120_000);
+
+/** The command that runs a script as the user. */
+export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', '-c', `cd /tmp; ${script}`];
+
+export interface ClusterOptions {
+  /** Number of additional machines, which get the package but do not start their agents. */
+  readonly spares?: number;
+  readonly accounting?: boolean;
+  /** Additional Debian packages. */
+  readonly packages?: readonly string[];
+  /** Runs on each machine before its agent starts. */
+  readonly prepare?: (host: Host) => Promise<unknown>;
+}
+
+export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
+  const { spares = 0, accounting = true, packages = [], prepare } = options;
+  const lab = await Lab.start({ hosts: 3 + spares, tree: debianTree('trixie', packages) });
+  try {
+    const [first] = lab.hosts as [Host];
+    const { shim, remove } = compileShim('slow-disk');
+    for (const host of lab.hosts) {
+      await untilBooted(host);
+      host.writeFile('/usr/lib/slow-disk.so', readFileSync(shim));
+      host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
+    }
+    remove();
+    await installPackage(lab.hosts, accounting);
+    for (const host of lab.hosts) await prepare?.(host);
+    for (const host of lab.hosts.slice(0, 3))
+      await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
+    await untilHealthy(first);
+    await control(first, 'home', 'set', 'replicated', '--yes');
+    await shell(first, "ssh-keygen -q -t ed25519 -N '' -f /root/key");
+    await control(first, 'user', 'add', user, '--ssh-key', '/root/key.pub');
+    await untilSettled(lab);
+    return lab;
+  } catch (error) {
+    await lab.stop();
+    throw error;
+  }
+}
+
+/** Waits until the first three machines are healthy. */
+export async function untilSettled({ hosts }: Lab): Promise<void> {
+  for (const host of hosts.slice(0, 3)) await untilHealthy(host);
+}
+
+/** Waits until `asked` knows a controller that is ready. After packet loss, its member may still count as degraded. */
+export async function controllerOf(lab: Lab, asked = lab.hosts[0] as Host): Promise<Host> {
+  const look = async () =>
+    (JSON.parse(await control(asked, 'members', '-o', 'json')) as MemberRow[]).find(
+      row => row.state !== 'dead' && row.state !== 'left' && serves({ ...row, state: 'alive' }, 'controller'),
+    );
+  return lab.host((await waitFor(look, { what: 'a controller', timeoutMs: 120_000 })).name);
+}
+
+/** Returns the lines of a file on all hosts. */
+export async function linesOf(hosts: readonly Host[], file: string): Promise<string[]> {
+  const texts = await Promise.all(hosts.map(async host => (await host.run(['cat', file])).stdout));
+  return texts.flatMap(text => text.split('\n').filter(Boolean));
+}
+
+/** How often slurmctld has started on any host, according to its own log. */
+export async function controllerStarts({ hosts }: Lab): Promise<number> {
+  const lines = await linesOf(hosts, '/var/log/slurm/slurmctld.log');
+  return lines.filter(line => /slurmctld version \S+ started/.test(line)).length;
+}
+
+/** Packages of a machine that people log in to. */
+export const loginPackages = ['dbus', 'libpam-systemd', 'python3-venv', 'restic', 'sudo'];
+
+/** Runs a script as the user in the home folder, and resolves with its output. */
+export const atHome = (host: Host, script: string) => done(host, asUser(`set -e; cd; ${script}`), 600_000);

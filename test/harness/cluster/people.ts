@@ -1,0 +1,53 @@
+// A cluster with a fourth machine that is not a member: the users' laptop, and the lab's server.
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ownArchitecture } from '../../../deploy/package/architectures.ts';
+import { downloadUv } from '../../../deploy/package/uv.ts';
+import { cacheFolder } from '../cache-folder.ts';
+import { must } from '../command.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
+import { wheelsOf } from './wheels.ts';
+
+export async function startLab(options: ClusterOptions = {}) {
+  const lab = await startCluster({ spares: 1, packages: loginPackages, ...options });
+  const [a, b, c, outside] = lab.hosts as [Host, Host, Host, Host];
+  outside.writeFile('/root/.ssh/id_ed25519', await shell(a, 'cat /root/key'), { mode: 0o600 });
+  outside.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\nBatchMode yes\nLogLevel ERROR\n');
+  /** Runs a script in an SSH login from the laptop. Resolves with its exit code and all its output. */
+  const login = async (user: string, host: Host, script: string) => {
+    const { exitCode, stdout } = await outside.run(
+      ['ssh', `${user}@${host.ip}`, `exec 2>&1; set -e; ${script}`],
+      { timeoutMs: 600_000 },
+    );
+    return { exitCode, text: stdout };
+  };
+  /** The same, for a script that must succeed. */
+  const ssh = async (user: string, host: Host, script: string) => {
+    const { exitCode, text } = await login(user, host, script);
+    if (exitCode !== 0) throw new Error(`"${script}" failed for ${user} with exit code ${exitCode}\n${text}`);
+    return text;
+  };
+  return { lab, a, b, c, outside, login, ssh };
+}
+
+export type People = Awaited<ReturnType<typeof startLab>>;
+
+export const sciencePackages = ['numpy', 'scipy', 'pandas'];
+
+/** Installs uv on the members. The outside machine stands in for PyPI. */
+export async function giveUv({ a, b, c, outside }: People): Promise<void> {
+  const wheels = wheelsOf(debianTree('trixie', loginPackages), [...sciencePackages, 'jupyter-server']);
+  must('cp', ['-a', wheels, outside.outside('/opt/wheels')]);
+  await shell(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
+  for (const host of [a, b, c]) {
+    copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
+    host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${outside.ip}:8000/"]\n`);
+  }
+}
+
+/** Creates a project. The stand-in for PyPI has only the packages for this platform. */
+export const newProject = `uv init -q project; cd project
+printf '[tool.uv]\\nenvironments = ["sys_platform == %s and os_name == %s and implementation_name == %s and python_version == %s"]\\n' "'linux'" "'posix'" "'cpython'" "'3.13'" >>pyproject.toml
+echo 'import os, sys, ${sciencePackages.join()}; print(os.path.realpath(sys.prefix))' >train.py`;

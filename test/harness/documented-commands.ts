@@ -1,0 +1,169 @@
+// Reads the shell commands of the pages that operators follow, and lists which test runs each command. test/harness/guide.ts runs them.
+import { readFileSync } from 'node:fs';
+
+export interface DocumentedCommand {
+  /** The command without its comment. */
+  readonly line: string;
+  /** The heading above the command's code block; undefined for a command in a sentence. */
+  readonly task?: string;
+}
+
+const sections = ['getting-started', 'operations']
+  .flatMap(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8').split(/^## /m))
+  .map(text => ({ task: text.slice(0, text.indexOf('\n')), text }));
+
+const inBlocks = sections.flatMap(({ task, text }) =>
+  [...text.matchAll(/```sh\n(.*?)```/gs)]
+    .flatMap(([, block = '']) => block.trim().split('\n'))
+    .map(line => ({ task, line: line.replace(/ +# .*/, '').trim() })),
+);
+
+/** Inline code that only looks like a command: names of subcommands, a message, and lists of packages. */
+const notCommand = /^(member|user|home|atlas|openmpi-bin|slurmdbd) /;
+
+/** Inline code with a program and arguments, unless it only refers to a command in a code block. */
+const inSentences = sections
+  .flatMap(({ text }) => [...text.replace(/```.*?```/gs, '').matchAll(/`([^`]+)`/g)])
+  .map(([, code = '']) => code)
+  .filter(code => /^[a-z][\w./-]* /.test(code) && !notCommand.test(code))
+  .filter(code => !inBlocks.some(({ line }) => `${line} `.startsWith(`${code.replace('NAME', 'atlas')} `)));
+
+export const documentedCommands: readonly DocumentedCommand[] = [
+  ...inBlocks,
+  ...[...new Set(inSentences)].map(line => ({ line })),
+];
+
+/** Returns the first YAML example under a heading. */
+export function exampleOf(task: string): string {
+  return /```yaml\n(.*?)```/s.exec(sections.find(each => each.task === task)?.text ?? '')?.[1] ?? '';
+}
+
+/**
+ * The commands that each file in `test/` runs. An entry is one command, or a heading. A heading stands for all commands in its code blocks
+ * that do not have their own entry here or in `notRun`.
+ */
+export const runBy = {
+  'faults/security/security.test.ts': ['Repair a home folder'],
+  'faults/operations/operations.test.ts': [
+    'Check the cluster',
+    'node-agent doctor',
+    'clusterctl wait --for healthy --timeout 5m',
+    'Give people access from their own computers',
+    'clusterctl access grant tag:monitoring viewer',
+    'Label machines',
+    'Drain a machine for maintenance',
+    'Change SLURM settings',
+    'Back up and restore',
+    'Change Kubernetes settings',
+    'Move the SLURM controller',
+    'Release jobs after a failover',
+    'Replace the munge key',
+    'Replace the cluster key',
+    'Add a user',
+    'Run jobs',
+    'Share the home folders',
+    'mount --bind / /mnt',
+    'tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x',
+    'Choose the voters',
+    'Add a machine',
+    'Rename a machine',
+    'Replace a machine',
+    'Recover from a lost majority',
+    'Remove a machine',
+  ],
+  'faults/health/machines.test.ts': ['Add a health check'],
+  'faults/health/reboots.test.ts': ['Reboot a machine'],
+  'faults/health/space.test.ts': ['clusterctl home usage', 'clusterctl home use-disk atlas /dev/sdb'],
+  'faults/fleet/install.test.ts': [
+    'Machines that run Debian',
+    'Without Tailscale',
+    'curl -fsSL RELEASE_URL/install.sh | sh -s image',
+  ],
+  'faults/fleet/tailnet.test.ts': ['clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
+  'faults/fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],
+  'faults/fleet/upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
+  'faults/fleet/k3s.test.ts': ['clusterctl k3s enable'],
+  'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl share set --tag use=course --gpu-shards 4'],
+  'faults/people/sharing.test.ts': [
+    'Share the cluster fairly',
+    'Add a workstation or a laptop',
+    'Get notifications',
+  ],
+  'faults/home/backup.test.ts': ['Back up the home folders', 'Restore files', 'Restore a lost cluster'],
+  'faults/gpu/drivers.test.ts': ['clusterctl gpu enable'],
+  'faults/k3s/shares.test.ts': ['Divide machines between jobs and pods'],
+  'faults/k3s/k3s.test.ts': ['Use kubectl'],
+  'faults/k3s/operations.test.ts': [
+    'Add Kubernetes',
+    '(umask 077; ssh root@atlas clusterctl k3s kubeconfig > kubeconfig)',
+    'k3s kubectl',
+    'systemctl restart k3s',
+    'systemctl restart k3s-agent',
+    'Snapshots',
+    'Recover Kubernetes',
+    'Replace the k3s server token',
+    'clusterctl k3s forget',
+  ],
+  'faults/package/getting-started.test.ts': [
+    'make package',
+    'Install a package that you have built',
+    'sudo apt-get install --no-install-recommends ./clusteros_VERSION_amd64.deb',
+    'ssh root@NAME',
+    'ssh -L 7480:127.0.0.1:7480 root@atlas',
+    'clusterctl operations -w',
+    'sacctmgr show runawayjobs',
+    'clusterctl home set none',
+    'Upgrade by hand',
+    'apt-get upgrade',
+    'hostnamectl set-hostname atlas',
+    'first-boot --adopt',
+    'journalctl -u first-boot',
+    'apt-get remove clusteros',
+    'apt-get purge clusteros',
+  ],
+  'faults/package/stick.test.ts': [
+    'make cluster-key usb SETTINGS=lab WITH_KEY=1',
+    'deploy/image/write-usb /dev/sdX',
+    'mount /dev/sdX4 /mnt',
+    'install -m 600 /etc/clusteros/cluster.key /mnt/etc/clusteros/',
+    'umount /mnt',
+    'New machines, from a USB stick',
+    'Install a machine to its disk',
+  ],
+  'faults/tailnet/access.test.ts': [
+    'tailscale-auth --dry-run',
+    'tailscale-auth',
+    'wait-for-tailscale --timeout 2m',
+    'tailscale-auth --renew',
+    'tailscale status',
+    'clusterctl cluster add lab atlas',
+    'clusterctl cluster use NAME',
+  ],
+  'faults/tailnet/agents.test.ts': ['clusterctl tailnet-key create --ttl 15m'],
+  'vm/image/nfs.test.ts': ['clusterctl home set fs1:/export/home'],
+  'vm/image/wifi.test.ts': [
+    'node-agent wifi apply',
+    'node-agent wifi set --file new.env --dry-run',
+    'node-agent wifi set --file new.env',
+  ],
+  'vm/disk/install.test.ts': ['cluster-os-install --auto --yes'],
+} as const;
+
+/** The commands that no test takes from the pages, each with the reason. */
+export const notRun: Readonly<Record<string, string>> = {
+  'zcat cluster-os-*.raw.gz | dd of=/dev/sdX bs=4M conv=fsync status=progress': 'needs a stick',
+  poweroff: 'needs a virtual machine; the tests in disk/ use "systemctl poweroff"',
+  'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
+  'k3s certificate rotate-ca': 'the page warns against this command',
+  'make release': 'faults/fleet/release.test.ts runs its program without make',
+  'clusterctl package add glusterfs-server': 'the lab hosts have this package already',
+  'git status': 'names a workload of a benchmark',
+  'npm run bench:home': 'names the benchmark that produced a table',
+};
+
+/** Returns the file in `test/` that runs the command; undefined if there is no such file. */
+export function testOf({ line, task }: DocumentedCommand): string | undefined {
+  const fileWith = (entry: string | undefined) =>
+    Object.entries(runBy).find(([, entries]) => entries.some(each => each === entry))?.[0];
+  return fileWith(line) ?? (Object.hasOwn(notRun, line) ? undefined : fileWith(task));
+}

@@ -1,0 +1,231 @@
+// Creates lab clusters with the real k3s and simulated containers (see test/harness/k3s), and inspects them with clusterctl and kubectl.
+import assert from 'node:assert/strict';
+import { clusterctlProgram } from '../agents/agent-host.ts';
+import { LabCluster } from '../agents/lab-cluster.ts';
+import type { Host } from '../lab/host.ts';
+import type { RunResult } from '../lab/machine.ts';
+import { waitFor } from '../wait-for.ts';
+import { isBuilt, labFolder } from './build.ts';
+
+/** Returns the PATH for the hosts. It starts with the folder of this k3s version, so that the agents use this version. */
+export const pathWith = (version?: string) =>
+  `${isBuilt(version) ? labFolder(version) : ''}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
+export const k3sPath = pathWith();
+
+export interface Part {
+  readonly member: string;
+  readonly role: string;
+  readonly state: string;
+  readonly reason: string;
+  readonly detail: string;
+  readonly token: number;
+}
+
+/**
+ * Timeout until all k3s roles are ready. Servers join one at a time. Each takes half a minute on two idle cores, and several minutes on
+ * busy cores.
+ */
+const roleTimeoutMs = 600_000;
+
+/** Creates a cluster without SLURM, which would only use CPU time. */
+export function k3sCluster(path = k3sPath): LabCluster {
+  return new LabCluster({ 'integrations.slurm.enabled': false }, { PATH: path });
+}
+
+/** Returns the Kubernetes roles that `clusterctl service show k3s` lists on `host`; empty if there are none. */
+export async function partsOn(host: Host): Promise<readonly Part[]> {
+  const argv = [clusterctlProgram, 'service', 'show', 'k3s', '-o', 'json'];
+  const env = { CLUSTERCTL_ENDPOINT: `unix:${host.paths.socket}` };
+  const { exitCode, stdout, stderr } = await host.run(argv, { timeoutMs: 10_000, env });
+  if (exitCode === 5) return [];
+  // Exit code 6 means that a role is not ready.
+  assert.ok(exitCode === 0 || exitCode === 6, stderr);
+  return (JSON.parse(stdout) as { readonly parts: readonly Part[] }).parts;
+}
+
+/** Waits until ClusterOS reports exactly these numbers of ready servers and agents. */
+export function untilRoles(
+  host: Host,
+  wanted: { readonly server: number; readonly agent: number },
+  timeoutMs = roleTimeoutMs,
+): Promise<readonly Part[]> {
+  return waitFor(
+    async () => {
+      const parts = await partsOn(host);
+      const ready = (role: string) =>
+        parts.filter(each => each.role === role && each.state === 'ready').length;
+      return ready('server') === wanted.server && ready('agent') === wanted.agent && parts;
+    },
+    { what: `all roles to be ready (servers: ${wanted.server}, agents: ${wanted.agent})`, timeoutMs },
+  );
+}
+
+export interface Node {
+  readonly metadata: {
+    readonly name: string;
+    readonly labels: Readonly<Record<string, string>>;
+    readonly annotations: Readonly<Record<string, string>>;
+  };
+  readonly spec: { readonly unschedulable?: boolean };
+  readonly status: {
+    readonly conditions: readonly { readonly type: string; readonly status: string }[];
+    readonly nodeInfo: { readonly kubeletVersion: string };
+  };
+}
+
+export async function kubectl(host: Host, args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await host.run(['k3s', 'kubectl', ...args], {
+    timeoutMs: 60_000,
+    env: { PATH: k3sPath },
+  });
+  assert.equal(exitCode, 0, `kubectl ${args.join(' ')}: ${stderr}`);
+  return stdout;
+}
+
+export async function nodesOn(host: Host): Promise<readonly Node[]> {
+  const { items } = JSON.parse(await kubectl(host, ['get', 'nodes', '-o', 'json'])) as {
+    readonly items: readonly Node[];
+  };
+  return items;
+}
+
+export const isReady = ({ status }: Node) =>
+  status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True');
+
+/** Runs `clusterctl` on `host`. Resolves even if the command fails. */
+export function ctl(host: Host, args: readonly string[], timeoutMs = 30_000): Promise<RunResult> {
+  const env = { CLUSTERCTL_ENDPOINT: `unix:${host.paths.socket}`, HOME: '/run/home' };
+  return host.run([clusterctlProgram, ...args], { timeoutMs, env });
+}
+
+/** Runs `clusterctl`, which must succeed. Resolves with its output. */
+export async function done(host: Host, args: readonly string[], timeoutMs?: number): Promise<string> {
+  const { exitCode, stdout, stderr } = await ctl(host, args, timeoutMs);
+  assert.equal(exitCode, 0, `clusterctl ${args.join(' ')}: ${stderr}${stdout}`);
+  return stdout;
+}
+
+export async function configure(host: Host, settings: object): Promise<void> {
+  host.writeFile('/etc/clusteros/wanted.yaml', JSON.stringify(settings));
+  const file = ['--file', '/etc/clusteros/wanted.yaml'];
+  const { exitCode, stderr } = await ctl(
+    host,
+    ['service', 'configure', 'k3s', ...file, '--yes', '--force'],
+    60_000,
+  );
+  // Exit code 6 means that not all servers are using the new settings yet.
+  assert.ok(exitCode === 0 || exitCode === 6, stderr);
+}
+
+export async function addAgents(cluster: LabCluster, names: readonly string[]): Promise<void> {
+  await Promise.all(names.map(name => cluster.add(name)));
+}
+
+/** Gives a host a simulated hardware serial number. */
+export async function number(host: Host): Promise<void> {
+  const folder = '/sys/firmware/devicetree/base';
+  const script = `mount -t tmpfs none /sys/firmware && mkdir -p ${folder} && echo "board of ${host.name}" > ${folder}/serial-number`;
+  const { exitCode, stderr } = await host.run(['bash', '-c', script]);
+  assert.equal(exitCode, 0, stderr);
+}
+
+/** Lists or removes members of etcd through a server's etcd API. Resolves with the response. */
+export async function askEtcd(host: Host, what: 'list' | 'remove', body: object): Promise<EtcdAnswer> {
+  const tls = '/var/lib/rancher/k3s/server/tls/etcd';
+  const { exitCode, stdout, stderr } = await host.run([
+    'curl',
+    '--silent',
+    '--show-error',
+    '--fail',
+    '--cacert',
+    `${tls}/server-ca.crt`,
+    '--cert',
+    `${tls}/client.crt`,
+    '--key',
+    `${tls}/client.key`,
+    '--data',
+    JSON.stringify(body),
+    `https://127.0.0.1:2382/v3/cluster/member/${what}`,
+  ]);
+  assert.equal(exitCode, 0, stderr);
+  return JSON.parse(stdout) as EtcdAnswer;
+}
+
+interface EtcdAnswer {
+  readonly members: readonly { readonly ID: string; readonly name: string }[];
+}
+
+export async function etcdMembers(host: Host): Promise<readonly string[]> {
+  const { members } = await askEtcd(host, 'list', { linearizable: true });
+  return members.map(({ name }) => name.replace(/-[0-9a-f]{8}$/, '')).sort();
+}
+
+/** Returns the names of all members that have this role according to ClusterOS. */
+export async function membersWith(role: string, observer: Host): Promise<readonly string[]> {
+  return (await partsOn(observer)).filter(each => each.role === role).map(({ member }) => member);
+}
+
+/**
+ * Waits until `is` returns true for the server or agent role of `member`.
+ * @param what expected state for error messages, such as "to be ready"
+ */
+export function untilPart(
+  observer: Host,
+  member: string,
+  is: (part: Part) => boolean,
+  what: string,
+): Promise<Part> {
+  const own = (part: Part) => part.member === member && part.role !== 'coordinator';
+  return waitFor(async () => (await partsOn(observer)).find(part => own(part) && is(part)), {
+    what: `${member} ${what}`,
+    timeoutMs: roleTimeoutMs,
+    explain: async () => JSON.stringify((await partsOn(observer)).find(own)),
+  });
+}
+
+/**
+ * Waits until Kubernetes lists exactly these hosts as nodes, all of them are ready, and the members of etcd are the servers that ClusterOS
+ * reports.
+ */
+export async function untilWhole(observer: Host, hosts: readonly Host[]): Promise<void> {
+  const look = async () => {
+    const parts = await partsOn(observer);
+    const having = (role: string) => parts.filter(each => each.role === role).map(({ member }) => member);
+    const coordinator = hosts.find(({ name }) => having('coordinator').includes(name));
+    if (!coordinator) return 'no coordinator';
+    const nodes = await nodesOn(coordinator);
+    const ready = nodes.filter(isReady).map(({ metadata }) => metadata.name);
+    const members = await etcdMembers(coordinator);
+    const differences = [
+      differenceOf(
+        'nodes',
+        nodes.map(({ metadata }) => metadata.name),
+        hosts.map(({ name }) => name),
+      ),
+      differenceOf(
+        'ready nodes',
+        ready,
+        hosts.map(({ name }) => name),
+      ),
+      differenceOf('etcd members', members, having('server')),
+    ];
+    return differences.filter(each => each !== '').join('; ');
+  };
+  let difference = '';
+  await waitFor(
+    async () => {
+      difference = await look();
+      return difference === '' || undefined;
+    },
+    {
+      what: 'Kubernetes and etcd to have the expected nodes',
+      timeoutMs: roleTimeoutMs,
+      explain: () => difference,
+    },
+  );
+}
+
+function differenceOf(what: string, present: readonly string[], wanted: readonly string[]): string {
+  const [is, shall] = [present, wanted].map(each => [...each].sort().join(', '));
+  return is === shall ? '' : `${what}: found ${is}, but expected ${shall}`;
+}

@@ -1,0 +1,159 @@
+// A host of a lab. To the programs on it, a host looks like a machine with its own name, address, disk and processes.
+import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Child, type LaunchOptions } from './child.ts';
+import { bootTimeoutMs, launchPollMs, reachTimeoutMs } from './limits.ts';
+import {
+  type AgentPaths,
+  environment,
+  type FileOptions,
+  type Machine,
+  type RunOptions,
+  type RunResult,
+  resultOf,
+} from './machine.ts';
+import { layOutDisk, privateFolders } from './mount-points.ts';
+import type { Port } from './network.ts';
+import { childrenOf, isRunning, type ProcessIdentity, sendSignal, untilGone } from './processes.ts';
+
+const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const initScript = pathOf('host-init.sh');
+const systemdScript = pathOf('systemd-init.sh');
+const checkout = pathOf('../../..');
+
+export interface HostOptions {
+  /** If false, the kernel kills the host's processes when the process that booted the host ends. */
+  readonly outlivesOwner: boolean;
+  /** Folder with a Debian system from `debianTree`, which the host boots with systemd. The checkout is then at /opt/clusteros. */
+  readonly tree?: string | undefined;
+}
+
+export class Host implements Machine {
+  readonly name: string;
+  readonly ip: string;
+  readonly port: Port;
+  readonly paths: AgentPaths = {
+    config: '/etc/clusteros/node.yaml',
+    clusterKey: '/etc/clusteros/cluster.key',
+    dataDir: '/var/lib/clusteros',
+    socket: '/run/clusteros/agent.sock',
+    log: '/var/log/node-agent.log',
+  };
+  readonly #disk: string;
+  readonly #options: HostOptions;
+  #init: ProcessIdentity | undefined;
+
+  constructor(port: Port, labFolder: string, options: HostOptions) {
+    this.name = `node-${port.letter}`;
+    this.ip = port.ip;
+    this.port = port;
+    this.#disk = `${labFolder}/${port.letter}`;
+    this.#options = options;
+    if (options.tree === undefined) layOutDisk(this.#disk);
+  }
+
+  /** Boots the host. @throws Error with the output of PID 1 if the host does not become ready */
+  async boot(): Promise<void> {
+    const { outlivesOwner, tree } = this.#options;
+    const deathWish = outlivesOwner ? [] : ['setpriv', '--pdeathsig', 'KILL', '--'];
+    const unshare = 'unshare --mount --uts --pid --ipc --fork --kill-child=KILL --mount-proc'.split(' ');
+    const enter = ['ip', 'netns', 'exec', this.port.namespace, ...deathWish];
+    const init =
+      tree === undefined
+        ? [initScript, this.name, this.#disk, ...privateFolders]
+        : [systemdScript, this.name, this.#disk, tree, checkout, this.port.namespace];
+    const child = await Child.launch([...enter, ...unshare, 'bash', ...init], {
+      env: environment,
+      wrapped: true,
+    });
+    const deadline = performance.now() + bootTimeoutMs;
+    while (!child.stdout.includes('ready')) {
+      if (!child.isRunning || performance.now() > deadline) {
+        child.kill('SIGKILL');
+        throw new Error(
+          `${this.name} did not boot: ${child.stderr.join('; ') || `not ready within ${bootTimeoutMs} ms`}`,
+        );
+      }
+      await sleep(launchPollMs);
+    }
+    this.#init = child.process;
+    child.release();
+  }
+
+  get isOn(): boolean {
+    return this.#init !== undefined && isRunning(this.#init);
+  }
+
+  /** PID of the host's first process, as seen in the root PID namespace. @throws Error if the host is off */
+  get initPid(): number {
+    if (this.#init === undefined || !this.isOn) throw new Error(`${this.name} is off`);
+    return this.#init.pid;
+  }
+
+  /** Kills all processes on the host at once. Unplug the host first. Otherwise, its peers notice that their connections are closed. */
+  async kill(): Promise<void> {
+    if (this.#init === undefined) return;
+    const wrapped = childrenOf(this.#init.pid);
+    sendSignal(this.#init, 'SIGKILL');
+    await untilGone([this.#init, ...wrapped]);
+    this.#init = undefined;
+  }
+
+  async run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+    const { timeoutMs, ...launch } = options;
+    return await resultOf(await this.spawn(argv, launch), [this.name, ...argv].join(' '), timeoutMs);
+  }
+
+  async spawn(argv: readonly string[], options: Omit<LaunchOptions, 'wrapped'> = {}): Promise<Child> {
+    const { logFile, env, ...rest } = options;
+    return await Child.launch([...this.enterCommand(), '--', ...argv], {
+      ...rest,
+      env: { ...environment, ...env },
+      wrapped: true,
+      ...(logFile === undefined ? {} : { logFile: this.outside(logFile) }),
+    });
+  }
+
+  /** Returns the prefix that a command needs to run on this host when it is started from a shell on this computer. */
+  enterCommand(): string[] {
+    const namespaces = ['--mount', '--uts', '--ipc', '--net', '--pid', '--root', '--wd'];
+    return ['nsenter', '--target', String(this.initPid), ...namespaces];
+  }
+
+  /** Writes a file on the host, and creates its parent folders. @throws Error if the path is not private to the host */
+  writeFile(path: string, content: string | Uint8Array, { mode = 0o644, owner }: FileOptions = {}): void {
+    const file = this.outside(path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, content, { mode });
+    chmodSync(file, mode);
+    if (owner !== undefined) chownSync(file, owner.uid, owner.gid);
+  }
+
+  /** Reads a text file on the host. @throws Error if the file cannot be read, or if the path is not private to the host */
+  readFile(path: string): string {
+    return readFileSync(this.outside(path), 'utf8');
+  }
+
+  /**
+   * Returns whether packets can reach an address and responses can return. Connects to a port where nothing is listening, so that the
+   * connection is refused immediately.
+   */
+  async reaches(ip: string, timeoutMs = reachTimeoutMs): Promise<boolean> {
+    const probe = `exec 3<>/dev/tcp/${ip}/9`;
+    const { exitCode, stderr } = await this.run(['timeout', String(timeoutMs / 1000), 'bash', '-c', probe]);
+    return exitCode === 0 || (exitCode === 1 && stderr.includes('refused'));
+  }
+
+  /**
+   * Returns the path at which this computer can access a file on the host.
+   * @throws Error if the path is not private to the host, or if it is in /run and the host is off
+   */
+  outside(path: string): string {
+    if (this.#options.tree !== undefined) return `/proc/${this.initPid}/root${path}`;
+    if (privateFolders.some(folder => `${path}/`.startsWith(`${folder}/`))) return `${this.#disk}${path}`;
+    if (path.startsWith('/run/')) return `/proc/${this.initPid}/root${path}`;
+    throw new Error(`${path} is not private to ${this.name}, but shared with the computer that runs the lab`);
+  }
+}

@@ -1,0 +1,220 @@
+// A web server on a lab host, with a release of ClusterOS and with stand-ins for the servers of Debian, k3s and Tailscale.
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { architectures, ownArchitecture } from '../../../deploy/package/architectures.ts';
+import { makeDeb, type Package } from '../../../deploy/package/deb.ts';
+import { indexRepository } from '../../../deploy/release/repository.ts';
+import { Signer } from '../../../deploy/release/signer.ts';
+import { cacheFolder } from '../cache-folder.ts';
+import { missingForSoak, shell } from '../cluster/cluster.ts';
+import { installPackage } from '../cluster/installed-package.ts';
+import { untilOutput } from '../cluster/observe.ts';
+import { untilBooted } from '../cluster/systemd-cluster.ts';
+import { must } from '../command.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { Lab } from '../lab/lab.ts';
+import { missingFor } from '../lab/requirements.ts';
+
+export const missingForFleet = () =>
+  missingForSoak() ?? missingFor({ gpg: 'gnupg', 'apt-ftparchive': 'apt-utils', python3: 'python3' });
+
+const sha256 = (content: string | Buffer) => createHash('sha256').update(content).digest('hex');
+
+/** Creates a signing key in the file `path`. */
+export function createKey(path: string): string {
+  const GNUPGHOME = mkdtempSync(join(tmpdir(), 'gnupg-'));
+  const script = `gpg --batch --passphrase '' --quick-generate-key test ed25519 sign never; gpg --armor --export-secret-keys >"$0"; gpgconf --kill all; rm -rf "$GNUPGHOME"`;
+  must('sh', ['-ec', script, path], { env: { GNUPGHOME } });
+  return path;
+}
+
+export class Site {
+  readonly folder = mkdtempSync(join(tmpdir(), 'clusteros-site-'));
+  readonly keyFile = createKey(join(this.folder, 'signing.key'));
+  readonly signer = new Signer(this.keyFile);
+  readonly url: string;
+  #server: ChildProcess | undefined;
+
+  constructor(ip: string) {
+    this.url = `http://${ip}:8000`;
+  }
+
+  /** Serves the folder in the network namespace of `host`. */
+  async serve(host: Host): Promise<void> {
+    this.#server?.kill();
+    const server = ['python3', '-m', 'http.server', '--bind', host.ip, '--directory', this.folder, '8000'];
+    this.#server = spawn(
+      'ip',
+      ['netns', 'exec', host.port.namespace, 'setpriv', '--pdeathsig=KILL', ...server],
+      { stdio: 'ignore' },
+    );
+    await untilOutput(host, `curl -s ${this.url}/`, /signing/);
+  }
+
+  stop(): void {
+    this.#server?.kill();
+    this.signer[Symbol.dispose]();
+    rmSync(this.folder, { recursive: true });
+  }
+
+  /** Runs the build of `make release`. k3s is only the header of a program. */
+  release(settings: Readonly<Record<string, string>>): string {
+    for (const [name, { elfMachine }] of Object.entries(architectures)) {
+      const [file, head] = [
+        name === 'amd64' ? 'k3s' : `k3s-${name}`,
+        Buffer.from('\x7fELF\x02\x01'.padEnd(20, '\0')),
+      ];
+      head.writeUInt16LE(elfMachine, 18);
+      writeFileSync(join(this.folder, file), head);
+      writeFileSync(join(this.folder, `sha256sum-${name}.txt`), `${sha256(head)}  ${file}\n`);
+    }
+    const env = {
+      URL: `${this.url}/release`,
+      OUT: join(this.folder, 'release'),
+      SIGNING_KEY: this.keyFile,
+      K3S_URL: `file://${this.folder}`,
+      TAILSCALE_URL: `${this.url}/tailscale`,
+      ARCH: ownArchitecture,
+      IMAGE: '0',
+      RELEASE: '0',
+      ...settings,
+    };
+    return must(process.execPath, [join(import.meta.dirname, '../../../deploy/release/build.ts')], { env });
+  }
+
+  /** Adds packages, or finished package files, to the repository at `path`. */
+  publish(
+    path: string,
+    debs: readonly (string | (Partial<Package> & Pick<Package, 'name'>))[],
+    suite = 'trixie',
+  ): void {
+    const out = join(this.folder, path, 'pool');
+    mkdirSync(out, { recursive: true });
+    const usual = {
+      version: '1',
+      architecture: 'all',
+      summary: 'a test',
+      description: [],
+      entries: [],
+      scripts: {},
+    };
+    for (const deb of debs) {
+      if (typeof deb === 'string') symlinkSync(deb, join(out, basename(deb).replace('%3a', '.')));
+      else
+        makeDeb(
+          { ...usual, ...deb, fields: { Maintainer: 'test', ...deb.fields } },
+          { work: join(this.folder, 'work'), out, epoch: 1, compression: 'zstd' },
+        );
+    }
+    indexRepository(join(this.folder, path), this.signer, suite);
+    writeFileSync(join(this.folder, path, `${suite}.noarmor.gpg`), this.signer.keyring);
+  }
+
+  /** Makes the repository `debian` the only apt source of a host. */
+  useAsMirror(host: Host): void {
+    host.writeFile('/etc/apt/keyrings/site.gpg', this.signer.keyring);
+    host.writeFile(
+      '/etc/apt/sources.list',
+      `deb [signed-by=/etc/apt/keyrings/site.gpg] ${this.url}/debian trixie main\n`,
+    );
+  }
+
+  /** Runs `work` while a file has other content. */
+  async withChanged(
+    pattern: string,
+    change: (content: Buffer) => Buffer | string,
+    work: () => Promise<unknown> | undefined,
+  ): Promise<void> {
+    const [file = pattern] = globSync(join(this.folder, pattern));
+    const content = readFileSync(file);
+    writeFileSync(file, change(Buffer.from(content)));
+    try {
+      await work();
+    } finally {
+      writeFileSync(file, content);
+    }
+  }
+}
+
+/** Downloads the Debian packages that `tree` lacks for `names`, once. Lab hosts cannot reach a mirror. */
+export function debianPackages(tree: string, names: readonly string[]): readonly string[] {
+  const folder = join(cacheFolder, 'debian', `pool-${sha256([tree, ...names].join()).slice(0, 8)}`);
+  if (!existsSync(folder)) {
+    const work = mkdtempSync(`${folder}-`);
+    for (const each of ['lists/partial', 'archives/partial'])
+      mkdirSync(join(work, each), { recursive: true });
+    cpSync(`${tree}/etc/apt/trusted.gpg.d`, `${work}/keys`, { recursive: true });
+    const places = [
+      `Etc::SourceList=${tree}/etc/apt/sources.list`,
+      'Etc::SourceParts=-',
+      `Etc::TrustedParts=${work}/keys`,
+      `State::Lists=${work}/lists`,
+      `State::Status=${tree}/var/lib/dpkg/status`,
+      `Cache=${work}`,
+    ];
+    // Another test file may be downloading for the same tree. Neither writes to it, and the first result is kept.
+    const options = [
+      ...places.map(each => `-oDir::${each}`),
+      '-oAPT::Sandbox::User=root',
+      '-oDebug::NoLocking=1',
+    ];
+    must('apt-get', ['update', '--error-on=any', ...options]);
+    must('apt-get', ['install', '--yes', '--download-only', '--no-install-recommends', ...options, ...names]);
+    if (existsSync(folder)) rmSync(work, { recursive: true });
+    else renameSync(work, folder);
+  }
+  return globSync(`${folder}/archives/*.deb`);
+}
+
+/** Starts machines with the built package, and a cluster on the first `members`. The first machine serves their mirror. */
+export async function startFleet(hosts: number, members: number, packages: readonly string[] = []) {
+  const lab = await Lab.start({ hosts, tree: debianTree('trixie', packages) });
+  const site = new Site(lab.host('node-a').ip);
+  for (const host of lab.hosts) {
+    await untilBooted(host);
+    site.useAsMirror(host);
+  }
+  await site.serve(lab.host('node-a'));
+  await installPackage(lab.hosts, false);
+  for (const host of lab.hosts.slice(0, members))
+    await shell(host, 'systemctl enable --now --no-block node-agent');
+  await untilOutput(
+    lab.host('node-a'),
+    `clusterctl wait --for healthy --for members=${members} && echo ready`,
+    /^ready/m,
+  );
+  return { lab, site };
+}
+
+/** A package whose postinst runs `script`. */
+export const withPostinst = (name: string, script: string, version = '1') => ({
+  name,
+  version,
+  scripts: { postinst: `#!/bin/sh\n${script}\n` },
+});
+
+/** The installed version of a package on each host; empty where it is not installed. */
+export const versionsOf = (hosts: readonly Host[], name: string) =>
+  Promise.all(
+    hosts.map(
+      async host =>
+        /^Status: install ok installed$.*^Version: (\S+)/ms.exec(
+          (await host.run(['dpkg', '--status', name])).stdout,
+        )?.[1] ?? '',
+    ),
+  );

@@ -1,0 +1,85 @@
+// The user's work during a soak, and the checker that counts what happened to it. The checker trusts only SLURM's commands and the files that
+// the jobs write to the local disks, not ClusterOS.
+import { done } from '../cluster/agent-service.ts';
+import { asUser, linesOf, shell, user } from '../cluster/cluster.ts';
+import type { Host } from '../lab/host.ts';
+import type { Lab } from '../lab/lab.ts';
+import { waitFor } from '../wait-for.ts';
+
+const folder = '/var/tmp/soak';
+const save = `echo saved >>/home/${user}/$1 || echo $1 >>${folder}/failed-writes`;
+const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
+
+const scripts = {
+  short: `echo $1 >>${folder}/ran; ${save}`,
+  long: `echo $1 >>${folder}/ran; until [ -e ${folder}/end ]; do ${save}; sleep 1; done; echo $1 >>${folder}/finished`,
+  // The three hosts together submit a job every two seconds.
+  submit: `for ((n = 1; ; n++)); do
+  [ -e ${folder}/end ] && break
+  name=$HOSTNAME-$n
+  if id=$(${sbatch} ${folder}/short $name 2>>${folder}/errors); then echo $name $id >>${folder}/acknowledged; else echo $name >>${folder}/refused; fi
+  sleep 6
+done`,
+  // Probes overlap, so that one that hangs does not delay the next.
+  probe: `until [ -e ${folder}/end ]; do { timeout 10 squeue >/dev/null 2>&1 && date +%s%3N >>${folder}/answers; } & sleep 1; done; wait`,
+};
+
+export async function beginLoad({ hosts }: Lab): Promise<void> {
+  for (const host of hosts) {
+    await shell(host, `install -d -o ${user} ${folder}`);
+    for (const [name, text] of Object.entries(scripts))
+      host.writeFile(`${folder}/${name}`, `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+  }
+  for (const host of hosts) {
+    await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
+    for (const name of ['submit', 'probe'])
+      await shell(host, `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name}`);
+  }
+  const areRunning = async () =>
+    (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === hosts.length;
+  await waitFor(areRunning, { what: 'the long jobs to start', timeoutMs: 60_000 });
+}
+
+const isLong = (name: string) => name.startsWith('long-');
+
+/** Stops submitting, waits for the queue to empty, and counts. @param faultEndsMs the wall-clock time at which each fault ended */
+export async function endLoad({ hosts }: Lab, faultEndsMs: readonly number[]) {
+  const [first] = hosts as [Host];
+  const lines = (name: string) => linesOf(hosts, `${folder}/${name}`);
+  for (const host of hosts)
+    await shell(host, `touch ${folder}/end; while systemctl is-active --quiet submit; do sleep 0.2; done`);
+  const reasons = async () =>
+    (await done(first, ['squeue', '-h', '-o', '%r'], 120_000)).split('\n').filter(Boolean);
+  const isHeld = (reason: string) => /held/i.test(reason);
+  // SLURM delays a requeued job by two minutes. A job that is still waiting after this timeout counts as lost.
+  for (let tries = 0; tries < 100 && !(await reasons()).every(isHeld); tries++) await shell(first, 'sleep 2');
+  const ran = await lines('ran');
+  const acknowledged = (await lines('acknowledged')).map(line => line.split(' '));
+  const held = (await reasons()).filter(isHeld).length;
+  const answers = await Promise.all(
+    hosts.map(async host => (await linesOf([host], `${folder}/answers`)).map(Number).sort((a, b) => a - b)),
+  );
+  const recoveryMs = faultEndsMs.map(endMs =>
+    Math.max(
+      ...answers.map(times => (times.find(atMs => atMs >= endMs) ?? Number.POSITIVE_INFINITY) - endMs),
+    ),
+  );
+  const silentMs = answers.map(times =>
+    times.reduce((sum, atMs, at) => sum + Math.max(0, atMs - (times[at - 1] ?? atMs) - 2000), 0),
+  );
+  return {
+    jobs: acknowledged.length,
+    lost: Math.max(0, acknowledged.filter(([name = '']) => !ran.includes(name)).length - held),
+    held,
+    ranTwice: ran.length - new Set(ran).size,
+    reusedIds: acknowledged.length - new Set(acknowledged.map(([, id]) => id)).size,
+    killed: hosts.length - (await lines('finished')).length + ran.filter(isLong).length - hosts.length,
+    failedWrites: (await lines('failed-writes')).length,
+    refused: (await lines('refused')).length,
+    errors: await lines('errors'),
+    /** For each fault, the time from its end until squeue had answered on every host. */
+    recoveryMs,
+    /** The total time without an answer from squeue, on the worst host. */
+    silentMs: Math.max(...silentMs),
+  };
+}

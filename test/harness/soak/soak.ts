@@ -1,0 +1,92 @@
+// Runs jobs on a cluster while a seeded series of faults hits it, and judges the result.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { randomFrom } from '../../simulation/random.ts';
+import { controllerOf, controllerStarts } from '../cluster/cluster.ts';
+import type { Host } from '../lab/host.ts';
+import type { Lab } from '../lab/lab.ts';
+import { faults, plan } from './faults.ts';
+import { beginLoad, endLoad } from './load.ts';
+
+/** The pause between two faults. It is long enough to tell whether squeue has recovered from the first. */
+const calmMs = 10_000;
+const recoveryMsMax = 5000;
+
+export interface Row {
+  readonly what: string;
+  readonly value: number;
+  /** The largest acceptable value; undefined if the row is only information. */
+  readonly most?: number;
+  /** Set if the value is a duration, which depends on how busy this computer is. */
+  readonly isTime?: true;
+}
+
+export const hasFailed = ({ value, most = Number.POSITIVE_INFINITY }: Row) => value > most;
+
+export async function soak(
+  lab: Lab,
+  seed: number,
+  minutes: number,
+  say: (line: string) => void,
+): Promise<readonly Row[]> {
+  const { hosts } = lab;
+  const startsBefore = await controllerStarts(lab);
+  await beginLoad(lab);
+  const beganMs = Date.now();
+  const faultEndsMs: number[] = [];
+  const commands: Promise<unknown>[] = [];
+  let restartsAsked = 0;
+  for (const { kind, on, seconds, strength, command } of plan(randomFrom(seed), hosts.length)) {
+    if (Date.now() - beganMs > minutes * 60_000) break;
+    const hit = on === 'all' ? hosts : [hosts[on] as Host];
+    const controller = await controllerOf(lab);
+    const names = hit.map(host => (host === controller ? `${host.name} (controller)` : host.name));
+    const during = command ? `, with "clusterctl ${command.args.join(' ')}"` : '';
+    say(
+      `${new Date().toISOString().slice(11, 19)}  ${kind} on ${names.join(', ')} for ${seconds} s${during}`,
+    );
+    const end = await faults[kind](lab, hit, strength);
+    if (command) {
+      // The command may fail, and still take effect.
+      if (/move|rotate/.test(command.args.join(' '))) restartsAsked += 1;
+      commands.push((hosts[command.on] as Host).run(['clusterctl', ...command.args], { timeoutMs: 120_000 }));
+    }
+    await sleep(seconds * 1000);
+    await end();
+    faultEndsMs.push(Date.now());
+    await sleep(calmMs);
+  }
+  await Promise.all(commands);
+  say('waiting for the last jobs');
+  const counts = await endLoad(lab, faultEndsMs);
+  for (const error of new Set(counts.errors)) say(error);
+  const seconds = (ms: number) => Math.round(ms / 100) / 10;
+  say(`squeue after each fault, s: ${counts.recoveryMs.map(seconds).join(' ')}`);
+  return [
+    { what: 'faults', value: faultEndsMs.length },
+    { what: 'jobs', value: counts.jobs },
+    { what: 'jobs lost', value: counts.lost, most: 0 },
+    { what: 'jobs held', value: counts.held, most: 0 },
+    { what: 'jobs run twice', value: counts.ranTwice, most: 0 },
+    { what: 'job IDs used twice', value: counts.reusedIds, most: 0 },
+    { what: 'long jobs killed', value: counts.killed, most: 0 },
+    { what: 'failed writes to /home', value: counts.failedWrites, most: 0 },
+    { what: 'refused submissions', value: counts.refused },
+    { what: 'controller restarts', value: (await controllerStarts(lab)) - startsBefore, most: restartsAsked },
+    { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },
+    {
+      what: 'slowest squeue after a fault, s',
+      value: seconds(Math.max(...counts.recoveryMs)),
+      most: seconds(recoveryMsMax),
+      isTime: true,
+    },
+  ];
+}
+
+export function tableOf(rows: readonly Row[]): string {
+  const line = (what: string, value: unknown, most: unknown, mark = '') =>
+    `${what.padEnd(34)}${String(value).padStart(8)}${String(most).padStart(9)}  ${mark}`.trimEnd();
+  return [
+    line('', 'COUNTED', 'ALLOWED'),
+    ...rows.map(row => line(row.what, row.value, row.most ?? '', hasFailed(row) ? 'FAILED' : '')),
+  ].join('\n');
+}

@@ -1,0 +1,96 @@
+// When a role group gets its passes, and what happens if one throws.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { Executor } from '../../../src/agent/reconcile/executor.ts';
+import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
+import type { RoleGroup } from '../../../src/integrations/integration.ts';
+import { MemoryHost } from '../integrations/memory-host.ts';
+import { clusterView, viewNode } from '../integrations/views.ts';
+
+const ready = {
+  service: 's',
+  role: 'r',
+  token: 3,
+  state: 'ready',
+  step: '',
+  reason: '',
+  detail: '',
+} as const;
+
+/** Runs a group on a virtual clock, and records the time of each pass. */
+function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
+  const seen = { passesAtS: [] as number[], reports: [] as readonly ServiceReport[] };
+  const timers = new Set<{ atMs: number; run: () => void }>();
+  let nowMs = 0;
+  const setTimer = (delayMs: number, run: () => void) => {
+    const timer = { atMs: nowMs + delayMs, run };
+    timers.add(timer);
+    return () => void timers.delete(timer);
+  };
+  const pass: RoleGroup['pass'] = (...args) => {
+    seen.passesAtS.push(nowMs / 1000);
+    return group.pass(...args);
+  };
+  const context = { environment: { host: new MemoryHost(), setTimer }, onFatal: assert.ifError };
+  const view = clusterView({ self: { id: 'a', name: 'a', ip: '' }, nodes: [node] });
+  const executor = new Executor(
+    's',
+    { ...group, name: 'r', pass },
+    context,
+    () => view,
+    reports => {
+      seen.reports = reports;
+    },
+  );
+  executor.poke();
+  const runUntil = async (endS: number) => {
+    for (; nowMs <= endS * 1000; nowMs += 250) {
+      for (const timer of [...timers].filter(({ atMs }) => atMs <= nowMs))
+        if (timers.delete(timer)) timer.run();
+      await setImmediate();
+    }
+  };
+  return { seen, executor, runUntil };
+}
+
+test('a pass that throws fails its roles, keeps their evidence, and is retried with backoff', async () => {
+  let isBroken = false;
+  const { seen, runUntil } = bench({
+    pass: async () => (isBroken ? Promise.reject(new Error('EIO')) : [{ ...ready, evidence: ['copy'] }]),
+  });
+  await runUntil(1);
+  isBroken = true;
+  await runUntil(100);
+  assert.deepEqual(seen.passesAtS, [0, 10, 14, 22, 38, 68, 98]);
+  assert.deepEqual(seen.reports, [
+    { ...ready, evidence: ['copy'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
+  ]);
+  isBroken = false;
+  await runUntil(130);
+  assert.equal(seen.reports[0]?.state, 'ready');
+});
+
+test('a group that rests for long gets a pass when its daemon exits, and when another member reports a change', async () => {
+  let pid = '7';
+  const { seen, executor, runUntil } = bench({
+    pass: async () => [ready],
+    restMs: () => 600_000,
+    watch: async () => pid,
+  });
+  await runUntil(101);
+  pid = '';
+  await runUntil(200);
+  executor.hear('other');
+  await runUntil(300);
+  executor.hear('s');
+  await runUntil(400);
+  assert.deepEqual(seen.passesAtS, [0, 105, 300.25]);
+});
+
+test('a report names the drain that the pass knew of', async () => {
+  const drain = { id: 41, reason: 'fans', requeueAtMs: 0 };
+  const { seen, runUntil } = bench({ pass: async () => [ready] }, viewNode({ id: 'a', drain }));
+  await runUntil(1);
+  assert.equal(seen.reports[0]?.drainId, 41);
+});

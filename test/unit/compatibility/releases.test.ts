@@ -1,0 +1,70 @@
+// Every version must read what each release has sent and saved, and must tolerate what a later one adds (docs/compatibility.md).
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { backupFrom } from '../../../src/agent/admin/backup.ts';
+import { decodeFrame } from '../../../src/agent/peers/codec.ts';
+import { openAdminClient } from '../../../src/api/admin-client.ts';
+import { v1 } from '../../../src/api/proto.ts';
+import { version } from '../../../src/api/version.ts';
+import { settingsIn as k3sSettingsIn } from '../../../src/integrations/k3s/config/settings.ts';
+import { settingsIn as userSettingsIn } from '../../../src/integrations/users/settings.ts';
+import { claimFrom } from '../../../src/membership/claim-codec.ts';
+import { must } from '../../harness/command.ts';
+import { temporaryFolder } from '../../harness/temporary-folder.ts';
+import { waitFor } from '../../harness/wait-for.ts';
+import { startAgent } from '../agent/agent-process.ts';
+import { fixtureFlags, fixtures } from './fixture.ts';
+
+const read = (release: string, name: string) => readFileSync(join(fixtures, release, name), 'utf8');
+const { requestSerialize, requestDeserialize } = v1.PeerService.service.Exchange;
+
+test('this version has been recorded', () => {
+  assert.ok(readdirSync(fixtures).includes(version), 'run "node test/unit/compatibility/record.ts"');
+});
+
+for (const release of readdirSync(fixtures)) {
+  test(`the messages of ${release} still mean the same`, () => {
+    for (const line of read(release, 'frames.jsonl').trim().split('\n')) {
+      const { bytes, message } = JSON.parse(line);
+      const decoded = decodeFrame(requestDeserialize(Buffer.from(bytes, 'base64')));
+      assert.partialDeepStrictEqual(JSON.parse(JSON.stringify(decoded)), message);
+    }
+    const record = read(release, 'member-record.json');
+    assert.partialDeepStrictEqual(claimFrom(record), JSON.parse(record));
+  });
+
+  test(`an agent starts from the data folder of ${release}, and arrives at the state in its backup`, async t => {
+    const folder = await temporaryFolder(t);
+    must('tar', ['-xzf', join(fixtures, release, 'data.tar.gz'), '--no-same-owner', '-C', folder]);
+    await startAgent(t, await fixtureFlags(folder));
+    const client = openAdminClient(`unix:${folder}/agent.sock`, 10_000);
+    t.after(() => client.close());
+    const { content } = await waitFor(() => client.backup(), { what: 'a backup' });
+    const { clusterVersion: _raised, ...recorded } = backupFrom(read(release, 'backup.json')).state;
+    assert.partialDeepStrictEqual(backupFrom(content.toString()).state, recorded);
+    assert.deepEqual((await client.members()).members[0]?.tags, { site: 'north' });
+  });
+}
+
+test('an unknown field, report state or kind of evidence does not cost a member record', () => {
+  const body = read(version, 'member-record.json')
+    .replace('"draining"', '"warming","degrees":3')
+    .replace('{', '{"rack":7,');
+  assert.partialDeepStrictEqual(claimFrom(body), { services: [{ role: 'worker', state: 'starting' }] });
+  const frame = requestDeserialize(
+    requestSerialize({ records: { records: [{ body, accusations: [{ evidence: 'asleep' }] }] } }),
+  );
+  assert.partialDeepStrictEqual(decodeFrame(frame).message, { records: [{ signed: { body } }] });
+});
+
+test('an unknown setting does not cost the known ones', () => {
+  const settings = {
+    k3s: { version: 1, settings: { clusterCidr: '10.50.0.0/16', later: true } },
+    users: { version: 1, settings: { users: [{ name: 'ada', uid: 20_000, later: true }] } },
+  };
+  assert.equal(k3sSettingsIn({ settings }).clusterCidr, '10.50.0.0/16');
+  assert.equal(userSettingsIn({ settings })?.users[0]?.name, 'ada');
+  assert.equal(settings.k3s.settings.later, true);
+});

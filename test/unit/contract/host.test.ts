@@ -1,0 +1,147 @@
+// Runs the host suite on this machine and on the in-memory fake.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { realHost } from '../../../src/integrations/host.ts';
+import { outputDrainMs } from '../../../src/integrations/limits.ts';
+import { trustedFolders } from '../../../src/integrations/safe-paths.ts';
+import { isRoot } from '../../harness/lab/requirements.ts';
+import { temporaryFolder } from '../../harness/temporary-folder.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+import { MemoryHost } from '../integrations/memory-host.ts';
+import { hostSuite } from './host.suite.ts';
+
+hostSuite('this machine', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'clusteros-host-'));
+  const server = createServer();
+  const children: ReturnType<typeof spawn>[] = [];
+  return {
+    host: realHost(),
+    folder,
+    program: 'true',
+    async startDaemon(pidFile) {
+      const child = spawn('sleep', ['60']);
+      children.push(child);
+      assert.ok(child.pid !== undefined);
+      await writeFile(pidFile, `${child.pid}\n`);
+      return { name: 'sleep', pid: child.pid };
+    },
+    async listen() {
+      server.listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      return { ip: '127.0.0.1', port: (server.address() as AddressInfo).port };
+    },
+    async dispose() {
+      server.close();
+      for (const child of children) child.kill('SIGKILL');
+      await rm(folder, { recursive: true });
+    },
+  };
+});
+
+hostSuite('in memory', async () => {
+  const host = new MemoryHost();
+  host.programs.set('true', () => ({}));
+  return {
+    host,
+    folder: '/work',
+    program: 'true',
+    startDaemon: async pidFile => ({ name: 'sleep', pid: host.startProcess('sleep', pidFile) }),
+    async listen() {
+      host.accepting = (ip, port) => ip === '100.64.0.1' && port === 6818;
+      return { ip: '100.64.0.1', port: 6818 };
+    },
+    dispose: async () => {},
+  };
+});
+
+test('writeFile sets the mode and leaves no temporary file behind', async t => {
+  const folder = await temporaryFolder(t);
+  await realHost().writeFile(join(folder, 'secret'), 'x', { mode: 0o400 });
+  assert.equal((await stat(join(folder, 'secret'))).mode & 0o777, 0o400);
+  assert.deepEqual(await readdir(folder), ['secret']);
+});
+
+test('a command that hangs is killed, and a daemon that keeps the pipes open does not delay the result', async () => {
+  const host = realHost();
+  const hung = await host.run('sleep', ['30'], { timeoutMs: 100 });
+  assert.equal(hung.exitCode, -1);
+  assert.match(hung.stderr, /sleep did not finish within 100 ms$/);
+  const { exitCode, stdout } = await host.run('sh', ['-c', 'sleep 3 & echo started'], { timeoutMs: 2000 });
+  assert.deepEqual([exitCode, stdout], [0, 'started\n']);
+});
+
+test('a command receives its input', async () => {
+  const { stdout } = await realHost().run('cat', [], { timeoutMs: 2000, input: 'hello' });
+  assert.equal(stdout, 'hello');
+});
+
+const asRoot = testUnless(isRoot() ? undefined : 'needs root to create files of another account');
+const otherId = 12_345;
+
+asRoot('root follows its own links, but not those that another account can change', async t => {
+  const [host, folder] = [realHost(), await temporaryFolder(t)];
+  const [target, theirs] = [join(folder, 'target'), join(folder, 'theirs')];
+  for (const each of [target, theirs]) await mkdir(each, 0o700);
+  await writeFile(join(target, 'secret'), 'x');
+  await chown(theirs, otherId, otherId);
+  await symlink('target', join(folder, 'ours'));
+  await symlink(target, join(theirs, 'folder'));
+  await symlink(join(target, 'secret'), join(theirs, 'file'));
+  assert.deepEqual(await host.listFolder(join(folder, 'ours')), ['secret']);
+  const planted = join(theirs, 'folder');
+  for (const attempt of [
+    () => host.readFile(join(theirs, 'file')),
+    () => host.readFile(join(planted, 'secret')),
+    () => host.listFolder(planted),
+    () => host.writeFile(join(planted, 'secret'), 'y', { mode: 0o666 }),
+    () => host.ensureFolder(planted, { mode: 0o777 }),
+    () => host.ensureFolder(join(planted, 'a/b'), { mode: 0o777 }),
+    () => host.rename(join(planted, 'secret'), join(theirs, 'stolen')),
+    () => host.removeFile(join(planted, 'secret')),
+  ])
+    await assert.rejects(attempt, /is a symbolic link that another account can change/, String(attempt));
+  assert.deepEqual([await readdir(target), (await stat(target)).mode & 0o777], [['secret'], 0o700]);
+  await host.run('mkfifo', [join(theirs, 'pipe')], { timeoutMs: 2000 });
+  await assert.rejects(host.readFile(join(theirs, 'pipe')), /not a regular file/);
+});
+
+asRoot("a user's process is not taken for a daemon, even with its name and PID", async t => {
+  const pidFile = join(await temporaryFolder(t), 'pid');
+  const child = spawn('sleep', ['60'], { uid: otherId });
+  t.after(() => child.kill('SIGKILL'));
+  await writeFile(pidFile, `${child.pid}\n`);
+  assert.equal(await realHost().runningPid(pidFile, 'sleep'), undefined);
+  await chown(pidFile, otherId, otherId);
+  assert.equal(await realHost().runningPid(pidFile, 'sleep'), child.pid);
+});
+
+asRoot('folders in PATH are ignored if a user can install a program there', async t => {
+  const folder = await temporaryFolder(t);
+  const [ours, open, theirs] = ['ours', 'open', 'theirs'].map(name => join(folder, name)) as [
+    string,
+    string,
+    string,
+  ];
+  for (const each of [ours, open, `${theirs}/bin`]) await mkdir(each, { recursive: true });
+  await chmod(open, 0o1777);
+  await chown(theirs, otherId, otherId);
+  const path = [ours, open, `${open}/missing`, `${theirs}/bin`, '.', '', '/usr/bin'].join(':');
+  assert.deepEqual(trustedFolders(path), [ours, '/usr/bin']);
+});
+
+test('the output of a program is complete even if the agent stalls when the program exits', async () => {
+  const stall = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  // Node collects all exited programs when it handles the exit of one, even those whose output it has not polled for yet.
+  const result = realHost().run('/bin/sh', ['-c', 'sleep 0.5; echo output'], { timeoutMs: 60_000 });
+  const other = spawn('/bin/echo');
+  other.stdout.on('data', () => stall(1000));
+  other.on('exit', () => stall(2 * outputDrainMs));
+  stall(200);
+  assert.equal((await result).stdout, 'output\n');
+});

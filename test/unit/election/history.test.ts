@@ -1,0 +1,57 @@
+// Tests the history of the cluster, which the replicated state contains.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { applyCommand } from '../../../src/election/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
+import type { Command, RecordedEvent } from '../../../src/election/command.ts';
+import { historyMax } from '../../../src/election/limits.ts';
+
+const nodes = { a: { id: 'a', name: 'atlas', admittedAt: 1 }, b: { id: 'b', name: 'borea', admittedAt: 2 } };
+const start: ClusterState = { ...emptyState, clusterVersion: 2, nodes };
+
+/** Applies commands of an operator, and returns the messages in the history. */
+function messagesAfter(commands: readonly Command[], by = 'ada@example.com'): readonly string[] {
+  let state = start;
+  for (const [at, command] of commands.entries())
+    state = applyCommand(state, command, at + 3, { client: 'x', seq: at + 1, by, atMs: 1000 }).state;
+  return (state.history ?? []).map(({ message }) => message);
+}
+
+test('the history names the operator, and keeps the name of a removed member', () => {
+  assert.deepEqual(
+    messagesAfter([
+      { kind: 'drain', node: 'b', reason: 'new disk', requeueAtMs: 0 },
+      { kind: 'remove', node: 'b', atMs: 5 },
+      { kind: 'configure', service: 'slurm', from: 0, settings: {} },
+    ]),
+    [
+      'ada@example.com drained borea: new disk',
+      'ada@example.com removed borea',
+      'ada@example.com changed the settings of slurm',
+    ],
+  );
+});
+
+test('a refused or repeated command, and the commands of programs, are not in the history', () => {
+  const drain = { kind: 'drain', node: 'b', reason: 'new disk', requeueAtMs: 0 } as const;
+  assert.deepEqual(messagesAfter([{ ...drain, node: 'unknown' }]), []);
+  assert.deepEqual(messagesAfter([drain], ''), []);
+  const session = { client: 'x', seq: 1, by: 'ada', atMs: 1 };
+  const once = applyCommand(start, drain, 3, session).state;
+  assert.equal(applyCommand(once, drain, 4, session).state.history?.length, 1);
+});
+
+test('the history keeps only the newest events', () => {
+  const event = (atMs: number): RecordedEvent => ({
+    atMs,
+    event: 'member.failed',
+    level: 'warn',
+    member: 'borea',
+    message: 'borea has failed',
+  });
+  let state = start;
+  for (let atMs = 0; atMs < historyMax + 5; atMs++)
+    state = applyCommand(state, { kind: 'record-events', events: [event(atMs)] }, atMs + 3).state;
+  assert.equal(state.history?.length, historyMax);
+  assert.equal(state.history?.[0]?.atMs, 5);
+});

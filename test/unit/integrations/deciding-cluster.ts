@@ -1,0 +1,131 @@
+// Applies the leader's decisions about drains, reboots and upgrades to a real cluster state.
+import assert from 'node:assert/strict';
+import { applyCommand } from '../../../src/election/apply-command.ts';
+import { type ClusterState, emptyState, isClusterState } from '../../../src/election/cluster-state.ts';
+import { type Command, payloadFrom } from '../../../src/election/command.ts';
+import { evacuates, reasonsOf } from '../../../src/election/drains.ts';
+import { decideHealth } from '../../../src/integrations/availability/checks.ts';
+import { decidePhases, stopHarms } from '../../../src/integrations/availability/phases.ts';
+import { decideReboots, rebootOperation, stepOf } from '../../../src/integrations/availability/reboots.ts';
+import type { ServiceReport, ViewNode } from '../../../src/integrations/cluster-view.ts';
+import { homeHarms } from '../../../src/integrations/home/placement.ts';
+import { slurmDrains, slurmWork } from '../../../src/integrations/slurm/plan/availability.ts';
+import { decideUpgrade } from '../../../src/integrations/upgrade/rollout.ts';
+import { clusterView, viewNode } from './views.ts';
+
+export const services = [
+  { name: 'slurm', workLeft: slurmWork },
+  { name: 'home', stopHarms: homeHarms },
+];
+const roles = {
+  worker: 'slurm',
+  storage: 'home',
+  checks: 'health',
+  reboot: 'health',
+  turn: 'upgrade',
+} as const;
+
+/** A cluster of voters that run jobs and store the home folders. Their reports change only when a test says so. */
+export class Cluster {
+  state: ClusterState;
+  readonly nodes = new Map<string, ViewNode>();
+  wallMs = 0;
+  #index = 100;
+
+  constructor(ids = ['a', 'b', 'c'], clusterVersion = 3) {
+    const assignments = ids.flatMap(node =>
+      (['worker', 'storage'] as const).map(role => ({ service: roles[role], role, node, token: 0 })),
+    );
+    const nodes = Object.fromEntries(ids.map(id => [id, { id, name: id, admittedAt: 1 }]));
+    const settings = { home: { version: 1, settings: { storage: 'replicated' } } };
+    this.state = { ...emptyState, clusterVersion, nodes, assignments, settings };
+    for (const id of ids) this.nodes.set(id, viewNode({ id }));
+    for (const id of ids) for (const role of ['worker', 'storage', 'checks'] as const) this.report(id, role);
+  }
+
+  get view() {
+    const nodes = [...this.nodes.values()].map(node => {
+      const drain = this.state.drains[node.id];
+      return drain
+        ? { ...node, drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true as const } }
+        : node;
+    });
+    const { clusterVersion, assignments, operations, settings, upgrade } = this.state;
+    return clusterView({
+      self: { id: 'a', name: 'a', ip: '' },
+      nodes,
+      clusterVersion,
+      assignments,
+      operations,
+      settings,
+      wallMs: this.wallMs,
+      ...(upgrade && { upgrade }),
+    });
+  }
+
+  node(id: string): ViewNode {
+    return this.view.nodes.find(each => each.id === id) ?? assert.fail(id);
+  }
+
+  /** Applies a command, and then the leader's decisions until there are none. */
+  apply(...commands: readonly Command[]): void {
+    for (let due = commands, rounds = 0; due.length > 0 || rounds === 0; rounds++) {
+      assert.ok(rounds < 20, 'the decisions do not converge');
+      for (const command of due) {
+        assert.ok(!('refused' in payloadFrom({ kind: 'command', command })), JSON.stringify(command));
+        this.state = applyCommand(this.state, command, ++this.#index).state;
+        assert.ok(isClusterState(this.state));
+      }
+      const { view } = this;
+      const decisions = [
+        decideHealth(view),
+        slurmDrains(view),
+        decidePhases(view, services),
+        decideReboots(view, services),
+        decideUpgrade(view, services),
+      ];
+      due = decisions.flat().map(each => ({ ...each, atMs: this.wallMs }) as Command);
+    }
+  }
+
+  change(id: string, change: Partial<ViewNode>): void {
+    this.nodes.set(id, { ...(this.nodes.get(id) ?? assert.fail(id)), ...change });
+    this.apply();
+  }
+
+  report(id: string, role: keyof typeof roles, change: Partial<ServiceReport> = {}): void {
+    const drainId = this.state.drains[id]?.id;
+    const base = {
+      service: roles[role],
+      role,
+      token: 0,
+      state: 'ready',
+      step: '',
+      reason: '',
+      detail: '',
+    } as const;
+    const others = this.node(id).reports.filter(each => each.role !== role);
+    this.change(id, {
+      reports: [...others, { ...base, ...(drainId !== undefined && { drainId }), ...change }],
+    });
+  }
+
+  drain = (node: string) => this.apply({ kind: 'drain', node, reason: 'fans', requeueAtMs: 0 });
+  phase = (id: string) => this.state.drains[id]?.phase;
+  owners = (id: string) => Object.keys(reasonsOf(this.state.drains[id]));
+  harms = (id: string) => stopHarms(this.view, services, this.node(id));
+  reboots = () =>
+    this.state.operations.map(each => (each.outcome === 'running' ? stepOf(each) : each.reason || 'done'));
+
+  reboot(...ids: readonly string[]): void {
+    const operation = rebootOperation({ force: false, requeueAfterMs: undefined });
+    for (const node of ids) this.apply({ kind: 'open-operation', ...operation, node, atMs: 1 });
+  }
+
+  /** The member comes back from its reboot. */
+  back(id: string, ...marks: readonly string[]): void {
+    const operation = this.state.operations.findLast(({ node }) => node === id);
+    this.report(id, 'reboot', { evidence: ['rebooted', ...marks].map(mark => `${mark}=${operation?.id}`) });
+    this.change(id, { state: 'alive' });
+  }
+}

@@ -1,0 +1,166 @@
+// What ClusterOS makes of recorded GPU set-ups: gres.conf, the driver, and the health of each card.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClusterView } from '../../../src/integrations/cluster-view.ts';
+import { memoryFeatures, whyWithheld } from '../../../src/integrations/gpu/card.ts';
+import { chooseDriver } from '../../../src/integrations/gpu/drivers.ts';
+import { gpusOf } from '../../../src/integrations/gpu/inventory.ts';
+import { gpusOnPci } from '../../../src/integrations/gpu/pci.ts';
+import { acceptGpus, gpusCheck, gresCheck } from '../../../src/integrations/health/checks/gpus.ts';
+import {
+  comparable,
+  gresConfText,
+  gresLines,
+  gresText,
+} from '../../../src/integrations/slurm/worker/gres.ts';
+import { cards, failures, machineWith, type RecordedCard } from '../../harness/gpu/recorded.ts';
+import { MemoryHost } from './memory-host.ts';
+
+function hostWith(...all: readonly RecordedCard[]): MemoryHost {
+  const host = new MemoryHost();
+  const { files, devices, rows } = machineWith(all);
+  for (const [path, text] of Object.entries(files)) host.put(path, text);
+  for (const path of [...devices, '/dev/nvidia-uvm', '/data/x', '/run/x']) host.put(path, '');
+  if (rows.length > 0) host.programs.set('nvidia-smi', () => ({ stdout: rows.join('') }));
+  return host;
+}
+
+async function offerOn(host: MemoryHost) {
+  const all = await gpusOf(host).cards(0, 0);
+  const offered = all.filter(each => whyWithheld(each) === '');
+  const lines = gresLines(gresConfText({ cards: all, offered, shards: 0, confines: true }), 'a');
+  return [
+    lines.map(({ name, type, files }) => `${type || name} ${files}`.replace('/dev/', '')).join(', '),
+    memoryFeatures(offered).at(-1),
+  ];
+}
+
+const setUps = [
+  ['two Tesla T4', [cards.t4, cards.t4], 't4 nvidia0, t4 nvidia1', 'gpu_16gb', 'nvidia-kernel-open-dkms'],
+  [
+    'two GeForce models',
+    [cards.rtx3060, cards.rtx3080],
+    'rtx3060 nvidia0, rtx3080 nvidia1',
+    'gpu_8gb',
+    'nvidia-kernel-open-dkms',
+  ],
+  ['an Ada card', [cards.rtx4000], 'rtx4000sffada nvidia0', 'gpu_20gb', 'nvidia-kernel-open-dkms'],
+  ['a card without a name', [cards.unnamed], 'nvidia nvidia0', 'gpu_4gb', 'nvidia-kernel-open-dkms'],
+  ['a Pascal card', [cards.p2000], 'p2000 nvidia0', 'gpu_4gb', 'nvidia-kernel-dkms'],
+  [
+    'a display card and a compute card',
+    [cards.p400, cards.a6000],
+    'p400 nvidia0, a6000 nvidia1',
+    undefined,
+    'nvidia-kernel-dkms',
+  ],
+  ['MIG', [cards.a100Mig], 'withheld nvidia0', undefined, 'nvidia-kernel-open-dkms'],
+  ['[N/A] memory', [cards.gb10], 'gb10 nvidia0', undefined, 'nvidia-kernel-open-dkms'],
+  [
+    'Blackwell and a Ryzen',
+    [cards.rtx5090, cards.strixHalo],
+    'rtx5090 nvidia0, withheld dri/renderD129',
+    'gpu_32gb',
+    'nvidia-kernel-open-dkms',
+  ],
+  ['a Radeon', [cards.rx7900], 'rx7900xtx dri/renderD128', 'gpu_24gb', 'firmware-amd-graphics'],
+  ['only a Ryzen', [cards.strixHalo], 'withheld dri/renderD128', undefined, ''],
+] as const;
+const usual = {
+  present: 'none',
+  system: 'debian 13',
+  kernelFlavour: 'amd64',
+  hasDesktop: false,
+  isForPods: false,
+} as const;
+for (const [title, all, gres, feature, driver] of setUps)
+  test(`gres.conf and the driver for ${title}`, async () => {
+    const host = hostWith(...all);
+    assert.deepEqual(await offerOn(host), [gres, feature]);
+    const { packages } = chooseDriver({
+      ...usual,
+      gpus: (await gpusOnPci(host)).filter(each => !each.isIntegrated),
+    });
+    assert.equal(packages.filter(name => /dkms|firmware/.test(name)).join(), driver);
+  });
+
+test('Blackwell wins over Pascal, Kepler gets no driver, and pods get the toolkit next to any driver', () => {
+  const gpus = (...ids: string[]) => ids.map(model => ({ vendor: 'nvidia', model }));
+  assert.match(
+    chooseDriver({ ...usual, gpus: gpus(cards.p400.id, cards.rtx5090.id) }).note,
+    /open driver, which cannot run/,
+  );
+  assert.deepEqual(chooseDriver({ ...usual, gpus: gpus('10de:128b') }).packages, []);
+  assert.deepEqual(
+    chooseDriver({ ...usual, gpus: gpus(cards.t4.id), present: 'own', isForPods: true }).packages,
+    ['nvidia-container-toolkit'],
+  );
+});
+
+test("the device file comes from the driver, not from nvidia-smi's index", async () => {
+  const host = hostWith(cards.p400, cards.a6000);
+  const line = (slot: number, minor: number) =>
+    `/proc/driver/nvidia/gpus/0000:0${slot}:00.0/information:Device Minor: \t ${minor}\n`;
+  host.programs.set('grep', () => ({ stdout: line(1, 1) + line(2, 0) }));
+  assert.equal((await offerOn(host))[0], 'a6000 nvidia0, p400 nvidia1');
+});
+
+const view = {
+  settings: {},
+  nodes: [],
+  self: { id: 'a', name: 'a' },
+  wallMs: 5000,
+} as unknown as ClusterView;
+const check = (host: MemoryHost) => gpusCheck('/data').run(host, view);
+
+test('a hanging nvidia-smi counts from the second time, and is not started again while it is stuck', async () => {
+  const host = hostWith(cards.t4);
+  await check(host);
+  host.programs.set('nvidia-smi', () => ({ exitCode: -1 }));
+  assert.equal(await check(host), '');
+  assert.match(await check(host), /nvidia-smi hangs/);
+  host.programs.set('pgrep', () => ({}));
+  host.programs.set('nvidia-smi', () => assert.fail());
+  assert.equal((await offerOn(host))[0], 'withheld nvidia0');
+});
+
+test("only a serious Xid error takes a card out, and drains a member with an operator's gres.conf", async () => {
+  const host = hostWith(cards.t4, cards.t4);
+  const stdout =
+    'NVRM: Xid (PCI:0000:01:00): 31, pid=7, name=): 79,\nNVRM: Xid (PCI:0000:02:00): 48, pid=0\n';
+  host.programs.set('journalctl', args => (args.includes('--since=@1') ? { stdout } : {}));
+  assert.match(await check(host), /^GPU 0000:02:00.0: Xid 48 [^;]*$/);
+  assert.equal(await gresCheck.run(host, view), '');
+  host.put('/etc/slurm/gres.conf', 'Name=gpu File=/dev/nvidia[0-1]\n');
+  assert.match(await gresCheck.run(host, view), /offers the broken GPU \/dev\/nvidia1/);
+  await acceptGpus(host, view, '/data');
+  assert.equal(await check(host), '');
+});
+
+test('a card that is gone after a reboot is reported until an operator accepts that', async () => {
+  const [before, after] = [hostWith(cards.t4, cards.t4), hostWith(cards.t4)];
+  await check(before);
+  after.put('/data/gpu-count', before.text('/data/gpu-count'));
+  assert.match(await check(after), /has 1 GPU instead of 2/);
+  await acceptGpus(after, view, '/data');
+  assert.equal(await check(after), '');
+});
+
+test('a driver that is not loaded asks for a reboot, or for the key under Secure Boot', async () => {
+  const host = hostWith(cards.t4);
+  host.programs.set('nvidia-smi', () => failures.notLoaded);
+  assert.match(await check(host), /not loaded: reboot/);
+  host.put('/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c', '\x06\0\0\0\x01');
+  assert.match(await check(host), /mokutil --import/);
+});
+
+test("the resources of an operator's gres.conf equal those that slurmctld shows", () => {
+  const text = `# Name=gpu File=/dev/no
+NodeName=n[01-03] Name=gpu Type=A100 File=/dev/nvidia[0,2-3] Cores=0-7 # Count=9
+name=gpu type=1g.5gb MultipleFiles=/dev/nvidia1,/dev/nvidia-caps/nvidia-cap21
+NodeName=m Name=gpu File=/dev/nvidia0
+Name=shard Count=1K`;
+  const gres = gresText(gresLines(text, 'n02'));
+  assert.equal(gres, 'gpu:A100:3,gpu:1g.5gb:1,shard:1024');
+  assert.equal(comparable('gpu:1g.5gb:1,gpu:a100:3(S:0,1),shard:a100:1K'), comparable(gres));
+});

@@ -1,0 +1,128 @@
+// Which step the member that manages the GlusterFS volume takes next. test/faults/home/home.test.ts runs the steps with the real GlusterFS.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
+import { makesChanges } from '../../../src/integrations/home/entries.ts';
+import { peersOn, type Volume } from '../../../src/integrations/home/gluster.ts';
+import { homeIntegration } from '../../../src/integrations/home/home.ts';
+import { desiredIn, planVolume } from '../../../src/integrations/home/storage.ts';
+import type { Host } from '../../../src/integrations/host.ts';
+import type { Retry } from '../../../src/integrations/reconciler.ts';
+import type { MemberState } from '../../../src/membership/member.ts';
+import { clusterView, viewNode } from './views.ts';
+
+const ids = ['a', 'b', 'c'];
+const ipOf = (id: string) => `100.64.0.${ids.indexOf(id) + 1}`;
+const role = { service: 'home', role: 'storage' };
+
+/** Three members that store the home folders, as member `self` sees them. */
+function viewOf(
+  self: string,
+  states: Readonly<Record<string, MemberState>>,
+  reports: Readonly<Record<string, Partial<ServiceReport>>>,
+) {
+  const ready = { ...role, token: 1, state: 'ready', step: '', reason: '', detail: '' } as const;
+  const nodes = ids.map(id =>
+    viewNode({ id, ip: ipOf(id), state: states[id] ?? 'alive', reports: [{ ...ready, ...reports[id] }] }),
+  );
+  const assignments = ids.map((node, token) => ({ ...role, node, token }));
+  return clusterView({ self: { id: self, name: self, ip: ipOf(self) }, nodes, assignments });
+}
+
+/** Summaries of the steps that member `a` takes. */
+function stepsOfA({
+  states = {},
+  copies = [],
+  volume,
+  peers = ['b', 'c'],
+  silent = [],
+}: {
+  readonly states?: Readonly<Record<string, MemberState>>;
+  /** Members that have reported a copy. */
+  readonly copies?: readonly string[];
+  readonly volume?: Volume;
+  readonly peers?: readonly string[];
+  readonly silent?: readonly string[];
+}): readonly string[] {
+  const view = viewOf('a', states, Object.fromEntries(copies.map(id => [id, { evidence: ['copy'] }])));
+  const observed = {
+    volume,
+    peers: peers.map(ipOf),
+    silent: silent.map(ipOf),
+    reachable: peers.filter(id => !silent.includes(id)).map(ipOf),
+  };
+  return planVolume(desiredIn(view), observed).map(({ summary }) => summary);
+}
+
+test('the volume is created once all members that are alive have joined the pool', () => {
+  assert.deepEqual(stepsOfA({ peers: ['b'] }), ['waiting for GlusterFS on the other members']);
+  assert.deepEqual(stepsOfA({}), ['create the volume']);
+  assert.deepEqual(stepsOfA({ peers: ['b'], states: { c: 'dead' } }), ['create the volume']);
+});
+
+test('no empty volume is created while the files are on a machine that is off', () => {
+  const steps = stepsOfA({ copies: ['c'], states: { c: 'dead' }, peers: ['b'] });
+  assert.deepEqual(steps, ['waiting for c to come back online with a copy of the files']);
+});
+
+test('the volume is not changed before GlusterFS has noticed that a machine is off', () => {
+  const volume = { isStarted: false, copies: ids.map(ipOf), options: {} };
+  const [step] = stepsOfA({ copies: ids, volume, silent: ['c'] });
+  assert.match(step ?? '', /100\.64\.0\.3/);
+  assert.match(stepsOfA({ copies: ids, volume })[0] ?? '', /^set /);
+});
+
+test('one member creates the home folders, also while all are still mounting them', () => {
+  const makers = (a: Partial<ServiceReport>, state: MemberState = 'alive') => {
+    const starting = { role: 'mount', state: 'starting' } as const;
+    const reports = { a: { ...starting, ...a }, b: starting, c: starting };
+    return ['b', 'c'].filter(id => makesChanges(viewOf(id, { a: state }, reports)));
+  };
+  assert.equal(makesChanges(viewOf('a', {}, {})), true);
+  assert.deepEqual(makers({}), []);
+  assert.deepEqual(makers({ role: 'storage' }), [], 'no report on the mount yet');
+  assert.deepEqual(makers({ state: 'ready', evidence: ['keeps-entries'] }), []);
+  assert.deepEqual(makers({ state: 'ready' }), ['b'], 'an older agent');
+  assert.deepEqual(makers({ state: 'failing' }), ['b']);
+  assert.deepEqual(makers({}, 'degraded'), []);
+  assert.deepEqual(makers({}, 'dead'), ['b']);
+});
+
+test('a member is not removed while the other copies are incomplete', () => {
+  const home = homeIntegration({ dataDir: '/unused', retry: {} as Retry });
+  const harm = (reports: Readonly<Record<string, Partial<ServiceReport>>>, state: MemberState = 'alive') =>
+    home.removalHarm?.(viewOf('b', { a: state }, reports), 'a') ?? '';
+  assert.equal(harm({}), '');
+  assert.match(harm({ b: { state: 'starting' } }), /one of the last two copies/);
+  assert.equal(harm({ b: { state: 'starting' } }, 'dead'), '', 'a member that is off can be replaced');
+  const evidence = ['copy', 'incomplete'];
+  assert.match(harm({ b: { evidence }, c: { evidence } }), /the only copy of some files/);
+});
+
+const hostThatPrints = (stdout: string) =>
+  ({ run: async () => ({ exitCode: 0, stdout, stderr: '' }) }) as unknown as Host;
+
+test('the address of a peer is found although GlusterFS calls it by its name again', async () => {
+  // From GlusterFS 11.1, whose text output for the first peer was "Hostname: node-a" and "Other names: node-a".
+  const host = hostThatPrints(`<cliOutput><opRet>0</opRet><opErrno>0</opErrno><opErrstr/><peerStatus>
+    <peer>
+      <hostname>node-a</hostname>
+      <hostnames><hostname>100.64.0.1</hostname><hostname>node-a</hostname></hostnames>
+      <connected>1</connected><state>3</state><stateStr>Peer in Cluster</stateStr>
+    </peer>
+    <peer>
+      <hostname>100.64.0.3</hostname>
+      <hostnames><hostname>100.64.0.3</hostname></hostnames>
+      <connected>0</connected><state>4</state><stateStr>Accepted peer request</stateStr>
+    </peer>
+  </peerStatus></cliOutput>`);
+  assert.deepEqual(await peersOn(host), [
+    { ip: '100.64.0.1', isConnected: true, hasJoined: true, isKnownByAddress: true },
+    { ip: '100.64.0.3', isConnected: false, hasJoined: false, isKnownByAddress: true },
+  ]);
+});
+
+test('a refused query for the peers is an error, not an empty pool', async () => {
+  const host = hostThatPrints('<cliOutput><opRet>-1</opRet><opErrstr>no memory</opErrstr></cliOutput>');
+  await assert.rejects(peersOn(host), /"gluster peer status" failed: no memory/);
+});

@@ -1,0 +1,233 @@
+// Tests how the coordinator cordons, drains and removes nodes, and how operations and reports show what blocks a drain.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { fenceIn } from '../../../../src/integrations/fencing.ts';
+import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
+import { holdUpOf } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
+import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
+import { evidenceMax } from '../../../../src/integrations/k3s/limits.ts';
+import { type K3sBench, type Node, readyBench } from './bench.ts';
+import { clientOn } from './memory-kube.ts';
+import { leaveWith, podWith as pod } from './samples.ts';
+
+/** Creates a cluster in which two pods on `name` block a drain: a bare pod, and one that a PodDisruptionBudget protects. */
+async function blockedBench(name: string) {
+  const bench = await readyBench(4);
+  const { kube } = bench.k3s;
+  kube.budgets.set('web', 0);
+  kube.addPod({ name: 'lone', node: name, kind: 'bare' });
+  kube.addPod({ name: 'web', node: name, kind: 'movable', budget: 'web' });
+  kube.addPod({ name: 'cache', node: name, kind: 'movable' });
+  kube.addPod({ name: 'daemon', node: name, kind: 'bound' });
+  kube.addPod({ name: 'over', node: name, kind: 'ended' });
+  const podsLeft = () => kube.podsOn(name).map(each => each.name);
+  return { bench, node: bench.node(name), kube, podsLeft };
+}
+
+const leaveOf = (bench: K3sBench, { id }: Node) =>
+  bench.log.operations.findLast(({ kind, node }) => kind === 'leave' && node === id);
+const stepOf = (bench: K3sBench, node: Node) =>
+  leaveOf(bench, node)?.steps.find(({ state }) => state === 'running');
+
+test('a drain moves pods as far as PodDisruptionBudgets allow and reports the others, and a resume uncordons the node', async () => {
+  const { bench, node, kube, podsLeft } = await blockedBench('doris');
+  const cordon = () => {
+    const { unschedulable, annotations } = kube.nodes.get('doris') ?? assert.fail();
+    return [unschedulable, annotations['clusteros.io/drain']];
+  };
+  node.drain = { reason: 'new fans', requeueAtMs: 0 };
+  await bench.rounds(100);
+  assert.deepEqual(cordon(), [true, 'new fans']);
+  assert.deepEqual(podsLeft(), ['lone', 'web', 'daemon', 'over']);
+  assert.equal(bench.report(node, 'agent')?.state, 'draining');
+  assert.match(bench.report(node, 'agent')?.detail ?? '', /still on the node: default\/lone, default\/web$/);
+  kube.change('doris', { unschedulable: false });
+  await bench.rounds(5);
+  assert.deepEqual(cordon(), [true, 'new fans'], 'somebody had uncordoned the node');
+  kube.budgets.set('web', 1);
+  kube.pods = kube.pods.filter(({ name }) => name !== 'lone');
+  await bench.until(() => bench.report(node, 'agent')?.state === 'drained', 'the member to be drained');
+  assert.deepEqual(podsLeft(), ['daemon', 'over']);
+  node.drain = undefined;
+  await bench.rounds(10);
+  await bench.settle();
+  assert.deepEqual(cordon(), [false, undefined]);
+});
+
+test('a node that somebody else has cordoned stays cordoned after a drain', async () => {
+  const bench = await readyBench(4);
+  const doris = bench.node('doris');
+  bench.k3s.kube.change('doris', { unschedulable: true });
+  doris.drain = { reason: 'new fans', requeueAtMs: 0 };
+  await bench.until(() => bench.report(doris, 'agent')?.state === 'drained', 'the member to be drained');
+  doris.drain = undefined;
+  await bench.rounds(10);
+  assert.equal(bench.k3s.kube.nodes.get('doris')?.unschedulable, true);
+});
+
+test('the operation names the pods that block a drain, the reasons, and the commands that delete them', async () => {
+  const { bench, node, kube } = await blockedBench('doris');
+  bench.configure({ roles: { doris: 'none' } });
+  await bench.rounds(10);
+  assert.deepEqual(stepOf(bench, node), {
+    name: 'drain',
+    state: 'running',
+    detail:
+      'run "clusterctl member drain doris --deadline 10m --requeue" (also ends SLURM jobs) or "k3s kubectl delete pod -n NAMESPACE NAME" to delete the remaining pods: ' +
+      'default/lone (not managed by a controller), default/web (PodDisruptionBudget)',
+  });
+  const { index } = bench.log;
+  await bench.rounds(100);
+  assert.equal(bench.log.index, index, 'reported once');
+  kube.budgets.set('web', 1);
+  await bench.rounds(10);
+  assert.match(
+    stepOf(bench, node)?.detail ?? '',
+    /remaining pods: default\/lone \(not managed by a controller\)$/,
+  );
+  assert.ok(bench.log.index - index <= 2, `${bench.log.index - index} entries`);
+  kube.pods = [];
+  await bench.settle();
+  const { outcome, steps = [] } = leaveOf(bench, node) ?? {};
+  assert.deepEqual([outcome, ...steps.map(({ detail }) => detail)], ['done', '', '', '']);
+});
+
+for (const name of ['doris', 'borea'])
+  test(`pods that block a drain are deleted at the deadline of the drain, and not earlier (${name})`, async () => {
+    const { bench, node, kube, podsLeft } = await blockedBench(name);
+    bench.configure({ roles: { [name]: 'none' } });
+    const deadlineMs = bench.wallMs + 60_000;
+    node.drain = { reason: 'new fans', requeueAtMs: deadlineMs };
+    await bench.rounds(5);
+    assert.match(stepOf(bench, node)?.detail ?? '', /^will be deleted at the drain deadline: default\/lone/);
+    while (bench.wallMs < deadlineMs) {
+      assert.deepEqual(podsLeft().slice(0, 2), ['lone', 'web'], `${deadlineMs - bench.wallMs} ms before it`);
+      await bench.round();
+    }
+    await bench.until(() => leaveOf(bench, node)?.outcome === 'done', 'the leave to end', 60);
+    assert.ok(['lone', 'web'].every(each => kube.changes.includes(`delete pod ${each}`)));
+    assert.equal(kube.nodes.has(name), false);
+    node.drain = undefined;
+    await bench.settle();
+  });
+
+test('a server that leaves its role stays in etcd while another server is down, and the operation shows why', async () => {
+  const bench = await readyBench(4);
+  const { kube, etcd } = bench.k3s;
+  const [borea, ceres] = [bench.node('borea'), bench.node('ceres')];
+  kube.addPod({ name: 'lone', node: 'ceres', kind: 'bare' });
+  bench.configure({ roles: { ceres: 'none' } });
+  await bench.rounds(5);
+  bench.lose(borea);
+  kube.pods = [];
+  await bench.rounds(60);
+  assert.ok(etcd.of('ceres') && etcd.hasQuorum());
+  assert.equal(kube.nodes.get('ceres')?.annotations['etcd.k3s.cattle.io/remove'], undefined);
+  const why = /^cannot remove ceres-\w+ because etcd would lose quorum: start the other servers$/;
+  assert.equal(stepOf(bench, ceres)?.name, 'forget');
+  assert.match(stepOf(bench, ceres)?.detail ?? '', why);
+  assert.match(bench.report(bench.coordinator(), 'coordinator')?.detail ?? '', why);
+  bench.returnAll();
+  await bench.settle();
+  assert.ok(!kube.nodes.has('ceres') && !etcd.of('ceres'));
+});
+
+test('the operation shows when k3s does not stop', async () => {
+  const bench = await readyBench(2);
+  const borea = bench.node('borea');
+  borea.machine.habits.hangs = true;
+  bench.configure({ roles: { borea: 'none' } });
+  await bench.rounds(20);
+  const detail = 'k3s agent did not stop in time: check whether its disk is responding';
+  assert.deepEqual(stepOf(bench, borea), { name: 'stop', state: 'running', detail });
+  assert.equal(borea.reports[0]?.reason, 'k3s-does-not-stop');
+  borea.machine.habits.hangs = false;
+  await bench.settle();
+  assert.equal(borea.machine.life, undefined);
+});
+
+test('the report of the coordinator fits into a member record even if many nodes leave at once', async () => {
+  const bench = await readyBench(3);
+  const names = Array.from({ length: 20 }, (_, i) => `node-${i}`);
+  for (const name of names) await bench.add(name);
+  await bench.settle();
+  for (const name of names) bench.k3s.kube.addPod({ name: `lone-${name}`, node: name, kind: 'bare' });
+  bench.configure({ roles: Object.fromEntries(names.map(name => [name, 'none'])) });
+  for (let round = 0; round < 60; round++) {
+    await bench.round();
+    const words = bench.report(bench.coordinator(), 'coordinator')?.evidence ?? [];
+    assert.ok(words.length <= evidenceMax && words.every(({ length }) => length <= 512), `${words.length}`);
+    if (round === 20) bench.k3s.kube.pods = [];
+  }
+  await bench.settle();
+  assert.deepEqual(bench.having('agent'), []);
+});
+
+test('at most three blocking pods are named, and the others are only counted', () => {
+  const holdUp = (...pods: Parameters<typeof holdUpOf>[0]) =>
+    holdUpOf(pods, new Set(), { reason: 'x', forceAtMs: 0 }, 'atlas');
+  const many = ['e', 'd', 'c', 'b', 'a'].map(name => pod(name));
+  assert.match(holdUp(...many), /: default\/a \(.*\), default\/b \(.*\), default\/c \(.*\) and 2 more$/);
+  assert.equal(holdUp(pod('x', { kind: 'movable' }), pod('y', { leaving: true })), 'pods being evicted: 2');
+  assert.equal(holdUp(pod('log', { kind: 'bound' }), pod('over', { kind: 'ended' })), '');
+  const text = holdUp(...many.map(({ name }) => pod(`${name}${'x'.repeat(250)}`)));
+  assert.ok(text.length <= 300 && text.includes('kubectl delete pod'), text);
+});
+
+test('a changed reason for waiting is recorded, unless only its numbers differ', () => {
+  const steps = [
+    { name: 'drain', state: 'running' as const, detail: 'pods being evicted: 7' },
+    { name: 'forget', state: 'pending' as const, detail: '' },
+  ];
+  const news = (waitsFor?: string, isDrained = false) =>
+    advanced(leaveWith({ steps }), [isDrained, false], waitsFor).length;
+  assert.equal(news('pods being evicted: 3'), 0);
+  assert.equal(news(undefined), 0, 'without a known reason, the text stays the same');
+  assert.equal(news('default/lone stays'), 1);
+  assert.equal(news('pods being evicted: 3', true), 1);
+});
+
+test('a status request from before a drain does not make the coordinator remove a node that still has pods', async () => {
+  const { bench, node, kube, podsLeft } = await blockedBench('doris');
+  kube.change('doris', { unschedulable: true });
+  const { machine } = bench.coordinator();
+  const { host } = machine;
+  const client = clientOn(bench.k3s, machine);
+  let release = () => {};
+  let isLate = false;
+  const coordinator = new Coordinator(
+    {
+      ...client,
+      async etcdMembers() {
+        if (isLate) {
+          isLate = false;
+          await new Promise<void>(resolve => {
+            release = resolve;
+          });
+        }
+        return client.etcdMembers();
+      },
+      async changeNode(name, change) {
+        await client.changeNode(name, change);
+        release();
+        await setImmediate();
+      },
+    },
+    fenceIn('/var/lib/clusteros/other.json'),
+    () => bench.wallMs,
+  );
+  await coordinator.pass(host, bench.view(bench.coordinator()));
+  bench.wallMs += 60_000;
+  isLate = true;
+  const status = coordinator.statusOf(node.id);
+  bench.configure({ roles: { doris: 'none' } });
+  bench.decide();
+  assert.ok(leaveOf(bench, node));
+  // The coordinator changes this node first, and meanwhile receives the late observation.
+  bench.node('atlas').tags = { rack: 'r1' };
+  await coordinator.pass(host, bench.view(bench.coordinator()));
+  await status;
+  assert.ok(kube.nodes.has('doris'));
+  assert.ok(podsLeft().includes('web'));
+});

@@ -1,0 +1,131 @@
+// Tests the requests that an operator sends to a server, such as a request for a kubeconfig, and the warning before certificates expire.
+import 'reflect-metadata';
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { test } from 'node:test';
+import * as x509 from '@peculiar/x509';
+import { parse } from 'yaml';
+import { recordOf } from '../../../../src/integrations/k3s/datastore/etcd-log.ts';
+import { files, folders } from '../../../../src/integrations/k3s/names.ts';
+import { certificateProblem } from '../../../../src/integrations/k3s/node/certificates.ts';
+import { operatorAnswer } from '../../../../src/integrations/k3s/operator-requests.ts';
+import { kubeconfig } from '../../../../src/integrations/k3s/server/admin-credential.ts';
+import { MemoryHost } from '../memory-host.ts';
+import { memberWith, viewWith } from './samples.ts';
+
+const nowMs = Date.UTC(2026, 10, 27, 6);
+const hourMs = 3_600_000;
+const markFile = '/var/lib/clusteros/k3s.json';
+
+/** Creates a server with a certificate authority for clients, like the one that k3s creates. */
+async function serverHost(): Promise<{ readonly host: MemoryHost; readonly authority: string }> {
+  const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    name: 'CN=k3s-client-ca@1',
+    keys,
+    signingAlgorithm: algorithm,
+    notBefore: new Date(nowMs - hourMs),
+    notAfter: new Date(nowMs + 1e11),
+    extensions: [new x509.BasicConstraintsExtension(true, undefined, true)],
+  });
+  const authority = certificate.toString('pem');
+  const host = new MemoryHost();
+  const key = Buffer.from(await crypto.subtle.exportKey('pkcs8', keys.privateKey)).toString('base64');
+  host.put(files.authority, 'the server authority');
+  host.put(`${folders.data}/server/tls/client-ca.crt`, authority);
+  host.put(
+    `${folders.data}/server/tls/client-ca.key`,
+    `-----BEGIN PRIVATE KEY-----\n${key}\n-----END PRIVATE KEY-----\n`,
+  );
+  return { host, authority };
+}
+
+test('a kubeconfig has its own administrator certificate, with the requested lifetime', async () => {
+  const { host, authority } = await serverHost();
+  const asked = { name: 'lab', server: 'https://100.64.0.1:6443', lifeMs: 12 * hourMs, nowMs };
+  const texts = [await kubeconfig(host, asked), await kubeconfig(host, asked)];
+  assert.notEqual(texts[0], texts[1], 'every request gets its own');
+  const { users, clusters } = parse(texts[0] ?? '') as {
+    users: { user: Record<string, string> }[];
+    clusters: { cluster: Record<string, string> }[];
+  };
+  const pem = (text: string | undefined) => Buffer.from(text ?? '', 'base64').toString('utf8');
+  const certificate = new X509Certificate(pem(users[0]?.user['client-certificate-data']));
+  assert.match(certificate.subject, /^O=system:masters$/m);
+  assert.ok(certificate.verify(new X509Certificate(authority).publicKey));
+  assert.equal(certificate.ca, false);
+  assert.deepEqual(certificate.keyUsage, ['1.3.6.1.5.5.7.3.2'], 'for clients only');
+  assert.equal(Date.parse(certificate.validTo), nowMs + 12 * hourMs);
+  assert.ok(Date.parse(certificate.validFrom) < nowMs, 'valid for a clock that is a little behind, too');
+  assert.equal(pem(clusters[0]?.cluster['certificate-authority-data']), 'the server authority');
+  assert.deepEqual(
+    [...host.files.values()].filter(({ content }) => content.length > 2000),
+    [],
+    'it is not stored',
+  );
+});
+
+const self = { id: 'id-1', name: 'atlas', ip: '100.64.0.1' };
+const assignments = [{ service: 'k3s', role: 'server', node: 'id-1', token: 7 }];
+const view = viewWith({ self, nodes: [memberWith()], assignments, wallMs: nowMs });
+const answer = (host: MemoryHost, verb: string, argument = '') =>
+  operatorAnswer(host, view, markFile, [verb, argument]);
+
+test('a machine without the certificate authority creates no credential, and no credential is valid forever', async () => {
+  await assert.rejects(answer(new MemoryHost(), 'kubeconfig', `${hourMs}`), /is not a Kubernetes server/);
+  const { host } = await serverHost();
+  await assert.rejects(answer(host, 'kubeconfig', '1e15'), /must be between 1 second and 365 days/);
+  assert.match(JSON.stringify(await answer(host, 'kubeconfig', `${hourMs}`)), /client-certificate-data/);
+});
+
+test('a datastore is as new as the last entry in its log', async () => {
+  const host = new MemoryHost();
+  const none = { isMember: false, running: false, term: 0, index: 0, changedAtMs: 0 };
+  assert.deepEqual(await answer(host, 'datastore'), none, 'a missing datastore is not an error');
+  const mark = { clusterId: 'c', kind: 'server', token: 7, startedWith: '' };
+  host.put(markFile, JSON.stringify(mark));
+  const hex = (value: number) => value.toString(16).padStart(16, '0');
+  const put = (sequence: number, records: readonly Uint8Array[]) => {
+    const content = new Uint8Array([...records.flatMap(each => [...each]), ...new Array<number>(64).fill(0)]);
+    host.files.set(`${folders.members}/wal/${hex(sequence)}-${hex(1)}.wal`, {
+      content,
+      mode: 0o600,
+      owner: 'root',
+    });
+  };
+  const entry = (index: number) => recordOf(2, [0, 7, index], 0);
+  const state = (committed: number) => recordOf(3, [7, 1, committed], 0);
+  host.programs.set('find', () => ({ stdout: '0-1.wal\t9\t1700000001.0\n' }));
+  put(1, [state(900), entry(901)]);
+  put(2, [state(1000), entry(1001), entry(1002), state(1001), entry(1003)]);
+  const expected = { isMember: true, running: false, term: 7, index: 1003, changedAtMs: 1_700_000_001_000 };
+  assert.deepEqual(await answer(host, 'datastore'), expected);
+  // etcd was creating this segment when the power was cut.
+  put(3, []);
+  assert.deepEqual(await answer(host, 'datastore'), expected);
+  host.put(markFile, JSON.stringify({ ...mark, token: 6 }));
+  assert.match(
+    JSON.stringify(await answer(host, 'datastore')),
+    /"isMember":false/,
+    'it is of an earlier role',
+  );
+});
+
+test('the name of a snapshot cannot be an option of k3s or a path', async () => {
+  for (const name of ['--help', '../x', 'A B', 'x\n'])
+    await assert.rejects(answer(new MemoryHost(), 'snapshot-save', name), /invalid snapshot name/);
+});
+
+test('expiring certificates are named, without certificate authorities and files that k3s is just writing', async () => {
+  const { host, authority } = await serverHost();
+  const tls = `${folders.data}/server/tls`;
+  const problem = (atMs: number) => certificateProblem(host, 'server', atMs);
+  host.put(`${tls}/client-admin.crt`, authority);
+  host.put(`${tls}/client-kubelet.crt`, '');
+  assert.equal(await problem(nowMs), '');
+  assert.match(
+    await problem(nowMs + 1e11),
+    /: run "systemctl restart k3s" to renew .*\(client-admin\.crt\)$/,
+  );
+});

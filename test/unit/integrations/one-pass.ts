@@ -1,0 +1,23 @@
+// Runs all role groups of an integration one after another, as a single pass.
+import type { ClusterView, ServiceReport } from '../../../src/integrations/cluster-view.ts';
+import type { Host } from '../../../src/integrations/host.ts';
+import type { Integration } from '../../../src/integrations/integration.ts';
+
+export interface InOnePass extends Integration {
+  pass(
+    host: Host,
+    view: ClusterView,
+    onReport: (report: ServiceReport) => void,
+  ): Promise<readonly ServiceReport[]>;
+}
+
+export function inOnePass(integration: Integration): InOnePass {
+  return {
+    ...integration,
+    async pass(host, view, onReport) {
+      const reports: ServiceReport[] = [];
+      for (const group of integration.roleGroups) reports.push(...(await group.pass(host, view, onReport)));
+      return reports;
+    },
+  };
+}

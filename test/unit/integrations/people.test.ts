@@ -1,0 +1,122 @@
+// The rules behind notifications, backups, scratch space and key files.
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { ageReport, isDue, shape } from '../../../src/integrations/backup/settings.ts';
+import { CostlyAnswers } from '../../../src/integrations/costly-answers.ts';
+import { cleanScript } from '../../../src/integrations/logins/scratch.ts';
+import { Alerts } from '../../../src/integrations/notify/alerts.ts';
+import { bodyOf, formatOf } from '../../../src/integrations/notify/webhook.ts';
+import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
+import { keysFrom } from '../../../src/setup/key-file.ts';
+import { must } from '../../harness/command.ts';
+
+/** Each step lasts a minute, and names the members that are down. Returns the event of each step. */
+function eventsOf(
+  steps: readonly string[],
+  { announced = [] as readonly string[], isRebooting = false } = {},
+): string {
+  const alerts = new Alerts();
+  const events = steps.map((down, at) => {
+    const checks = [
+      { name: 'members', state: down ? 'dead' : 'ok', detail: `${down} for ${at} min`, fix: '' },
+    ];
+    const alert = alerts.next({
+      checks,
+      memberNames: ['a', 'b'],
+      announced,
+      isRebooting,
+      nowMs: at * 60_000,
+    });
+    announced = alert?.announced ?? announced;
+    return alert?.message?.event ?? '-';
+  });
+  return events.join(' ');
+}
+
+test('each lasting problem is announced once, also by a new leader, and a short one or a reboot not at all', () => {
+  assert.equal(
+    eventsOf(['a', 'a', '', 'a', 'a b', 'a b', 'b', 'b', '', '']),
+    '- attention - - - attention - - - healthy',
+  );
+  assert.equal(eventsOf(['a', 'a', '', ''], { announced: ['members:a'] }), '- - - healthy');
+  assert.equal(eventsOf(['a', '', 'a', '', '']), '- - - - -');
+  assert.equal(eventsOf(['a', 'a', 'a', ''], { isRebooting: true }), '- - - -');
+});
+
+test("each service gets its own format, in which a job's name cannot mention everybody", () => {
+  const sentTo = (host: string) =>
+    bodyOf(formatOf(new URL(`https://${host}/x`)), { event: 'job', cluster: 'lab', text: '<!here>' });
+  assert.equal(sentTo('hooks.slack.com'), '{"text":"[lab] &lt;!here&gt;"}');
+  assert.equal(sentTo('discord.com'), '{"content":"[lab] <!here>","allowed_mentions":{"parse":[]}}');
+  assert.equal(sentTo('ntfy.sh'), '[lab] <!here>');
+});
+
+test('a backup is due once a night, after a missed night, and an hour after a failure', () => {
+  const at = (hour: number) => new Date(2026, 0, 5, hour).getTime();
+  const due = (done: number, failed: number, now: number) =>
+    isDue({ at: '02:00', sinceMs: 0 }, { doneAtMs: at(done), failedAtMs: at(failed) }, at(now));
+  assert.deepEqual(
+    [due(3, 0, 25), due(3, 0, 26), due(3, 0, 49), due(3, 26, 26), due(3, 26, 27)],
+    [false, true, true, false, true],
+  );
+  assert.deepEqual(
+    [35, 36].map(hour => ageReport(at(0), 0, at(hour)).reason),
+    ['', 'backup-old'],
+  );
+});
+
+test('a repository must not be within the reach of users, or show them a password', () => {
+  for (const repository of ['/home/ada/b', '/tmp/b', 'b', 'rest:https://lab:secret@nas/'])
+    assert.equal(shape.safeParse({ repository }).success, false, repository);
+});
+
+function folderFor(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'clusteros-people-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test('cleaning scratch deletes unused entries as a whole, and follows no link', t => {
+  const cwd = folderFor(t);
+  const sh = (script: string) => must('bash', ['-ec', script], { cwd });
+  sh(`mkdir -p home/model own/{used,old,.cache/pip}; touch home/model/f own/{used,old,.cache/pip}/{f,g}
+ln -s ../../home own/.cache/huggingface-hub; ln -s ../home own/link; touch -a -d '+2 days' own/used/f`);
+  const tomorrow = String(Math.round(Date.now() / 1000) + 86_400);
+  must('bash', ['-c', cleanScript, 'bash', 'own', tomorrow, tomorrow], { cwd });
+  assert.equal(sh('find . ! -type d | sort | xargs').trim(), './home/model/f ./own/used/f ./own/used/g');
+});
+
+test('a key that is cut anywhere is refused, and another format is converted or explained', t => {
+  const file = join(folderFor(t), 'key');
+  must('ssh-keygen', ['-q', '-t', 'rsa', '-b', '2048', '-N', '', '-C', '', '-f', file]);
+  const key = readFileSync(`${file}.pub`, 'utf8').trim();
+  const read = (text: string) => JSON.stringify(keysFrom(Buffer.from(text), 'key'));
+  for (let end = 1; end < key.length; end++) assert.match(read(key.slice(0, end)), /"why"/);
+  assert.ok(read(must('ssh-keygen', ['-e', '-f', file])).startsWith(`["${key} `));
+  assert.match(read(must('ssh-keygen', ['-e', '-m', 'PKCS8', '-f', file])), /ssh-keygen -i -m PKCS8 -f key/);
+  assert.match(read('PuTTY-User-Key-File-3: ssh-rsa\n'), /puttygen key -L/);
+});
+
+test("a shortened queue still has a user's only job", () => {
+  const jobs = jobsFrom(
+    Array.from({ length: 1000 }, (_, at) => [`${at}`, at < 999 ? 'ada' : 'bob', 'PENDING']),
+  );
+  assert.deepEqual(
+    sampleOf(jobs)
+      .slice(-2)
+      .map(({ id }) => id),
+    ['298', '999'],
+  );
+});
+
+test('users who ask for the same report share one answer, and cannot queue many different ones', async () => {
+  const answers = new CostlyAnswers();
+  let runs = 0;
+  const results = await Promise.allSettled(
+    [...'aaabcdefghi'].map(each => answers.get(each, async () => `${++runs}`)),
+  );
+  assert.equal(results.map(each => (each.status === 'fulfilled' ? each.value : '-')).join(''), '1112345678-');
+});

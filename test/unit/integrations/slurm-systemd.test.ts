@@ -1,0 +1,175 @@
+// Tests SLURM on fake machines with systemd: only ClusterOS starts the daemons, each in its own unit, and jobs are limited to the CPUs,
+// memory and devices that they requested. A machine reports if it cannot limit jobs.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { slurmCapabilities } from '../../../src/integrations/slurm/capabilities.ts';
+import { supervisedSlurmctld } from '../../../src/integrations/slurm/controller/lease.ts';
+import type { MemoryHost } from './memory-host.ts';
+import { Bench, reportOf, states } from './slurm-bench.ts';
+
+const controllersFile = '/sys/fs/cgroup/cgroup.controllers';
+const cgroupConf = '/etc/slurm/cgroup.conf';
+const ready = ['controller ready', 'worker ready'];
+
+/**
+ * Installs the fake. Returns the list of systemctl calls, to which later calls are added. Each call records whether slurm.conf existed at
+ * that time.
+ */
+function withSystemd(host: MemoryHost): string[] {
+  const calls: string[] = [];
+  host.put('/proc/1/comm', 'systemd\n');
+  // Like systemd, replace "$$" with "$", and remove variables, because none are set. Then run the command of the unit directly.
+  const expanded = (text: string) =>
+    text.replace(/\$\$|\$\{[^}]*\}|\$\w+/g, found => (found === '$$' ? '$' : ''));
+  host.programs.set('systemd-run', (args, on, input) => {
+    const [program = '', ...rest] = args.slice(args.indexOf('--') + 1).map(expanded);
+    return on.programs.get(program)?.(rest, on, input) ?? { exitCode: 1 };
+  });
+  host.programs.set('systemctl', ([verb = '', ...units]) => {
+    calls.push(
+      `${verb} ${units.join(' ')}, slurm.conf ${host.text('/etc/slurm/slurm.conf') === '' ? 'absent' : 'there'}`,
+    );
+    for (const unit of units) {
+      if (verb === 'mask') host.put(`/etc/systemd/system/${unit}`, '');
+      else host.files.delete(`/etc/systemd/system/${unit}`);
+    }
+    return {};
+  });
+  return calls;
+}
+
+/** Creates a machine with systemd and cgroup v2. `change` runs before the agent inspects the machine. */
+async function machine(change: (host: MemoryHost) => void = () => {}) {
+  const bench = new Bench();
+  const node = await bench.add('atlas');
+  const { host } = node;
+  const calls = withSystemd(host);
+  host.put(controllersFile, 'cpuset cpu io memory hugetlb pids rdma misc\n');
+  change(host);
+  node.capabilities = [...node.capabilities, ...(await slurmCapabilities(host))];
+  await bench.settle(node);
+  return { bench, node, host, calls, worker: () => reportOf(node, 'worker') };
+}
+
+test('with systemd and cgroup v2, slurmd limits jobs with cgroups', async () => {
+  const { host, worker } = await machine();
+  assert.match(host.text(cgroupConf), /^ConstrainRAMSpace=yes$/m);
+  const conf = host.text('/etc/slurm/slurm.conf');
+  assert.match(conf, /^ProctrackType=proctrack\/cgroup\nTaskPlugin=task\/cgroup,task\/affinity$/m);
+  assert.match(conf, /^JobAcctGatherType=jobacct_gather\/cgroup$/m);
+  assert.match(host.text('/etc/slurm/clusteros-slurmctld.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
+  assert.deepEqual([worker().state, worker().detail], ['ready', '']);
+});
+
+test('without systemd or a required cgroup controller, jobs are not limited, and the worker reports this', async () => {
+  const noMemory = (host: MemoryHost) => host.put(controllersFile, 'cpuset cpu io pids\n');
+  const noSystemd = (host: MemoryHost) => host.put('/proc/1/comm', 'init\n');
+  for (const change of [noMemory, noSystemd]) {
+    const { host, worker } = await machine(change);
+    assert.match(host.text('/etc/slurm/slurm.conf'), /^ProctrackType=proctrack\/linuxproc$/m);
+    assert.equal(host.text(cgroupConf), '');
+    assert.equal(worker().state, 'ready');
+    assert.match(worker().detail, /can use more memory than they requested/);
+  }
+});
+
+test("an operator's cgroup.conf is kept, but a generated file is restored after a change", async () => {
+  const own = await machine(host => host.put(cgroupConf, 'ConstrainSwapSpace=yes\n'));
+  await own.node.slurm.withdraw(own.host);
+  assert.equal(own.host.text(cgroupConf), 'ConstrainSwapSpace=yes\n');
+  const { bench, node, host } = await machine();
+  const whole = host.text(cgroupConf);
+  host.put(cgroupConf, whole.replace('ConstrainCores=yes', 'ConstrainCores=no'));
+  await bench.settle(node);
+  assert.equal(host.text(cgroupConf), whole);
+});
+
+test('each start of a daemon has its own unit, because job steps may keep the previous unit', async () => {
+  const { host } = await machine();
+  const started = host.commands.filter(each => each.startsWith('systemd-run'));
+  const units = started.map(each => /--unit=(\S+)/.exec(each)?.[1]).toSorted();
+  // The last part is the time since boot.
+  assert.deepEqual(units, [
+    'clusteros-munged-100000',
+    'clusteros-slurmctld-100000',
+    'clusteros-slurmd-100000',
+  ]);
+  for (const each of started) assert.match(each, /--service-type=exec .*--property=Delegate=yes /);
+  assert.match(started.join('\n'), /-- slurmd -D -Z -N atlas /m);
+});
+
+test('the script that supervises slurmctld reaches bash unchanged, although systemd replaces variables', async () => {
+  let script: string | undefined;
+  await machine(host => {
+    const bash = host.programs.get('bash');
+    host.programs.set('bash', (args, on, input) => {
+      script = args[1];
+      return bash?.(args, on, input) ?? {};
+    });
+  });
+  assert.equal(script, supervisedSlurmctld[2]);
+});
+
+test('if a daemon dies before it opens its log, the report quotes the journal', async () => {
+  const { worker } = await machine(host => {
+    host.programs.set('slurmd', () => ({}));
+    host.programs.set('journalctl', () => ({ stdout: 'error: first\nfatal: no cgroup plugin\n' }));
+  });
+  assert.equal(worker().state, 'failing');
+  assert.match(worker().detail, /running slurmd .*failed: fatal: no cgroup plugin/);
+});
+
+test('packaged units are masked once before slurm.conf is written, and again after somebody unmasks one', async () => {
+  const { bench, node, host, calls } = await machine();
+  assert.deepEqual(calls, ['mask slurmctld.service slurmd.service munge.service, slurm.conf absent']);
+  assert.deepEqual(states(node), ready);
+  await bench.settle(node);
+  assert.equal(calls.length, 1);
+  host.files.delete('/etc/systemd/system/slurmctld.service');
+  await bench.settle(node);
+  assert.deepEqual(calls.slice(1), ['mask slurmctld.service, slurm.conf there']);
+});
+
+test('if a unit cannot be masked, no daemon of SLURM starts, and the report contains the fix', async () => {
+  const refuse = ({ programs }: MemoryHost) =>
+    programs.set('systemctl', () => ({ exitCode: 1, stderr: 'File already exists' }));
+  const { node, host } = await machine(refuse);
+  const { state, reason, detail } = reportOf(node, 'controller');
+  assert.deepEqual([state, reason], ['failing', 'unit-not-masked']);
+  assert.match(detail, /move \/etc\/systemd\/system\/slurmctld.service.* aside/);
+  assert.ok(!host.runs('slurmctld') && !host.runs('slurmd'));
+  const { bench, node: controller } = await machine();
+  const standby = await bench.add('borea');
+  withSystemd(standby.host);
+  refuse(standby.host);
+  await bench.settle(controller);
+  assert.deepEqual([controller, standby].map(states), [ready, ['standby failing', 'worker starting']]);
+});
+
+test('a removed member gets its units back and loses the generated files', async () => {
+  const { node, host, calls } = await machine();
+  assert.equal(await node.slurm.withdraw(host), '');
+  assert.match(calls.at(-1) ?? '', /^unmask slurmctld.service slurmd.service/);
+  const left = [...host.files.keys()].filter(path => path.startsWith('/etc/slurm/'));
+  assert.deepEqual(left, ['/etc/slurm/local.conf'], "only the operator's own file is kept");
+});
+
+test('a removed member ends only its own job steps, even if it had another name before', async () => {
+  const { node, host } = await machine();
+  host.put(`/proc/${host.pidOf('slurmd')}/cmdline`, 'slurmd\0-D\0-Z\0-N\0atlas\0');
+  for (const socket of ['ares_3.batch', 'atlas_17.batch']) host.put(`/var/spool/slurmd/${socket}`, '');
+  const [busy, finished] = ['busy', 'finished'].map(name => host.startProcess('slurmstepd', `/run/${name}`));
+  host.programs.set('pgrep', ([option, parent]) =>
+    option === '--parent'
+      ? { exitCode: Number(parent) === busy ? 0 : 1 }
+      : { stdout: `${busy}\n${finished}\n` },
+  );
+  const left = await node.slurm.withdraw(host);
+  assert.deepEqual(
+    [busy, finished].map(pid => host.processes.has(pid ?? 0)),
+    [true, false],
+  );
+  const updates = host.commands.filter(command => command.includes('state=down'));
+  assert.deepEqual(updates, ['scontrol update nodename=atlas state=down reason=ClusterOS: removed']);
+  assert.equal(left, 'some job steps are still running: atlas_17.batch');
+});

@@ -1,0 +1,34 @@
+// Tests the scripts that SLURM runs on each machine, in a real shell.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { jobFiles, networkOf } from '../../../../src/integrations/slurm/config/job-files.ts';
+
+test('the network contains all members', () => {
+  assert.equal(networkOf(['100.64.0.1', '100.127.3.9']), '100.64.0.0/10');
+  assert.equal(networkOf(['192.168.1.10', '192.168.1.20', '192.168.1.30']), '192.168.1.0/27');
+  assert.equal(networkOf(['10.0.0.7']), '10.0.0.7/32');
+  assert.equal(networkOf(['10.0.0.7', '192.168.1.1']), '0.0.0.0/0');
+});
+
+test('a task uses the network of the members, unless its environment selects another one', () => {
+  const all = jobFiles(['100.64.0.1', '100.127.3.9'], 'tailscale0', false);
+  const prolog = all.find(({ path }) => path.endsWith('task-prolog'));
+  assert.ok(prolog);
+  const run = (env: NodeJS.ProcessEnv) => spawnSync('sh', ['-c', prolog.text], { env, encoding: 'utf8' });
+  assert.match(run({}).stdout, /^export OMPI_MCA_btl_tcp_if_include=100\.64\.0\.0\/10$/m);
+  const chosen = {
+    UCX_NET_DEVICES: 'eth1',
+    GLOO_SOCKET_IFNAME: 'eth1',
+    NCCL_SOCKET_IFNAME: 'eth1',
+    TP_SOCKET_IFNAME: 'eth1',
+  };
+  const own = run({ OMPI_MCA_btl_tcp_if_exclude: 'lo', ...chosen });
+  assert.deepEqual([own.stdout, own.stderr, own.status], ['export CLUSTEROS_INTERFACE=tailscale0\n', '', 0]);
+  const inherited = run({ ...chosen, CLUSTEROS_INTERFACE: 'eth1' });
+  assert.match(
+    inherited.stdout,
+    /^export GLOO_SOCKET_IFNAME=tailscale0$/m,
+    "another node's default is replaced",
+  );
+});

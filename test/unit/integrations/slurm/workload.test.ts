@@ -1,0 +1,61 @@
+// Tests how the output of squeue and scontrol is parsed. The lines come from SLURM 22.05. test/faults/operations/web-page.test.ts runs the real programs.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { recordsFrom } from '../../../../src/integrations/slurm/commands.ts';
+import {
+  allocationsFrom,
+  cancelAnswer,
+  cancelQuestion,
+  jobsFrom,
+} from '../../../../src/integrations/slurm/controller/workload.ts';
+import { MemoryHost } from '../memory-host.ts';
+
+const mark = 'unguessable';
+const job = (...fields: readonly (string | number)[]) => `${[mark, ...fields].join('\x1f')}\n`;
+
+test('running jobs come first, and a name cannot imitate other fields or jobs', () => {
+  const evil = 'a|b\x1froot\n99\x1froot\x1fRUNNING';
+  const text =
+    job('18_[1-4]', 'bob', 'PENDING', 'Resources', 'main', '', 8, 1_700_000_100, 1_700_009_999, evil) +
+    job(17, 'ada', 'RUNNING', 'None', 'main', 'node-[a-b]', 2, 1_700_000_200, 1_700_000_201, 'train');
+  const [first, second, ...others] = jobsFrom(recordsFrom(text, mark));
+  assert.deepEqual(others, []);
+  assert.deepEqual(
+    [first?.id, first?.name, first?.reason, first?.startedAtMs, first?.nodes],
+    ['17', 'train', '', 1_700_000_201_000, 'node-[a-b]'],
+  );
+  assert.deepEqual(
+    [second?.name, second?.user, second?.reason, second?.startedAtMs, second?.cores],
+    ['a|b root 99 root RUNNING', 'bob', 'Resources', 0, 8],
+  );
+  assert.deepEqual(jobsFrom(recordsFrom('', mark)), []);
+});
+
+test('allocated cores, memory and GPUs are read for each node', () => {
+  const text =
+    'NodeName=node-a Arch=x86_64 CPUAlloc=3 CPUTot=8 Gres=gpu:a100:4 GresUsed=gpu:a100:2(IDX:0-1) RealMemory=64000 AllocMem=2048 State=MIXED\n' +
+    'NodeName=node-b CPUAlloc=0 CPUTot=8 Gres=(null) GresUsed= RealMemory=64000 AllocMem=0 State=IDLE\n';
+  assert.deepEqual(allocationsFrom(text), [
+    { name: 'node-a', cores: 3, memoryMib: 2048, gpus: 2 },
+    { name: 'node-b', cores: 0, memoryMib: 0, gpus: 0 },
+  ]);
+});
+
+test('a person can cancel only the jobs of their own account', async () => {
+  const host = new MemoryHost();
+  host.programs.set('squeue', () => ({ stdout: 'ada\n' }));
+  host.programs.set('scancel', () => ({}));
+  await assert.rejects(cancelAnswer(host, cancelQuestion('17', 'bob')), /job 17 belongs to ada, not to bob/);
+  assert.ok(!host.commands.some(each => each.startsWith('scancel')));
+  assert.equal(await cancelAnswer(host, cancelQuestion('17', 'ada')), '');
+  assert.equal(await cancelAnswer(host, cancelQuestion('18_[1-4,7%2]', '')), '');
+  assert.equal(await cancelAnswer(host, cancelQuestion('19_[1-10:3%2]', '')), '');
+  for (const id of ['19_[0-99999999999:1]', '19_[1-9:0]', '19_[9-1:2]'])
+    await assert.rejects(cancelAnswer(host, cancelQuestion(id, '')), /invalid or too large/);
+  await assert.rejects(cancelAnswer(host, cancelQuestion('--user=ada', '')), /invalid job ID/);
+  assert.deepEqual(
+    host.commands.filter(each => each.startsWith('scancel')),
+    ['scancel 17', 'scancel 18_[1-4,7]', 'scancel 19_[1,4,7,10]'],
+  );
+  assert.equal(await cancelAnswer(host, 'another question'), undefined);
+});

@@ -1,0 +1,50 @@
+// Builds cluster views for tests.
+import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/integrations/cluster-view.ts';
+
+/** This node may act in its exclusive roles, and the previous holder has certainly stopped. */
+export const openLease: RoleLeaseView = {
+  leftMs: () => 1000,
+  stands: () => true,
+  knownForMs: () => 60_000,
+  hasReleased: () => false,
+};
+
+/** A voter that is alive. */
+export function viewNode(change: Partial<ViewNode> & Pick<ViewNode, 'id'>): ViewNode {
+  const { name = change.id, ip = '100.64.0.1' } = change;
+  return {
+    name,
+    ip,
+    address: `${ip}:7443`,
+    standing: 'voter',
+    state: 'alive',
+    // By default, an absent member has been away for long.
+    awayMs: change.state === 'dead' || change.state === 'left' ? 3_600_000 : 0,
+    capabilities: [],
+    tags: {},
+    reports: [],
+    ...change,
+  };
+}
+
+/** A cluster without assignments, settings or secrets. */
+export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'self' | 'nodes'>): ClusterView {
+  return {
+    clusterId: 'c',
+    formerClusters: [],
+    forgotten: {},
+    clusterName: 'lab',
+    clusterVersion: 1,
+    assignments: [],
+    operations: [],
+    serviceRecords: [],
+    settings: {},
+    wallMs: 0,
+    isCurrent: true,
+    secretNames: [],
+    roleLease: openLease,
+    secret: () => undefined,
+    secretId: () => '',
+    ...change,
+  };
+}

@@ -1,0 +1,117 @@
+// Checks that every command, option and link in the user documentation exists.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { documentedCommands, notRun, runBy, testOf } from '../../harness/documented-commands.ts';
+import { clusterctl } from '../cli/clusterctl.ts';
+
+const root = new URL('../../../', import.meta.url).pathname;
+const pages = [
+  'README.md',
+  'docs/getting-started.md',
+  'docs/operations.md',
+  'docs/troubleshooting.md',
+  'docs/concepts.md',
+  'docs/failure-modes.md',
+  'docs/security.md',
+];
+const read = (page: string) => readFileSync(join(root, page), 'utf8');
+const programs = readdirSync(join(root, 'bin')).filter(name => !name.includes('.'));
+const command = new RegExp(`(?:^|(?<!-u)[\\s\`(;$])((?:${programs.join('|')})(?: [^\`\\n;)>#]*)?)`, 'gm');
+
+/** The contents of all code blocks, indented code and inline code. */
+function codeIn(page: string): string[] {
+  const text = read(page);
+  return [
+    ...[...text.matchAll(/```sh\n([\s\S]*?)```/g)].map(([, block = '']) => block),
+    ...text.split('\n').filter(line => /^ {4,}\S/.test(line)),
+    ...[...text.matchAll(/`([^`\n]+)`/g)].map(([, inline = '']) => inline),
+  ];
+}
+
+const commandsIn = (page: string): string[] =>
+  codeIn(page).flatMap(each => [...each.matchAll(command)].map(([, found = '']) => found.trim()));
+
+const helps = new Map<string, string>();
+
+/** The help text of the command or subcommand in `words`. */
+async function helpOf(words: readonly string[]): Promise<string> {
+  const [program = '', ...verbs] = words;
+  const key = words.join(' ');
+  const known = helps.get(key);
+  if (known !== undefined) return known;
+  const { stdout, stderr } =
+    program === 'clusterctl'
+      ? await clusterctl(`${verbs.join(' ')} --help`)
+      : spawnSync(join(root, 'bin', program), [...verbs, '--help'], { encoding: 'utf8' });
+  helps.set(key, `${stdout}${stderr}`);
+  return `${stdout}${stderr}`;
+}
+
+for (const page of pages)
+  test(`every command in ${page} exists, with its options`, async () => {
+    const wrong: string[] = [];
+    for (const line of new Set(commandsIn(page))) {
+      const words = line.split(/\s+/).filter(word => word !== '');
+      const firstFlag = words.findIndex(word => word.startsWith('-'));
+      const verbs = words.slice(0, firstFlag === -1 ? undefined : firstFlag).slice(0, 4);
+      const help = await helpOf(verbs);
+      const flags = words.filter(word => /^--?[a-z]/.test(word)).map(word => word.replace(/=.*/, ''));
+      const isKnown = (flag: string) => new RegExp(`(^|[\\s,])${flag}(?![\\w-])`, 'm').test(help);
+      const missing = flags.filter(flag => !isKnown(flag));
+      if (/^error:/m.test(help)) wrong.push(`${line}: ${/^error:.*/m.exec(help)?.[0]}`);
+      else if (missing.length > 0) wrong.push(`${line}: no option ${missing.join(', ')}`);
+    }
+    assert.deepEqual(wrong, []);
+  });
+
+test('every command in getting-started and operations is run by a test, or is listed with a reason', () => {
+  const left = documentedCommands.filter(each => testOf(each) === undefined).map(({ line }) => line);
+  assert.deepEqual(new Set(left), new Set(Object.keys(notRun)), 'update test/harness/documented-commands.ts');
+  for (const [file, entries] of Object.entries(runBy)) {
+    const source = read(`test/${file}`);
+    assert.ok(source.includes(`new Guide('${file}')`) && source.includes('guide.assertFinished()'), file);
+    for (const entry of entries) {
+      const own = documentedCommands.filter(({ line, task }) => entry === line || entry === task);
+      assert.ok(own.map(testOf).includes(file), `the documentation has no commands for "${entry}"`);
+      assert.ok(source.includes(entry), `${file} does not run "${entry}"`);
+    }
+  }
+});
+
+test('every "make" target in the documentation exists', () => {
+  const targets = /^\.PHONY:(.*)$/m.exec(read('Makefile'))?.[1]?.trim().split(' ') ?? [];
+  const named = pages.flatMap(page =>
+    codeIn(page)
+      .flatMap(code => [...code.matchAll(/^\s*make ([a-z -]+)/gm)])
+      .flatMap(([, words = '']) => words.split(' ').filter(word => word !== '')),
+  );
+  assert.ok(named.length > 3);
+  assert.deepEqual(
+    [...new Set(named)].filter(each => !targets.includes(each)),
+    [],
+  );
+});
+
+test('every link in the documentation leads to an existing file and heading', () => {
+  const wrong: string[] = [];
+  for (const page of [...pages, 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md'])
+    for (const [, link = ''] of read(page).matchAll(/\]\(([^)\s]+)\)/g)) {
+      if (/^https?:/.test(link)) continue;
+      const [file = '', heading] = link.split('#');
+      const target = file === '' ? page : join(dirname(page), file);
+      if (!existsSync(join(root, target))) wrong.push(`${page}: ${link}`);
+      else if (heading !== undefined) {
+        const headings = [...read(target).matchAll(/^#+ (.*)$/gm)].map(([, text = '']) =>
+          text
+            .toLowerCase()
+            .replace(/[^\w\s-]/g, '')
+            .replaceAll(' ', '-'),
+        );
+        if (!headings.includes(heading)) wrong.push(`${page}: ${link}`);
+      }
+    }
+  assert.deepEqual(wrong, []);
+});

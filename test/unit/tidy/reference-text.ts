@@ -1,0 +1,177 @@
+// Generates docs/reference.md from the code.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { aboutSetting, loadConfig, settingNames, variableOf } from '../../../src/agent/config.ts';
+import { clusterMetrics } from '../../../src/agent/http/cluster-metrics.ts';
+import { agentMetrics, metricsText } from '../../../src/agent/http/metrics.ts';
+import { events, logOnlyEvents } from '../../../src/agent/runtime/event-log.ts';
+import { exitCodeHelp } from '../../../src/cli/exit.ts';
+import { quietAdmin, quietAgent } from '../agent/quiet-agent.ts';
+import { clusterctl } from '../cli/clusterctl.ts';
+import { serviceSettings } from './service-settings.ts';
+
+const bin = new URL('../../../bin/', import.meta.url).pathname;
+
+function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]) =>
+    `| ${cells.map(cell => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  return [line(titles), line(titles.map(() => '---')), ...rows.map(line)].join('\n');
+}
+
+/** Finds the commands in a help text. Returns each command with its arguments, and its summary. Commander wraps long summaries. */
+function commandsIn(help: string): (readonly [string, string])[] {
+  const found: [string, string][] = [];
+  let isCommands = false;
+  for (const line of help.split('\n')) {
+    if (/^\S.*:$/.test(line)) isCommands = /commands:$/i.test(line);
+    else if (isCommands && /^ {2}\S/.test(line)) {
+      const [, name = '', summary = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
+      found.push([name, summary]);
+    } else if (isCommands && line.trim() !== '') {
+      const last = found.at(-1);
+      if (last) last[1] = `${last[1]} ${line.trim()}`.trim();
+    }
+  }
+  return found.filter(([name]) => !name.startsWith('help'));
+}
+
+async function clusterctlCommands(verbs = ''): Promise<(readonly [string, string])[]> {
+  const { stdout } = await clusterctl(`${verbs} --help`);
+  const rows: (readonly [string, string])[] = [];
+  for (const [name, summary] of commandsIn(stdout)) {
+    const [word = ''] = name.split(' ');
+    const inner = await clusterctlCommands(`${verbs} ${word}`.trim());
+    // `clusterctl leader` has subcommands, but also works without one.
+    if (inner.length > 0 && word !== 'leader') rows.push(...inner);
+    else rows.push([`\`clusterctl ${`${verbs} ${name.replace(/ ?\[options\]/, '')}`.trim()}\``, summary]);
+    if (word === 'leader') rows.push(...inner);
+  }
+  return rows;
+}
+
+/** The help texts of the programs other than clusterctl, by name. */
+function otherHelps(): (readonly [string, string])[] {
+  const names = readdirSync(bin).filter(name => !name.includes('.') && name !== 'clusterctl');
+  const env = { ...process.env, COLUMNS: '200' };
+  return names.map(name => [name, spawnSync(join(bin, name), ['--help'], { encoding: 'utf8', env }).stdout]);
+}
+
+/** The commands of the programs, or the first paragraph of the help text if a program has no commands. */
+function otherPrograms(helps: readonly (readonly [string, string])[]): (readonly [string, string])[] {
+  return helps.flatMap(([name, stdout]) => {
+    const inner = commandsIn(stdout);
+    if (inner.length > 0)
+      return inner.map(
+        ([verb, summary]) => [`\`${name} ${verb.replace(/ ?\[options\]/, '')}\``, summary] as const,
+      );
+    const text = stdout.slice(stdout.indexOf('\n\n')).trim().split('\n\n')[0] ?? '';
+    return [[`\`${name}\``, text.replace(/\s+/g, ' ')] as const];
+  });
+}
+
+async function metrics(): Promise<readonly (readonly string[])[]> {
+  const { measured } = quietAgent();
+  const all = [...(await clusterMetrics(measured.agent, quietAdmin)), ...agentMetrics(measured)];
+  const lines = metricsText(all).matchAll(/^# HELP (\S+) (.*)\n# TYPE \S+ (.*)$/gm);
+  return [...lines].map(([, name = '', help = '', type = '']) => [`\`${name}\``, type, help]);
+}
+
+/** The exit codes at the end of a program's help text, as table rows. */
+function exitCodesIn(program: string, help: string): (readonly string[])[] {
+  const [, list = ''] = /^Exit codes:\n((?: .*\n?)+)/m.exec(help) ?? [];
+  const codes = [...list.matchAll(/^ {2}(\d+) +(.*(?:\n {3,}.*)*)/gm)];
+  assert.ok(codes.length > 0, `"${program} --help" lists no exit codes`);
+  return codes.map(([, code = '', meaning = ''], at) => [
+    at === 0 ? `\`${program}\`` : '',
+    code,
+    meaning.replace(/\s+/g, ' '),
+  ]);
+}
+
+const eventTable = (all: readonly (readonly [string, string])[]) =>
+  table(
+    ['event', 'meaning'],
+    all.map(([name, about]) => [`\`${name}\``, about]),
+  );
+
+export async function referenceText(): Promise<string> {
+  const { values } = await loadConfig({ file: '/dev/null', environment: {}, flags: [] });
+  const helps = otherHelps();
+  const exitCodes = [['clusterctl', exitCodeHelp] as const, ...helps].flatMap(each => exitCodesIn(...each));
+  const shown = (value: unknown) =>
+    (typeof value === 'string' ? value : JSON.stringify(value))
+      .replace(hostname(), 'the host name')
+      .replace(/^(\[\]|\{\})$/, 'none');
+  return `# Reference
+
+Generated from the code by \`REWRITE=1 node --test test/unit/tidy/reference.test.ts\`. Do not edit this page.
+
+## Commands
+
+\`clusterctl\` manages the cluster. Run it on any member. Changes need root. Add \`--help\` to a command to see its options, or \`-o json\` to get JSON for scripts.
+
+${table(['command', 'what it does'], await clusterctlCommands())}
+
+Each of these programs affects only the machine where you run it:
+
+${table(['program', 'what it does'], otherPrograms(helps))}
+
+## Settings
+
+The settings of the agent are in \`/etc/clusteros/node.yaml\`. An environment variable overrides the file, and a command-line flag (\`--set NAME=VALUE\`) overrides both. \`node-agent info\` shows all values and where they come from.
+
+${table(
+  ['setting', 'default', 'variable', 'what it does'],
+  settingNames.map(name => [
+    `\`${name}\``,
+    name === 'bind' ? 'the tailnet address, or 127.0.0.1 without a tailnet; port 7443' : shown(values[name]),
+    `\`${variableOf(name)}\``,
+    aboutSetting(name),
+  ]),
+)}
+
+## Service settings
+
+These settings apply to the whole cluster. \`clusterctl service settings SERVICE\` prints them as YAML, and \`clusterctl service configure SERVICE --file FILE\` replaces them. \`[]\` in a name marks a list.
+
+${serviceSettings.map(([service, rows]) => `### ${service}\n\n${table(['setting', 'default', 'what it does'], rows)}`).join('\n\n')}
+
+## Exit codes
+
+${table(['program', 'code', 'meaning'], exitCodes)}
+
+## Events
+
+\`clusterctl events\` shows these events. The agent also writes them to its log.
+
+${eventTable(Object.entries(events).map(([name, [, about]]) => [name, about]))}
+
+These events appear only in the agent's log (\`journalctl -u node-agent\`):
+
+${eventTable(Object.entries(logOnlyEvents))}
+
+## Metrics
+
+Each agent serves its metrics on \`http://127.0.0.1:7480/metrics\` (setting \`http.bind\`). The metrics of the nodes, SLURM and Kubernetes come
+first. Only one member exports each of them: the leader, the SLURM controller, or the Kubernetes coordinator. The other metrics describe the
+agents themselves, and help developers diagnose problems.
+
+${table(['metric', 'type', 'meaning'], await metrics())}
+
+## Files
+
+| path | content |
+| --- | --- |
+| \`/etc/clusteros/cluster.key\` | the cluster key |
+| \`/etc/clusteros/{node.yaml,tailscale.env,wifi.env}\` | settings |
+| \`/var/lib/clusteros/node.key\` | the identity of this member |
+| \`/var/lib/clusteros/log/\` | the replicated log |
+| \`/var/lib/clusteros/members/\` | a cache of the member table. You can delete it while the agent is stopped |
+| \`/var/lib/clusteros/copies/\` | copies of a service's state, on standbys |
+| \`/var/lib/clusteros/log.before-recovery-*\`, \`log.given-up-*.json\` | old logs. Nothing reads them |
+| \`/run/clusteros/agent.sock\` | socket for clusterctl |
+`;
+}

@@ -1,0 +1,66 @@
+// Lists the settings of the services for docs/reference.md, from the zod shapes that validate them.
+import assert from 'node:assert/strict';
+import { z } from 'zod';
+import { shape as access } from '../../../src/integrations/access/settings.ts';
+import { shape as backup } from '../../../src/integrations/backup/settings.ts';
+import { shape as firewall } from '../../../src/integrations/firewall/settings.ts';
+import { shape as home } from '../../../src/integrations/home/settings.ts';
+import { fixedKeys, shape as k3s } from '../../../src/integrations/k3s/config/settings.ts';
+import { shape as notify } from '../../../src/integrations/notify/notify.ts';
+import { shape as packages } from '../../../src/integrations/packages/settings.ts';
+import { definitions } from '../../../src/integrations/registry.ts';
+import { shape as shares } from '../../../src/integrations/shares/settings.ts';
+import { shape as slurm } from '../../../src/integrations/slurm/config/settings.ts';
+import { shape as upgrade } from '../../../src/integrations/upgrade/schedule.ts';
+import { shape as users } from '../../../src/integrations/users/settings.ts';
+
+/** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
+function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
+  if (type instanceof z.ZodArray) return unwrapped(type.element, `${lists}[]`);
+  if (type instanceof z.ZodPipe) return unwrapped(type.in, lists);
+  if (type instanceof z.ZodDefault || type instanceof z.ZodPrefault || type instanceof z.ZodOptional)
+    return unwrapped(type.unwrap(), lists);
+  return [type, lists];
+}
+
+function defaultOf(field: z.ZodType): string {
+  const { success, data } = field.safeParse(undefined);
+  if (!success) return 'required';
+  return data === undefined ? 'not set' : `\`${JSON.stringify(data)}\``;
+}
+
+/** One row for each field, including nested fields. `fixed` names the fields that cannot change later. */
+function rowsOf(type: unknown, fixed: readonly string[] = [], prefix = ''): (readonly string[])[] {
+  const [object] = unwrapped(type);
+  if (!(object instanceof z.ZodObject)) return [];
+  return Object.entries<z.ZodType>(object.shape).flatMap(([key, field]) => {
+    const [inner, lists] = unwrapped(field);
+    const name = `${prefix}${key}${lists}`;
+    assert.ok(field.description, `the setting ${name} has no description: add .describe() to its shape`);
+    const about = [
+      field.description,
+      ...(inner instanceof z.ZodEnum ? [`Values: \`${inner.options.join('`, `')}\`.`] : []),
+      ...(fixed.includes(name) ? ['This setting cannot be changed once Kubernetes has started.'] : []),
+    ];
+    return [[`\`${name}\``, defaultOf(field), about.join(' ')], ...rowsOf(inner, fixed, `${name}.`)];
+  });
+}
+
+export const serviceSettings = [
+  ['slurm', rowsOf(slurm)],
+  ['k3s', rowsOf(k3s, fixedKeys)],
+  ['shares', rowsOf(shares)],
+  ['users', rowsOf(users)],
+  ['home', rowsOf(home)],
+  ['backup', rowsOf(backup)],
+  ['notify', rowsOf(notify)],
+  ['packages', rowsOf(packages)],
+  ['upgrade', rowsOf(upgrade)],
+  ['firewall', rowsOf(firewall)],
+  ['access', rowsOf(access)],
+] as const;
+assert.deepEqual(
+  serviceSettings.map(([name]) => name),
+  definitions.map(({ name }) => name).filter(name => !['health', 'console', 'logins'].includes(name)),
+  'add the settings of each integration to test/unit/tidy/service-settings.ts',
+);

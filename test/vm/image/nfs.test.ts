@@ -1,0 +1,79 @@
+// Tests home folders on a real NFS server that loses power while a job is using them. This needs virtual machines, because an NFS server in
+// a lab would share its kernel with the clients.
+import assert from 'node:assert/strict';
+import { after, before } from 'node:test';
+import { exitCode } from '../../../src/cli/exit.ts';
+import { clusterctl, done, installAgents, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import { clusterTimeoutMs } from '../../harness/image/limits.ts';
+import { programsPath } from '../../harness/image/programs-disk.ts';
+import { Rack } from '../../harness/image/rack.ts';
+import { missingForImage } from '../../harness/image/requirements.ts';
+import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const missing = missingForImage();
+const test = testUnless(missing);
+const guide = new Guide('vm/image/nfs.test.ts');
+
+let rack: Rack;
+let member: VirtualMachine;
+let server: VirtualMachine;
+
+before(async () => {
+  if (missing !== undefined) return;
+  rack = await Rack.build(2);
+  member = rack.machine('node-a');
+  server = rack.machine('node-b');
+  await rack.powerOn();
+});
+after(() => rack?.remove());
+
+async function control(...args: readonly string[]): Promise<string> {
+  const result = await clusterctl(member, args, clusterTimeoutMs);
+  assert.equal(result.exitCode, 0, `clusterctl ${args.join(' ')}: ${result.stdout}${result.stderr}`);
+  return result.stdout;
+}
+
+const lines = async () => Number((await done(server, ['sh', '-c', 'wc -l < /export/home/ada/log'])).trim());
+
+test('a job writes to a home folder on the NFS server', async () => {
+  await done(server, ['mkdir', '-p', '/export/home']);
+  await server.writeFile('/etc/exports', '/export/home *(rw,no_root_squash,no_subtree_check)\n');
+  await done(server, ['systemctl', 'restart', 'nfs-server']);
+  await installAgents([member]);
+  await untilHealthy(member);
+  // On an emulated processor, these two commands may time out before the change is complete.
+  await guide.follow(
+    'clusterctl home set fs1:/export/home',
+    shellOn(member, '/root', `${programsPath}/bin`),
+    {
+      values: { fs1: server.ip },
+      mayExitWith: exitCode.timedOut,
+    },
+  );
+  await clusterctl(member, ['user', 'add', 'ada'], clusterTimeoutMs);
+  const isCreated = async () => (await server.run(['test', '-d', '/export/home/ada'])).exitCode === 0;
+  await until(member, { what: 'the home folder on the server' }, isCreated);
+  const script = 'cd; while true; do date >> log; sleep 1; done';
+  await done(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/tmp', `--wrap=${script}`]);
+  await until(
+    member,
+    { what: 'the job to write its first lines' },
+    async () => (await lines().catch(() => 0)) > 2,
+  );
+});
+
+test('the job waits while the NFS server is off, and the agent keeps responding', async () => {
+  const before = await lines();
+  await server.powerOff();
+  await until(member, { what: 'the agent to report that the server does not respond' }, async () => {
+    return (await clusterctl(member, ['service', 'show', 'home'])).stdout.includes('/home is not responding');
+  });
+  assert.match(await control('members'), /alive/);
+  await server.powerOn();
+  await until(member, { what: 'the job to write more lines' }, async () => (await lines()) > before + 2);
+  assert.match(await done(member, ['squeue', '--noheader', '--format=%T']), /^RUNNING$/m);
+  await untilHealthy(member);
+  guide.assertFinished();
+});
