@@ -1,6 +1,5 @@
 // Gives integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
 // test/unit/contract/host.suite.ts checks that the fake behaves like the real host.
-import { spawn } from 'node:child_process';
 import { constants } from 'node:fs';
 import {
   access,
@@ -19,15 +18,11 @@ import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { firstUserId, outputBytesMax, outputDrainMs } from './limits.ts';
+import { type Outcome, type RunOptions, runChild } from './child-process.ts';
+import { firstUserId } from './limits.ts';
 import { inFolder, openFile, trustedFolders } from './safe-paths.ts';
 
-export interface Outcome {
-  /** 127 if the program does not exist, or -1 if it was killed or timed out. */
-  readonly exitCode: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { Outcome, RunOptions };
 
 export interface Ownership {
   /** Permission bits, such as 0o400. */
@@ -36,13 +31,6 @@ export interface Ownership {
   readonly owner?: string;
   /** Set for a file that need not survive a power cut. Writing it then does not wait for the disk. */
   readonly isVolatile?: true;
-}
-
-export interface RunOptions {
-  readonly timeoutMs: number;
-  readonly input?: string;
-  /** Additional environment variables. Unlike arguments, these are not visible to other users. */
-  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** The file operations reject if a path leads through a symbolic link that another account can change (safe-paths.ts). */
@@ -206,13 +194,16 @@ async function replaceFile(
   if (!isVolatile) await syncFolder(dirname(path));
 }
 
-/** Creates a folder and its parents, unless they exist. */
-async function makeFolders(path: string, mode: number): Promise<void> {
+/** Creates a folder and its parents, unless they exist. The umask does not apply. */
+export async function makeFolders(path: string, mode: number): Promise<void> {
   if (await ifExists(inFolder(path, async () => true))) return;
   await makeFolders(dirname(path), 0o755);
-  await atEntry(path, entry => mkdir(entry, mode)).catch(error => {
+  try {
+    await atEntry(path, entry => mkdir(entry, mode));
+    await inFolder(path, at => chmod(at, mode));
+  } catch (error) {
     if (codeOf(error) !== 'EEXIST') throw error;
-  });
+  }
 }
 
 async function runningPid(pidFile: string, program: string): Promise<number | undefined> {
@@ -266,42 +257,10 @@ async function ifExists<T>(result: Promise<T>): Promise<T | undefined> {
 }
 
 async function run(program: string, args: readonly string[], options: RunOptions): Promise<Outcome> {
-  const { timeoutMs, input = '' } = options;
-  // Search PATH here, because spawn reports a missing program as a permission error if a PATH folder is inaccessible.
   const path = program.startsWith('/') ? program : await which(program);
   if (path === undefined)
     return { exitCode: 127, stdout: '', stderr: `${program} was not found in ${searchPath.join(':')}` };
-  return new Promise(resolve => {
-    const env = { ...process.env, ...options.env, PATH: searchPath.join(':') };
-    const child = spawn(path, args, { env, stdio: ['pipe', 'pipe', 'pipe'] });
-    const output = { stdout: '', stderr: '' };
-    let done = false;
-    const end = (exitCode: number, note = '') => {
-      if (done) return;
-      done = true;
-      clearTimeout(timer);
-      // Close the pipes. Otherwise, a leftover child process could hold them open and prevent the agent from exiting.
-      child.stdout.destroy();
-      child.stderr.destroy();
-      resolve({ exitCode, stdout: output.stdout, stderr: output.stderr + note });
-    };
-    const timer = setTimeout(() => {
-      child.kill('SIGKILL');
-      end(-1, `${path} did not finish within ${timeoutMs} ms`);
-    }, timeoutMs);
-    for (const name of ['stdout', 'stderr'] as const) {
-      child[name].setEncoding('utf8').on('data', (chunk: string) => {
-        if (output[name].length < outputBytesMax) output[name] += chunk;
-      });
-    }
-    child.on('error', error => end(codeOf(error) === 'ENOENT' ? 127 : -1, error.message));
-    child.on('close', code => end(code ?? -1));
-    // A daemon may inherit the pipes of the command that started it, so wait for the command to exit, not for the end of its output.
-    // After a stall, timers run before pipes are read. setImmediate runs after that, so the output is not lost.
-    child.on('exit', code => setTimeout(() => setImmediate(() => end(code ?? -1)), outputDrainMs));
-    child.stdin.on('error', () => {});
-    child.stdin.end(input);
-  });
+  return runChild(path, args, { ...options, env: { ...options.env, PATH: searchPath.join(':') } });
 }
 
 async function which(program: string): Promise<string | undefined> {

@@ -1,14 +1,16 @@
 // Serves the admin API on a unix socket.
 
 import { once } from 'node:events';
-import { mkdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey, viewerSocketOf } from '../../api/admin-client.ts';
 import { v1 } from '../../api/proto.ts';
+import { makeFolders } from '../../integrations/host.ts';
 import { guardedServer } from '../guarded-server.ts';
 import { userMessageBytesMax, viewerCallIntervalMs, viewerSocketsMax, viewerWaitMsMax } from '../limits.ts';
 import { exitCode, StartError } from '../start-error.ts';
@@ -31,7 +33,7 @@ export async function clearAdminSocket(path: string): Promise<void> {
   if (isInUse)
     throw new StartError(`admin socket ${path} is in use by another agent: stop that agent, or ${otherPath}`);
   try {
-    await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+    if (!existsSync(dirname(path))) await makeFolders(resolve(dirname(path)), 0o755);
     await rm(path, { force: true });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

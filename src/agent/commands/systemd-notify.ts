@@ -1,6 +1,6 @@
 // Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so the agent runs
 // systemd-notify(1) instead. The messages then come from a child process, so the unit needs NotifyAccess=all.
-import { execFile } from 'node:child_process';
+import { runChild } from '../../integrations/child-process.ts';
 import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {
@@ -22,10 +22,11 @@ export function systemdNotifierFrom(
   const notify = (word: string, again = false) => {
     // The variable is unset if systemd did not start this process.
     if (!NOTIFY_SOCKET) return;
-    execFile('systemd-notify', [word], { timeout: notifyTimeoutMs }, error => {
-      if (error && !hasProblem) onProblem(`cannot notify systemd: ${error.message}`);
-      hasProblem = error !== null;
-      if (error && again && !isClosed) setTimeout(() => notify(word, true), notifyRetryMs).unref();
+    void runChild('systemd-notify', [word], { timeoutMs: notifyTimeoutMs }).then(({ exitCode, stderr }) => {
+      if (exitCode !== 0 && !hasProblem)
+        onProblem(`cannot notify systemd: ${stderr.trim() || `systemd-notify exited with ${exitCode}`}`);
+      hasProblem = exitCode !== 0;
+      if (hasProblem && again && !isClosed) setTimeout(() => notify(word, true), notifyRetryMs).unref();
     });
   };
   const watchdogMs = Number(WATCHDOG_USEC ?? 0) / 1000;

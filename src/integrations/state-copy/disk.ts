@@ -1,13 +1,24 @@
 // File system access for copying a service's state. Tests substitute an implementation that fails after a given number of write operations.
-import { execFile } from 'node:child_process';
 import { type FSWatcher, statSync, watch } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runChild } from '../child-process.ts';
 import { fileListBytesMax, syncEachMax } from '../limits.ts';
 import { openFile } from '../safe-paths.ts';
 
-const run = promisify(execFile);
+/** Resolves with the whole output, however slow the disk is. @param isHarmless whether a line of errors can be ignored */
+async function run(
+  program: string,
+  args: readonly string[],
+  isHarmless = (_line: string) => false,
+): Promise<string> {
+  const options = { timeoutMs: Number.POSITIVE_INFINITY, outputMax: fileListBytesMax, env: { LC_ALL: 'C' } };
+  const { exitCode, stdout, stderr } = await runChild(program, args, options);
+  if (stdout.length >= fileListBytesMax)
+    throw new Error(`${program} printed more than ${fileListBytesMax} bytes`);
+  if (exitCode === 0 || (exitCode === 1 && stderr.trim().split('\n').every(isHarmless))) return stdout;
+  throw new Error(`${program} failed: ${stderr.trim()}`);
+}
 
 export interface ListedFile {
   /** Relative to the listed folder. */
@@ -32,15 +43,10 @@ export const realDisk = {
   async files(folder: string): Promise<readonly ListedFile[]> {
     const format = '%P\\0%m\\0%s\\0%i %T@\\0';
     const args = [folder, '-ignore_readdir_race', '-type', 'f', '-printf', format];
-    const options = { maxBuffer: fileListBytesMax, env: { ...process.env, LC_ALL: 'C' } };
-    const { stdout } = await run('find', args, options).catch(error => {
-      // slurmctld deletes a subfolder after each job. If that happens during the search, find(1) fails but still lists all other files.
-      const hasVanished = (line: string) =>
-        line.startsWith(`find: '${folder}/`) && line.endsWith(': No such file or directory');
-      if (error.code === 1 && error.stderr.trim().split('\n').every(hasVanished)) return error;
-      throw error;
-    });
-    const fields = stdout.split('\0');
+    // slurmctld deletes a subfolder after each job. If that happens during the search, find(1) fails but still lists all other files.
+    const hasVanished = (line: string) =>
+      line.startsWith(`find: '${folder}/`) && line.endsWith(': No such file or directory');
+    const fields = (await run('find', args, hasVanished)).split('\0');
     return Array.from({ length: Math.floor(fields.length / 4) }, (_, at) => {
       const [path = '', mode = '', bytes = '', changed = ''] = fields.slice(4 * at, 4 * at + 4);
       return { path, mode: Number.parseInt(mode, 8), bytes: Number(bytes), version: `${changed} ${bytes}` };

@@ -1,4 +1,5 @@
 // Runs the host suite on this machine and on the in-memory fake.
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,6 +8,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { Level } from 'level';
 import { realHost } from '../../../src/integrations/host.ts';
 import { outputDrainMs } from '../../../src/integrations/limits.ts';
 import { trustedFolders } from '../../../src/integrations/safe-paths.ts';
@@ -83,6 +85,32 @@ test('a command receives its input', async () => {
 
 const asRoot = testUnless(isRoot() ? undefined : 'needs root to create files of another account');
 const otherId = 12_345;
+
+test('a child inherits no descriptor of a database, even of one that is being opened', async t => {
+  const folder = await temporaryFolder(t);
+  for (let round = 0; round < 20; round++) {
+    const db = new Level(join(folder, String(round)));
+    t.after(() => db.close());
+    const [, { stdout }] = await Promise.all([
+      db.open(),
+      realHost().run('sh', ['-c', 'ls /proc/$$/fd; exit'], { timeoutMs: 60_000 }),
+    ]);
+    assert.equal(stdout, '0\n1\n2\n');
+  }
+});
+
+asRoot("a child with another UID gets only its own variables, and none of the agent's", async t => {
+  process.env.AGENT_ONLY = 'secret';
+  t.after(() => delete process.env.AGENT_ONLY);
+  const namesIn = async (program: string, ...args: string[]) =>
+    (await realHost().run(program, args, { timeoutMs: 60_000, env: { GIVEN: '1' } })).stdout
+      .match(/^\w+(?==)/gm)
+      ?.sort();
+  const own = ['GIVEN', 'PATH', 'PWD', 'SHLVL'];
+  assert.deepEqual(await namesIn('setpriv', `--reuid=${otherId}`, 'env'), own);
+  assert.deepEqual(await namesIn('nice', 'setpriv', `--reuid=${otherId}`, 'env'), own);
+  assert.ok((await namesIn('env'))?.includes('AGENT_ONLY'));
+});
 
 asRoot('root follows its own links, but not those that another account can change', async t => {
   const [host, folder] = [realHost(), await temporaryFolder(t)];

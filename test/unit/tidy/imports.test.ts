@@ -44,6 +44,7 @@ const rules: Readonly<Record<string, Rule>> = {
 const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store.ts']);
 /** The only files in src/integrations that may use processes, files and sockets. */
 const doors = new Set([
+  'src/integrations/child-process.ts',
   'src/integrations/host.ts',
   'src/integrations/safe-paths.ts',
   'src/integrations/k3s/api/kube-client.ts',
@@ -117,6 +118,21 @@ test('only a few files of the integrations use processes, files and sockets dire
       assert.ok(!closed, `${file} imports ${imported}: use Host, which has a fake for tests`);
     }
   }
+});
+
+test('the agent starts processes in one place, and changes their UID only with setpriv', () => {
+  const ofAgent = sources.filter(file => /^src\/(agent|api|election|integrations|membership)\//.test(file));
+  assert.deepEqual(
+    ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
+    // `node-agent wifi` opens no database.
+    ['src/agent/commands/wifi.ts', 'src/integrations/child-process.ts'],
+    "use runChild: any other child inherits the descriptors of the agent's databases",
+  );
+  assert.deepEqual(
+    ofAgent.filter(file => /(run\(|\[)\s*'(runuser|su)'/.test(read(file))),
+    [],
+    "use setpriv: only then does runChild withhold the agent's environment",
+  );
 });
 
 test('no file has a default export or a name such as utils', () => {
