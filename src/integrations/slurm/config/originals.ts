@@ -1,5 +1,5 @@
 // Keeps the SLURM setup that a machine had before it joined.
-import { textOrEmpty } from '../../file-text.ts';
+import { textOf } from '../../file-text.ts';
 import type { Host } from '../../host.ts';
 import { hasOriginal, keepOriginal } from '../../originals.ts';
 import { SerialQueue } from '../../serial.ts';
@@ -11,10 +11,12 @@ const queue = new SerialQueue();
 /** Call this before writing slurm.conf or the munge key. A key has no marker, so slurm.conf decides for both files. */
 export function keepOriginals(host: Host, clusterKey: Uint8Array | undefined): Promise<void> {
   return queue.run(async () => {
-    if (isOurs(await textOrEmpty(host, files.slurmConf))) return;
+    const conf = await textOf(host, files.slurmConf);
+    if (isOurs(conf ?? '')) return;
     const key = await host.readFile(files.mungeKey);
     const isForeign = key && !(clusterKey && Buffer.compare(key, clusterKey) === 0);
     if (isForeign && !(await hasOriginal(host, files.mungeKey))) await keepOriginal(host, files.mungeKey);
-    await keepOriginal(host, files.slurmConf);
+    // A file that has appeared meanwhile is from another role of this agent.
+    if (conf !== undefined) await keepOriginal(host, files.slurmConf);
   });
 }
