@@ -152,7 +152,7 @@ export class Agent {
   watchersOf(id: string): ReadonlySet<string> {
     return this.#context.membership.watchersOf(id);
   }
-  get membership(): Pick<Membership, 'counters' | 'health' | 'probes' | 'digest' | 'connected'> {
+  get membership(): Pick<Membership, 'counters' | 'health' | 'probes' | 'digest' | 'connected' | 'self'> {
     return this.#context.membership;
   }
   nameOf(id: string): string {

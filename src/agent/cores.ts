@@ -42,6 +42,7 @@ export class Cores {
       version,
       tags,
       services: [],
+      ...(options.integrations.length > 0 && { observedGeneration: 0 }),
       capabilities,
       ...clusterDescription(election.state),
       clusterId: election.raft.clusterId,

@@ -16,6 +16,8 @@ export const handOverPauseMs = 100;
 export const leaveGraceMs = 400;
 /** Maximum time between reconciler passes. Periodic passes repair configuration drift even if the cluster state has not changed. */
 export const reconcileIntervalMs = 10_000;
+/** How long a member waits before it publishes a new observed generation, so that a burst of log entries costs one record. */
+export const generationDelayMs = 250;
 /** Delay before a reconciler's next pass if the previous pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
 /** A node that has had no confirmation from the majority for this long was cut off, so it does not count that time against absent members. An election or a slow write takes less. */
@@ -92,7 +94,7 @@ export const callsPerConnectionMax = 32;
 export const peerCallIdleMs = 60_000;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
-/** How long an operator's leadership transfer is retried. The last attempt must end before clusterctl's default timeout. */
+/** How long an operator's leadership transfer is retried while the cluster has a leader. Each attempt interrupts writes. */
 export const handOverTimeoutMs = 5000;
 /** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
 export const serviceMovedMs = 25_000;
@@ -124,7 +126,9 @@ export const responseMarginMs = 3000;
 export const settingsFollowedMsMax = 600_000;
 /** Maximum time to wait for all reachable members to switch to a new key. Some members must first restart the service that uses the key. */
 export const keySwitchTimeoutMs = 25_000;
-/** How long an operator's command is retried during a leadership change. An election normally completes within this time. */
+/** The agent stops waiting for a leader this long before the operator's timeout, so that the reason still arrives. */
+export const refusalMarginMs = 700;
+/** How long a command without a timeout of its own is retried during a leadership change. An election normally completes within this time. */
 export const decisionTimeoutMs = 3000;
 /** Retry interval for an operator's command while waiting for a new leader. */
 export const decisionRetryMs = 200;

@@ -20,8 +20,12 @@ const keepaliveTimeoutMs = 5000;
 const reconnectBackoffMs = 250;
 /** How long clusterctl waits for a connection before it prints a "connecting" message. */
 const connectNoticeMs = 100;
+/** Interval between reminders that the agent is still waiting. */
+const waitingNoticeMs = 5000;
 /** Metadata key for the reason code of a rejected call. */
 export const reasonKey = 'clusteros-reason';
+/** Metadata key with which the agent says why a reply is late. */
+export const waitingKey = 'clusteros-waiting';
 /**
  * Metadata key for the local user's name, which is recorded in the history. Only root can open the agent's socket, so the agent trusts this
  * name.
@@ -122,12 +126,14 @@ type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>
  * @param timeoutMs per-call timeout; for watches, applies only to establishing the connection
  * @param user name of the local user, for the cluster history
  * @param onDelay called if connecting takes longer than `connectNoticeMs`
+ * @param onWaiting called every few seconds while the agent waits for something, with its reason
  */
 export function openAdminClient(
   endpoint: string,
   timeoutMs: number,
   user = '',
   onDelay = () => {},
+  onWaiting = (_text: string) => {},
 ): AdminClient {
   let connection: ReturnType<typeof connect> | undefined;
   const connected = () => {
@@ -142,12 +148,13 @@ export function openAdminClient(
   async function ask(name: string, request: object): Promise<unknown> {
     const { client, metadata, errorFrom } = await connected();
     return await new Promise((resolve, reject) => {
-      (client as unknown as Methods)[name]?.(
+      const call = (client as unknown as Methods)[name]?.(
         request,
         metadata.clone(),
         deadline(),
         (error: ServiceError | null, reply: unknown) => (error ? reject(errorFrom(error)) : resolve(reply)),
-      );
+      ) as ClientUnaryCall;
+      followWaiting(call, onWaiting);
     });
   }
 
@@ -187,6 +194,16 @@ export function openAdminClient(
       const call = streams.has(String(name)) ? stream : ask;
       return (request: object = {}) => call(String(name), request);
     },
+  });
+}
+
+function followWaiting(call: ClientUnaryCall, onWaiting: (text: string) => void): void {
+  call.on('metadata', metadata => {
+    const [text] = metadata.get(waitingKey);
+    if (text === undefined) return;
+    onWaiting(String(text));
+    const timer = setInterval(onWaiting, waitingNoticeMs, String(text)).unref();
+    call.on('status', () => clearInterval(timer));
   });
 }
 

@@ -55,6 +55,7 @@ export async function askHealth(client: HealthSource): Promise<Health> {
     operationsCheck(status, operations),
     ...upgradeChecks(status),
     ...updateChecks(members),
+    ...reportChecks(members),
     ...serviceChecks(members),
   ];
   const healthy = checks.every(({ ok }) => ok);
@@ -212,6 +213,18 @@ function updateChecks(members: readonly Member__Output[]): Check[] {
     ...naming(each => each.updatesUnknown, 'cannot check for updates'),
   ];
   return texts.length === 0 ? [] : [check('updates', 'ok', `${texts.join('; ')}: run "clusterctl upgrade"`)];
+}
+
+/** An agent that has just started has no reports, which says nothing about its roles. */
+function reportChecks(members: readonly Member__Output[]): Check[] {
+  const names = members
+    .filter(
+      each => each.admitted && each.state === 'alive' && each.bootId !== '' && each.observedGeneration === 0,
+    )
+    .map(({ name }) => name);
+  return names.length === 0
+    ? []
+    : [check('reports', 'starting', `waiting for the first reports of ${listed(names)}`)];
 }
 
 function serviceChecks(members: readonly Member__Output[]): Check[] {

@@ -115,9 +115,15 @@ export class Verb extends Command {
       const format = wordFrom('--output', output, this.#formats);
       const timeoutMs = timeout === undefined ? this.#timeoutMs : durationFrom('--timeout', timeout);
       const endpoint = this.endpoint();
-      const client = openAdminClient(endpoint, timeoutMs, shell.env.SUDO_USER || shell.env.USER, () => {
-        if (shell.stderr.isTTY) note(shell, `connecting to ${endpoint} ...`);
-      });
+      const client = openAdminClient(
+        endpoint,
+        timeoutMs,
+        shell.env.SUDO_USER || shell.env.USER,
+        () => {
+          if (shell.stderr.isTTY) note(shell, `connecting to ${endpoint} ...`);
+        },
+        text => note(shell, `${text} ...`),
+      );
       try {
         const flags = this.opts<Flags>();
         const work = code(

@@ -62,6 +62,8 @@ export interface Context {
   readonly counterparts: Counterparts;
   /** Resolves with the current view, for an answer that cannot wait for the next pass. */
   readonly view: () => Promise<ClusterView>;
+  /** Resolves with true once this member has applied every entry that was committed before the call, and with false if that is unknown. */
+  readonly catchUp: () => Promise<boolean>;
   /** Updates this member's capabilities, because software was installed or removed. */
   readonly detectSoftware: () => Promise<void>;
   /** Resolves with the ID of the leader; empty if there is none. */

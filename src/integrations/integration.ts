@@ -6,6 +6,8 @@ import type { ServiceCommands } from './service-commands.ts';
 /** A group of a service's roles that a node reconciles sequentially. */
 export interface RoleGroup {
   readonly name: string;
+  /** Set for housekeeping that carries out no command and may take minutes. The member's observed generation does not wait for it. */
+  readonly isBackground?: true;
   /** True if the group needs another pass soon, even if it reports no problem. */
   isRestless?(): boolean;
   /**

@@ -81,6 +81,7 @@ const claimShape = z.object({
   clusterVersion: count.default(1),
   problems: z.array(text).max(problemsMax).default([]),
   formerClusters: z.array(id).max(formerClustersMax).default([]),
+  observedGeneration: count.exactOptional(),
 }) satisfies z.ZodType<Claim>;
 const fields = claimShape.keyof().options;
 const counters: readonly unknown[] = ['epoch', 'incarnation', 'clusterSize', 'clusterVersion'];

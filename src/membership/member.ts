@@ -54,6 +54,11 @@ export interface MemberDescription {
   /** Labels set by the operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly services: readonly ServiceReport[];
+  /**
+   * Every role has been reconciled with the log up to this index, in the run of the agent that `boot` names. This includes the roles that
+   * had nothing to report. 0 until then; absent for an older agent, and for one without roles.
+   */
+  readonly observedGeneration?: number;
   /** Sorted IDs of the members to which this member has a lossy link. */
   readonly lossy: readonly string[];
   /** Highest cluster version that the member's agent supports. */

@@ -4,11 +4,10 @@ import type { Command } from '../../election/command.ts';
 import { snapshotContent, snapshotText } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
 import type { Sealer } from '../identity/sealing.ts';
-import { decisionSeenMs } from '../limits.ts';
 import { decide } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
-import { confirmed } from './leader.ts';
-import { invalid, unavailable } from './refusal.ts';
+import { untilCaughtUp } from './leader.ts';
+import { invalid } from './refusal.ts';
 
 export interface Backup {
   /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */
@@ -108,14 +107,8 @@ export function restoreOf(
 /** Returns a backup that includes every change committed before the call. */
 export const backup: Handler<'Backup'> = async admin => {
   const { agent } = admin;
-  const { index, refused } = await confirmed(admin);
-  await agent.until(() => agent.consensus.logIndexes.applied >= index, decisionSeenMs);
+  await untilCaughtUp(admin);
   const { applied } = agent.consensus.logIndexes;
-  if (refused !== undefined || applied < index)
-    throw unavailable(
-      'no-quorum',
-      `cannot create a backup: a majority of the voters did not confirm that this node is up to date (${refused ?? 'timed out'}). Try again`,
-    );
   const text = backupText({ atMs: Math.round(agent.wallMs), index: applied, state: agent.state });
   return { content: Buffer.from(text), index: applied };
 };

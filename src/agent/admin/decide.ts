@@ -4,9 +4,15 @@ import { randomUUID } from 'node:crypto';
 import { type OperatorCommand, operatorCommandFrom } from '../../election/command.ts';
 import type { MemberRecord } from '../../membership/member.ts';
 import type { Agent } from '../agent.ts';
-import { decisionRetryMs, decisionSeenMs, decisionTimeoutMs } from '../limits.ts';
+import {
+  decisionRetryMs,
+  decisionSeenMs,
+  decisionTimeoutMs,
+  peerAnswerTimeoutMs,
+  refusalMarginMs,
+} from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
-import type { AdminContext } from './handler.ts';
+import type { AdminContext, Deadline } from './handler.ts';
 import { invalid, notFound, type Refusal, rejected, unavailable } from './refusal.ts';
 import { votersOf } from './replies.ts';
 
@@ -34,28 +40,71 @@ export const refusalTexts = {
 /** `Refusal` reasons for which the outcome is unknown, because the next leader may still commit the command. */
 const doubtful = ['leadership-lost', 'timed-out', 'unreachable'];
 
+/** Paces the attempts of a request that needs a leader. They continue through an election, for as long as the operator waits. */
+export class Attempts {
+  readonly #agent: Agent;
+  readonly #deadline: Deadline | undefined;
+  readonly #startMs: number;
+  readonly #marginMs: number;
+
+  constructor({ agent, deadline }: Pick<AdminContext, 'agent' | 'deadline'>) {
+    this.#agent = agent;
+    this.#deadline = deadline;
+    this.#startMs = agent.nowMs;
+    this.#marginMs = Math.min(refusalMarginMs, (deadline?.leftMs() ?? 0) / 5);
+  }
+
+  /** Resolves with the result of one attempt, or with `late` in time to tell the operator what went wrong. */
+  async inTime<T>(attempt: Promise<T>, late: T): Promise<T> {
+    const leftMs = this.#leftMs();
+    if (!this.#deadline || leftMs <= 0 || leftMs > 2 * peerAnswerTimeoutMs) return attempt;
+    return Promise.race([attempt, this.#agent.until(() => false, leftMs).then(() => late)]);
+  }
+
+  /** Waits for a new leader, but only briefly, because the present one may just be busy. Resolves with false if the time is up. */
+  async next(): Promise<boolean> {
+    const agent = this.#agent;
+    const { leader } = agent.leadership;
+    if (this.#leftMs() <= 0) return false;
+    if (agent.nowMs - this.#startMs >= decisionTimeoutMs) this.#deadline?.explain('waiting for a leader');
+    await agent.until(() => !['', leader].includes(agent.leadership.leader), decisionRetryMs);
+    return this.#leftMs() > 0;
+  }
+
+  #leftMs(): number {
+    return this.#deadline
+      ? this.#deadline.leftMs() - this.#marginMs
+      : this.#startMs + decisionTimeoutMs - this.#agent.nowMs;
+  }
+}
+
 /**
  * Sends a command to the leader, and resolves once it is committed and this node has applied it. Retries during a leadership change.
  * @param client ID of the operator's request. Together with `seq`, it ensures that a retried command takes effect only once
- * @throws Refusal when the command is rejected, or not committed within `decisionTimeoutMs`
+ * @throws Refusal when the command is rejected, or not committed before the operator's timeout
  */
 export async function decide(
-  { agent, peers, caller: { name: by } }: Pick<AdminContext, 'agent' | 'peers' | 'caller'>,
+  admin: Pick<AdminContext, 'agent' | 'peers' | 'caller' | 'deadline'>,
   command: OperatorCommand,
   client: string = randomUUID(),
   seq = 1,
 ): Promise<void> {
+  const { agent, peers } = admin;
+  const by = admin.caller.name;
   const author = by === '' ? {} : { by, atMs: Math.round(agent.wallMs) };
-  const untilMs = agent.nowMs + decisionTimeoutMs;
+  const attempts = new Attempts(admin);
   let isInDoubt = false;
   for (;;) {
     const { leader } = agent.leadership;
     const { refused, index } =
       leader === ''
         ? { refused: 'no-leader', index: 0 }
-        : await peers
-            .decide(peerNamed(agent, leader), command, { client, seq, ...author })
-            .catch(() => ({ refused: 'unreachable', index: 0 }));
+        : await attempts.inTime(
+            peers
+              .decide(peerNamed(agent, leader), command, { client, seq, ...author })
+              .catch(() => ({ refused: 'unreachable', index: 0 })),
+            { refused: 'timed-out', index: 0 },
+          );
     if (refused === '') {
       await agent.until(() => agent.consensus.logIndexes.applied >= index, decisionSeenMs);
       return;
@@ -64,14 +113,12 @@ export async function decide(
     if (text !== undefined) throw rejected(refused, text);
     // An earlier attempt may have been committed, even if this attempt was rejected.
     isInDoubt ||= doubtful.includes(refused);
-    if (agent.nowMs >= untilMs) {
+    if (!(await attempts.next())) {
       const what = `the outcome is unknown (${refused}): it is safe to try again`;
       if (isInDoubt) throw unavailable('outcome-unknown', what);
       if (refused === 'no-leader') throw noLeader(agent);
       throw unavailable(refused, `the leader did not commit the command (${refused})`);
     }
-    // Retry immediately if the leader changes. Otherwise wait briefly, because the current leader may just be busy.
-    await agent.until(() => !['', leader].includes(agent.leadership.leader), decisionRetryMs);
   }
 }
 

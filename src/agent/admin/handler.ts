@@ -23,6 +23,16 @@ export interface AdminContext {
   readonly tailnetTag?: string;
   /** Sender of the current request. */
   readonly caller: Caller;
+  /** Absent for the agent's own requests, and for a caller without a timeout. */
+  readonly deadline?: Deadline;
+}
+
+/** How long the sender of a request waits for the reply. */
+export interface Deadline {
+  /** 0 once the sender has hung up. */
+  leftMs(): number;
+  /** Tells the sender why the reply is late. Only the first call has an effect. */
+  explain(text: string): void;
 }
 
 /** Admin API method names, excluding the index signature that gRPC adds. */
@@ -36,5 +46,5 @@ export type AdminMethod = keyof {
  */
 export type Handler<Method extends AdminMethod> =
   AdminServiceHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
-    ? (admin: AdminContext, request: Request, deadlineMs?: number) => Promise<Reply>
+    ? (admin: AdminContext, request: Request) => Promise<Reply>
     : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;

@@ -1,8 +1,8 @@
 // Shows and changes the leader and the voters.
-import { handOverSeenMs, handOverTimeoutMs } from '../limits.ts';
+import { decisionSeenMs, handOverSeenMs, handOverTimeoutMs } from '../limits.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 import type { Answer } from '../runtime/consensus.ts';
-import { checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
+import { Attempts, checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { rejected, unavailable } from './refusal.ts';
 
@@ -27,12 +27,40 @@ export const showLeader: Handler<'Leader'> = async admin => {
 };
 
 /** Asks the leader for a read index, which a majority must confirm. @throws Refusal when no leader is known */
-export async function confirmed({ agent, peers }: AdminContext): Promise<Answer> {
+async function confirmed({ agent, peers }: AdminContext): Promise<Answer> {
   const { leader } = agent.leadership;
   if (leader === '') throw noLeader(agent);
   // If the leader does not respond, report its leadership as unconfirmed.
   return peers.confirm(peerNamed(agent, leader)).catch(() => ({ index: 0, refused: 'no-answer' }));
 }
+
+/** Waits until this node has applied every entry that was committed before the call (Raft dissertation, section 6.4). Tries once. */
+export async function catchUp(admin: AdminContext): Promise<Answer> {
+  const { agent } = admin;
+  if (agent.leadership.leader === '') return { index: 0, refused: 'no-leader' };
+  const answer = await confirmed(admin);
+  const hasApplied = () => agent.consensus.logIndexes.applied >= answer.index;
+  await agent.until(hasApplied, decisionSeenMs);
+  return hasApplied() ? answer : { index: 0, refused: 'timed-out' };
+}
+
+/** Like {@link catchUp}, but waits through an election. Resolves with the leader's ID. @throws Refusal at the operator's timeout */
+export async function untilCaughtUp(admin: AdminContext): Promise<string> {
+  const attempts = new Attempts(admin);
+  for (;;) {
+    const { refused } = await attempts.inTime(catchUp(admin), { index: 0, refused: 'timed-out' });
+    if (refused === undefined) return admin.agent.leadership.leader;
+    if (!(await attempts.next())) throw notCaughtUp(admin, refused);
+  }
+}
+
+export const notCaughtUp = ({ agent }: AdminContext, refused: string) =>
+  refused === 'no-leader'
+    ? noLeader(agent)
+    : unavailable(
+        'no-quorum',
+        `a majority of the voters did not confirm that this node is up to date (${refused})`,
+      );
 
 /**
  * Transfers leadership to a voter, or to the most up-to-date voter if `member` is empty. Returns the new leader. Raft gives one attempt
@@ -41,8 +69,7 @@ export async function confirmed({ agent, peers }: AdminContext): Promise<Answer>
 export const transferLeader: Handler<'TransferLeader'> = async (admin, { member }) => {
   const { agent, peers } = admin;
   const target = member === '' ? '' : memberNamed(admin, member).id;
-  const former = agent.leadership.leader;
-  if (former === '') throw noLeader(agent);
+  const former = await untilCaughtUp(admin);
   const isDone = () =>
     target === '' ? !['', former].includes(agent.leadership.leader) : agent.leadership.leader === target;
   let refused = '';
@@ -59,9 +86,8 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
       );
     await agent.until(isDone, handOverSeenMs);
   }
+  const leader = await untilCaughtUp(admin);
   if (isDone()) return showLeader(admin, {});
-  const { leader } = agent.leadership;
-  if (leader === '') throw noLeader(agent);
   // If the target's election takes too long, for example because of slow disks, another voter can win.
   const outcome =
     leader === former

@@ -18,6 +18,10 @@ export function peerHandlers({ agent, host, keys, copies }: AdminContext, tagSto
       return { tags };
     },
     confirm: async () => ({ refused: '', ...(await agent.consensus.readIndex()) }),
+    recordVersion: async () => {
+      const { boot, incarnation } = agent.membership.self();
+      return { bootId: boot, incarnation };
+    },
     handOver: async ({ target }) => ({ refused: (await agent.consensus.handOver(target)) ?? '' }),
     decide: async ({ command: bytes, client, seq, by, atMs }) => {
       const command = operatorCommandFrom(bytes);

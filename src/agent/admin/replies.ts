@@ -69,6 +69,8 @@ export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()
     incarnation: record.incarnation,
     version: record.version,
     services: [...record.services],
+    observedGeneration: record.observedGeneration ?? -1,
+    bootId: record.boot,
     tags: record.tags,
     capabilities: [...record.capabilities],
     problems: [...record.problems],

@@ -1,11 +1,13 @@
 // Handles admin API requests (admin.proto) if the caller has the required role.
 
 import {
+  Metadata,
   type ServerWritableStream,
   type sendUnaryData,
   status,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import { waitingKey } from '../../api/admin-client.ts';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../integrations/access/settings.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
@@ -23,6 +25,7 @@ import { pastUse } from './past-use.ts';
 import { Ration } from './rations.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
+import { checkReports } from './reports.ts';
 import { runCommand } from './run.ts';
 import { configure, showSettings } from './service-settings.ts';
 import {
@@ -61,6 +64,7 @@ export const requests: {
   WatchMembers: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, membersOf))],
   ShowMember: ['viewer', showMember],
   Leader: ['viewer', showLeader],
+  CheckReports: ['viewer', forwards.calls(checkReports)],
   Voting: ['viewer', showVoting],
   ShowService: ['viewer', showService],
   ShowSettings: ['viewer', showSettings],
@@ -101,16 +105,31 @@ export const requests: {
 };
 
 /** Handles a request if the caller has the required role. @throws Refusal */
-export function answerTo(admin: AdminContext, method: AdminMethod, ...request: unknown[]): unknown {
+export function answerTo(admin: AdminContext, method: AdminMethod, request: unknown): unknown {
   const [needed, answer] = requests[method];
   authorise(admin.caller, needed);
-  return (answer as (...all: unknown[]) => unknown)(admin, ...request);
+  return (answer as (...all: unknown[]) => unknown)(admin, request);
 }
 
 type AdminCall = Pick<
   ServerWritableStream<object, object>,
-  'request' | 'metadata' | 'getPeer' | 'getDeadline' | 'emit' | 'cancelled'
+  'request' | 'metadata' | 'getPeer' | 'getDeadline' | 'emit' | 'cancelled' | 'sendMetadata'
 >;
+
+function deadlineOf({ agent }: AdminContext, call: AdminCall): Pick<AdminContext, 'deadline'> {
+  const endMs = agent.nowMs + Number(call.getDeadline()) - agent.wallMs;
+  if (!Number.isFinite(endMs)) return {};
+  let hasExplained = false;
+  return {
+    deadline: {
+      leftMs: () => (call.cancelled ? 0 : Math.max(0, endMs - agent.nowMs)),
+      explain(text) {
+        if (!hasExplained) call.sendMetadata(Metadata.fromHttp2Headers({ [waitingKey]: text }));
+        hasExplained = true;
+      },
+    },
+  };
+}
 
 /**
  * Returns the admin API handlers for a gRPC server.
@@ -122,11 +141,10 @@ export function adminHandlers(
 ): UntypedServiceImplementation {
   const handlerOf = (method: string) => async (call: AdminCall, answer?: sendUnaryData<unknown>) => {
     try {
-      const all = { ...admin, caller: await callerOf(call) };
+      const all = { ...admin, ...deadlineOf(admin, call), caller: await callerOf(call) };
       // The caller has already disconnected, so a watch started now would never end.
       if (call.cancelled) return;
-      const request = answer ? [call.request, Number(call.getDeadline())] : [call];
-      const reply = await answerTo(all, method as AdminMethod, ...request);
+      const reply = await answerTo(all, method as AdminMethod, answer ? call.request : call);
       answer?.(null, reply);
     } catch (error) {
       const failure = error instanceof Refusal ? error : { code: status.INTERNAL, details: String(error) };

@@ -16,11 +16,7 @@ export const showSettings: Handler<'ShowSettings'> = async ({ agent }, { service
 };
 
 /** Changes a service's settings. With `dryRun`, returns the changes without applying them. */
-export const configure: Handler<'Configure'> = async (
-  admin,
-  { service, settings, from, dryRun, force },
-  deadlineMs = Number.POSITIVE_INFINITY,
-) => {
+export const configure: Handler<'Configure'> = async (admin, { service, settings, from, dryRun, force }) => {
   const { agent, host } = admin;
   const judged = await integrationNamed(agent, service).settings.judge(host, agent.view(), valueIn(settings));
   if ('refused' in judged) throw invalid('bad-settings', `invalid settings: ${judged.refused}`);
@@ -38,7 +34,7 @@ export const configure: Handler<'Configure'> = async (
     for (const [name, text] of Object.entries(judged.secrets ?? {})) await storeSecret(admin, name, text);
     const summary = changes.join('; ').slice(0, historyMessageMax);
     await decide(admin, { kind: 'configure', service, from, settings: judged.settings, summary });
-    const leftMs = deadlineMs - agent.wallMs - responseMarginMs;
+    const leftMs = (admin.deadline?.leftMs() ?? Number.POSITIVE_INFINITY) - responseMarginMs;
     await agent.until(() => progressOf(agent, service).followed, Math.min(leftMs, settingsFollowedMsMax));
   }
   return { settings: jsonOf(judged.settings), changes, harms, ...progressOf(agent, service) };

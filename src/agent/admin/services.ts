@@ -92,6 +92,11 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   const exclusive = exclusiveOf(agent, service);
   if (!exclusive) throw notFound('no-such-service', `service ${service} has no exclusive role to move`);
   const { role, node, token } = exclusive;
+  if (admin.copies.service !== service)
+    throw rejected(
+      'no-copy',
+      `the leader places the ${service} ${role}: to move it, drain ${agent.nameOf(node)}`,
+    );
   const standbys = agent
     .records()
     .filter(({ id, state }) => id !== node && state === 'alive')

@@ -6,6 +6,7 @@ import { type ServiceError, status } from '@grpc/grpc-js';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
 import { files as homeFiles } from '../../integrations/home/names.ts';
+import { service as homeService } from '../../integrations/home/settings.ts';
 import { scratchFolder } from '../../integrations/logins/scratch.ts';
 import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { workloadFrom, workloadQuestion } from '../../integrations/workload.ts';
@@ -55,7 +56,9 @@ export function reused<Result>(lifeMs: number, collect: () => Promise<Result>): 
 export async function collectWorkload({ agent, peers }: Asking): Promise<WorkloadReply> {
   const members = agent.records().filter(({ id, state }) => isReachable(state) && agent.isAdmitted(id));
   const problems: string[] = [];
-  const services = agent.state.assignments.filter(({ exclusive }) => exclusive).map(({ service }) => service);
+  const services = agent.state.assignments
+    .filter(each => each.exclusive && each.service !== homeService)
+    .map(({ service }) => service);
   const [usages, workloads] = await Promise.all([
     Promise.all(members.map(member => peers.usage(member))),
     Promise.all(

@@ -1,4 +1,5 @@
 // Creates the integrations listed in src/integrations/registry.ts, and connects them to the agent.
+
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
@@ -11,6 +12,7 @@ import { retryWithBackoff } from '../../integrations/reconciler.ts';
 import { definitions } from '../../integrations/registry.ts';
 import { settingsBackup } from '../admin/backup.ts';
 import type { AdminContext } from '../admin/handler.ts';
+import { catchUp } from '../admin/leader.ts';
 import { localAdmin } from '../admin/local-admin.ts';
 import { saveRecords } from '../admin/services.ts';
 import type { Config } from '../config.ts';
@@ -43,6 +45,7 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
         (await admin).peers.counterpart(peer, service, question, timeoutMs),
     },
     view: async () => (await admin).agent.view(),
+    catchUp: async () => (await catchUp(await admin)).refused === undefined,
     detectSoftware: async () => (await admin).agent.detectSoftware(),
     leader: async () => (await admin).agent.leadership.leader,
     health: async () => (await askHealth(localAdmin(await admin))).checks,

@@ -79,6 +79,7 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
         await environment.logStore.clear();
         consensus.state = emptyState;
         consensus.appliedIndex = 0;
+        this.#reconciler.generation.reset();
         consensus.configuration = emptyConfiguration;
         const { clusterId, inFavourOf } = effect;
         const why = inFavourOf === '' ? 'because all its voters have left' : `to join cluster ${inFavourOf}`;

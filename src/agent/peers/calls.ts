@@ -1,10 +1,12 @@
 // Sends requests to other agents on behalf of an operator or an integration, for example to change tags or to run a command on the leader.
 // The peer must authenticate with the expected id.
+
 import type { MethodDefinition } from '@grpc/grpc-js';
 import type { DecideReply__Output } from '../../api/gen/clusteros/v1/DecideReply.ts';
 import type { DescribeCopyReply__Output } from '../../api/gen/clusteros/v1/DescribeCopyReply.ts';
 import type { ExpectKeyReply__Output } from '../../api/gen/clusteros/v1/ExpectKeyReply.ts';
 import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
+import type { RecordVersionReply__Output } from '../../api/gen/clusteros/v1/RecordVersionReply.ts';
 import type { UsageReply__Output } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import { v1 } from '../../api/proto.ts';
 import type { OperatorCommand } from '../../election/command.ts';
@@ -58,6 +60,11 @@ export class PeerCalls {
   /** Returns the resource usage of `peer`, or undefined if the peer does not respond. */
   usage(peer: PeerAddress): Promise<UsageReply__Output | undefined> {
     return this.#ask(peer, service.Usage, {}).catch(() => undefined);
+  }
+
+  /** Returns which member record `peer` has published last, or undefined if the peer does not respond. */
+  recordVersion(peer: PeerAddress): Promise<RecordVersionReply__Output | undefined> {
+    return this.#ask(peer, service.RecordVersion, {}).catch(() => undefined);
   }
 
   /** Changes the tags of `peer`. */

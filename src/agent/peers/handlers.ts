@@ -8,6 +8,7 @@ export const requestKinds = [
   'links',
   'tag',
   'confirm',
+  'recordVersion',
   'handOver',
   'decide',
   'counterpart',

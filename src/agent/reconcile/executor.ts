@@ -17,6 +17,7 @@ const crashDelayMsMax = 30_000;
 
 type Context = Pick<AgentContext, 'onFatal'> & {
   readonly environment: Pick<AgentContext['environment'], 'host' | 'setTimer'>;
+  readonly consensus: Pick<AgentContext['consensus'], 'appliedIndex'>;
 };
 
 export class Executor {
@@ -25,6 +26,7 @@ export class Executor {
   readonly #context: Context;
   readonly #view: () => ClusterView;
   readonly #onReports: (reports: readonly ServiceReport[]) => void;
+  readonly #onObserved: (generation: number) => void;
   readonly #queue = new SerialQueue();
   #reports: readonly ServiceReport[] = [];
   #isDue = false;
@@ -39,6 +41,7 @@ export class Executor {
    * @param group one of the `roleGroups` of the integration `service`. To find the code behind `group.pass`, start at
    * {@link slurmIntegration} or {@link k3sIntegration}
    * @param onReports receives all of the group's reports after each change
+   * @param onObserved receives the log index with which a pass began, after the reports of that pass
    */
   constructor(
     service: string,
@@ -46,12 +49,14 @@ export class Executor {
     context: Context,
     view: () => ClusterView,
     onReports: (reports: readonly ServiceReport[]) => void,
+    onObserved: (generation: number) => void,
   ) {
     this.#service = service;
     this.#group = group;
     this.#context = context;
     this.#view = view;
     this.#onReports = onReports;
+    this.#onObserved = onObserved;
   }
 
   /** Starts a pass now, or right after the current one, because something has changed. */
@@ -86,6 +91,7 @@ export class Executor {
     // Look first, so that a change during the pass causes another pass.
     const seen = await this.#look();
     const view = this.#view();
+    const generation = this.#context.consensus.appliedIndex;
     const drainId = view.nodes.find(({ id }) => id === view.self.id)?.drain?.id;
     const stamped = (report: ServiceReport) => (drainId === undefined ? report : { ...report, drainId });
     const onProgress = (report: ServiceReport) =>
@@ -98,6 +104,7 @@ export class Executor {
       this.#publish(this.#failed(view, error).map(stamped));
       this.#crashes += 1;
     }
+    if (!this.#isClosed) this.#onObserved(generation);
     const isSettled =
       !group.isRestless?.() &&
       this.#reports.every(({ state }) => ['ready', 'drained', 'released', 'absent'].includes(state));

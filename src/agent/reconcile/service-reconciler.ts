@@ -1,6 +1,7 @@
 // Runs the services that are assigned to this node, and pauses exclusive roles as soon as their lease expires. On the leader, this module
 // also proposes the changes that each integration needs. It uses only committed state, so that a new leader resumes where the old leader
 // left off.
+
 import type { ClusterState } from '../../election/cluster-state.ts';
 import type { Command } from '../../election/command.ts';
 import { decidePhases } from '../../integrations/availability/phases.ts';
@@ -14,6 +15,7 @@ import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import { Absences } from './absences.ts';
 import { Executor } from './executor.ts';
+import { ObservedGeneration } from './observed-generation.ts';
 import { openRoleLease, type RoleLease } from './role-lease.ts';
 
 export class ServiceReconciler {
@@ -21,6 +23,7 @@ export class ServiceReconciler {
   readonly #executors: readonly Executor[];
   readonly #roleLease: RoleLease;
   readonly absences: Absences;
+  readonly generation: ObservedGeneration;
   readonly #reports = new Map<string, readonly ServiceReport[]>();
   readonly #startedAtMs: number;
   readonly #decisions = new SerialQueue();
@@ -35,6 +38,7 @@ export class ServiceReconciler {
     this.#startedAtMs = environment.nowMs();
     this.#nodesSettledAtMs = this.#startedAtMs + settleMs;
     this.absences = new Absences(() => environment.nowMs());
+    this.generation = new ObservedGeneration(context);
     this.#roleLease = openRoleLease({
       ...context,
       self: options.id,
@@ -60,6 +64,7 @@ export class ServiceReconciler {
             context,
             () => this.view(),
             reports => this.#report(`${name} ${group.name}`, reports),
+            generation => this.generation.observed(group, generation),
           ),
       ),
     );
@@ -87,7 +92,9 @@ export class ServiceReconciler {
     if (hadLapsed && this.#roleLease.leftMs() > 0) this.poke();
   }
 
-  decided(before: ClusterState, { assignments, nodes }: ClusterState): void {
+  decided(before: ClusterState, after: ClusterState): void {
+    const { assignments, nodes } = after;
+    this.generation.applied(after !== before);
     this.#roleLease.decided(assignments, isAlone(nodes));
     if (Object.keys(nodes).length !== Object.keys(before.nodes).length && assignments.length === 0)
       this.#nodesSettledAtMs = this.#context.environment.nowMs() + settleMs;
@@ -175,6 +182,7 @@ export class ServiceReconciler {
   }
 
   async #closeExecutors(): Promise<void> {
+    this.generation.close();
     await Promise.all(this.#executors.map(executor => executor.close()));
   }
 

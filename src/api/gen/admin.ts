@@ -12,6 +12,8 @@ import type { CallServiceRequest as _clusteros_v1_CallServiceRequest, CallServic
 import type { CancelJobReply as _clusteros_v1_CancelJobReply, CancelJobReply__Output as _clusteros_v1_CancelJobReply__Output } from './clusteros/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _clusteros_v1_CancelJobRequest, CancelJobRequest__Output as _clusteros_v1_CancelJobRequest__Output } from './clusteros/v1/CancelJobRequest.ts';
 import type { ChangeVotingRequest as _clusteros_v1_ChangeVotingRequest, ChangeVotingRequest__Output as _clusteros_v1_ChangeVotingRequest__Output } from './clusteros/v1/ChangeVotingRequest.ts';
+import type { CheckReportsReply as _clusteros_v1_CheckReportsReply, CheckReportsReply__Output as _clusteros_v1_CheckReportsReply__Output } from './clusteros/v1/CheckReportsReply.ts';
+import type { CheckReportsRequest as _clusteros_v1_CheckReportsRequest, CheckReportsRequest__Output as _clusteros_v1_CheckReportsRequest__Output } from './clusteros/v1/CheckReportsRequest.ts';
 import type { ConfigureRequest as _clusteros_v1_ConfigureRequest, ConfigureRequest__Output as _clusteros_v1_ConfigureRequest__Output } from './clusteros/v1/ConfigureRequest.ts';
 import type { CreateTailnetKeyReply as _clusteros_v1_CreateTailnetKeyReply, CreateTailnetKeyReply__Output as _clusteros_v1_CreateTailnetKeyReply__Output } from './clusteros/v1/CreateTailnetKeyReply.ts';
 import type { CreateTailnetKeyRequest as _clusteros_v1_CreateTailnetKeyRequest, CreateTailnetKeyRequest__Output as _clusteros_v1_CreateTailnetKeyRequest__Output } from './clusteros/v1/CreateTailnetKeyRequest.ts';
@@ -112,6 +114,8 @@ export interface ProtoGrpcType {
       CancelJobReply: MessageTypeDefinition<_clusteros_v1_CancelJobReply, _clusteros_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_clusteros_v1_CancelJobRequest, _clusteros_v1_CancelJobRequest__Output>
       ChangeVotingRequest: MessageTypeDefinition<_clusteros_v1_ChangeVotingRequest, _clusteros_v1_ChangeVotingRequest__Output>
+      CheckReportsReply: MessageTypeDefinition<_clusteros_v1_CheckReportsReply, _clusteros_v1_CheckReportsReply__Output>
+      CheckReportsRequest: MessageTypeDefinition<_clusteros_v1_CheckReportsRequest, _clusteros_v1_CheckReportsRequest__Output>
       ConfigureRequest: MessageTypeDefinition<_clusteros_v1_ConfigureRequest, _clusteros_v1_ConfigureRequest__Output>
       CreateTailnetKeyReply: MessageTypeDefinition<_clusteros_v1_CreateTailnetKeyReply, _clusteros_v1_CreateTailnetKeyReply__Output>
       CreateTailnetKeyRequest: MessageTypeDefinition<_clusteros_v1_CreateTailnetKeyRequest, _clusteros_v1_CreateTailnetKeyRequest__Output>

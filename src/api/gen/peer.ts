@@ -44,6 +44,8 @@ import type { PeerServiceClient as _clusteros_v1_PeerServiceClient, PeerServiceD
 import type { Ping as _clusteros_v1_Ping, Ping__Output as _clusteros_v1_Ping__Output } from './clusteros/v1/Ping.ts';
 import type { PingReport as _clusteros_v1_PingReport, PingReport__Output as _clusteros_v1_PingReport__Output } from './clusteros/v1/PingReport.ts';
 import type { PingRequest as _clusteros_v1_PingRequest, PingRequest__Output as _clusteros_v1_PingRequest__Output } from './clusteros/v1/PingRequest.ts';
+import type { RecordVersionReply as _clusteros_v1_RecordVersionReply, RecordVersionReply__Output as _clusteros_v1_RecordVersionReply__Output } from './clusteros/v1/RecordVersionReply.ts';
+import type { RecordVersionRequest as _clusteros_v1_RecordVersionRequest, RecordVersionRequest__Output as _clusteros_v1_RecordVersionRequest__Output } from './clusteros/v1/RecordVersionRequest.ts';
 import type { Records as _clusteros_v1_Records, Records__Output as _clusteros_v1_Records__Output } from './clusteros/v1/Records.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { SnapshotChunk as _clusteros_v1_SnapshotChunk, SnapshotChunk__Output as _clusteros_v1_SnapshotChunk__Output } from './clusteros/v1/SnapshotChunk.ts';
@@ -108,6 +110,8 @@ export interface ProtoGrpcType {
       Ping: MessageTypeDefinition<_clusteros_v1_Ping, _clusteros_v1_Ping__Output>
       PingReport: MessageTypeDefinition<_clusteros_v1_PingReport, _clusteros_v1_PingReport__Output>
       PingRequest: MessageTypeDefinition<_clusteros_v1_PingRequest, _clusteros_v1_PingRequest__Output>
+      RecordVersionReply: MessageTypeDefinition<_clusteros_v1_RecordVersionReply, _clusteros_v1_RecordVersionReply__Output>
+      RecordVersionRequest: MessageTypeDefinition<_clusteros_v1_RecordVersionRequest, _clusteros_v1_RecordVersionRequest__Output>
       Records: MessageTypeDefinition<_clusteros_v1_Records, _clusteros_v1_Records__Output>
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       SnapshotChunk: MessageTypeDefinition<_clusteros_v1_SnapshotChunk, _clusteros_v1_SnapshotChunk__Output>

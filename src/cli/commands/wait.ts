@@ -1,7 +1,7 @@
 // `clusterctl wait`: lets scripts wait until a condition is met. Also waits for the agent to start if it is not running yet.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import { askHealth, leaderFault } from '../../api/health.ts';
-import { spanText } from '../../api/text.ts';
+import { listed, spanText } from '../../api/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { untilDone } from '../progress.ts';
@@ -24,7 +24,7 @@ export function addWait(program: Verb): void {
     )
     .requiredOption(
       '--for <CONDITION>',
-      'condition to wait for (repeatable): leader, healthy, members=N (exactly N members are alive) or operations (none are running)',
+      'condition to wait for (repeatable): leader, healthy (with all earlier changes in effect), members=N (exactly N members are alive) or operations (none are running)',
       (value: string, before: readonly string[] = []) => [...before, value],
     )
     .run(wait);
@@ -67,6 +67,7 @@ const detailsOf = (findings: readonly Finding[]) => findings.map(({ detail }) =>
 function conditionFrom(text: string): Condition {
   const [, count] = /^members=([1-9]\d*)$/.exec(text) ?? [];
   if (count !== undefined) return client => areAlive(client, Number(count));
+  if (text === 'healthy') return healthyAndCurrent();
   const condition = conditions.get(text);
   if (condition) return condition;
   throw usageError(`invalid value "${text}" for --for`, 'use leader, members=N, healthy or operations');
@@ -74,7 +75,6 @@ function conditionFrom(text: string): Condition {
 
 const conditions: ReadonlyMap<string, Condition> = new Map([
   ['leader', isLeaderKnown],
-  ['healthy', isHealthy],
   ['operations', isIdle],
 ]);
 
@@ -96,6 +96,30 @@ async function isIdle(client: AdminClient): Promise<Finding> {
   return {
     isMet: operationsRunning === 0 && decisionsDue === 0,
     detail: `${operationsRunning} running, ${decisionsDue} about to start`,
+  };
+}
+
+/** Health counts only once every member has reported on everything that was committed when the cluster began to look healthy. */
+function healthyAndCurrent(): Condition {
+  let generation = 0;
+  return async client => {
+    const finding = await isHealthy(client);
+    if (!finding.isMet) {
+      generation = 0;
+      return finding;
+    }
+    const reply = await client.checkReports({ generation }).catch((error: unknown) => {
+      // An older agent knows only its own view.
+      if (!(error instanceof AdminError) || error.reason !== 'unsupported') throw error;
+    });
+    if (!reply) return finding;
+    ({ generation } = reply);
+    if (reply.silent.length > 0) return { isMet: false, detail: `no answer from ${listed(reply.silent)}` };
+    if (reply.behind.length > 0)
+      return { isMet: false, detail: `no report on the latest changes from ${listed(reply.behind)}` };
+    // The current reports may have arrived after the first look.
+    generation = 0;
+    return isHealthy(client);
   };
 }
 

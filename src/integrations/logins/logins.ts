@@ -80,10 +80,8 @@ export function loginsIntegration({ view: currentView }: Pick<Context, 'view'>):
 }
 
 function machineGroup(currentView: Context['view']): RoleGroup {
-  let isWaiting = false;
   return {
     name: 'machine',
-    isRestless: () => isWaiting,
     restMs: () => 120_000,
     watch: async host =>
       `${JSON.stringify(managedNode(await currentView())?.tags)}${await textOf(host, '/etc/passwd')}`,
@@ -92,7 +90,7 @@ function machineGroup(currentView: Context['view']): RoleGroup {
       if (!own) return [];
       const { users = [] } = settingsIn(view) ?? {};
       const present = await withTheirId(host, users);
-      isWaiting =
+      const isWaiting =
         present.length < users.length &&
         !own.reports.some(each => each.service === 'users' && each.state === 'failing');
       const steps = [
@@ -101,7 +99,8 @@ function machineGroup(currentView: Context['view']): RoleGroup {
         { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
       ] as const;
       const report = await maintain(steps, host, view, readyReport(service, 'machine'));
-      return report.reason === '' ? [] : [report];
+      if (report.reason !== '') return [report];
+      return isWaiting ? [{ ...report, state: 'starting', detail: 'waiting for the new accounts' }] : [];
     },
   };
 }
@@ -110,6 +109,7 @@ function cleaningGroup(): RoleGroup {
   let cleanedAtMs = Number.NEGATIVE_INFINITY;
   return {
     name: 'cleaning',
+    isBackground: true,
     restMs: () => hourMs / 12,
     async pass(host, view) {
       if (!managedNode(view)) return [];

@@ -108,6 +108,7 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
   let counted = { mark: '', updates: 0, error: '' };
   return {
     name: roles.updates,
+    isBackground: true,
     restMs: () => 30_000,
     async pass(host, view): Promise<readonly ServiceReport[]> {
       if (!(await isManaged(host, view))) return [];

@@ -20,7 +20,11 @@ const ready = {
 
 /** Runs a group on a virtual clock, and records the time of each pass. */
 function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
-  const seen = { passesAtS: [] as number[], reports: [] as readonly ServiceReport[] };
+  const seen = {
+    passesAtS: [] as number[],
+    generations: [] as number[],
+    reports: [] as readonly ServiceReport[],
+  };
   const timers = new Set<{ atMs: number; run: () => void }>();
   let nowMs = 0;
   const setTimer = (delayMs: number, run: () => void) => {
@@ -32,7 +36,8 @@ function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
     seen.passesAtS.push(nowMs / 1000);
     return group.pass(...args);
   };
-  const context = { environment: { host: new MemoryHost(), setTimer }, onFatal: assert.ifError };
+  const consensus = { appliedIndex: 7 };
+  const context = { environment: { host: new MemoryHost(), setTimer }, consensus, onFatal: assert.ifError };
   const view = clusterView({ self: { id: 'a', name: 'a', ip: '' }, nodes: [node] });
   const executor = new Executor(
     's',
@@ -42,6 +47,7 @@ function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
     reports => {
       seen.reports = reports;
     },
+    generation => seen.generations.push(generation),
   );
   executor.poke();
   const runUntil = async (endS: number) => {
@@ -51,7 +57,7 @@ function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
       await setImmediate();
     }
   };
-  return { seen, executor, runUntil };
+  return { seen, executor, consensus, runUntil };
 }
 
 test('a pass that throws fails its roles, keeps their evidence, and is retried with backoff', async () => {
@@ -93,4 +99,16 @@ test('a report names the drain that the pass knew of', async () => {
   const { seen, runUntil } = bench({ pass: async () => [ready] }, viewNode({ id: 'a', drain }));
   await runUntil(1);
   assert.equal(seen.reports[0]?.drainId, 41);
+});
+
+test('a pass has observed only the entries from before it began, and only once it has ended', async () => {
+  const slow = Promise.withResolvers<readonly ServiceReport[]>();
+  const { seen, executor, consensus, runUntil } = bench({ pass: () => slow.promise });
+  await runUntil(1);
+  consensus.appliedIndex = 8;
+  executor.poke();
+  assert.equal(seen.generations.length, 0);
+  slow.resolve([]);
+  await runUntil(2);
+  assert.deepEqual(seen.generations, [7, 8]);
 });

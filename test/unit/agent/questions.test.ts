@@ -20,6 +20,7 @@ async function openAgent(t: TestContext, name: string, started = Promise.resolve
       if (set.site === 'bad') throw new TagError('the site is bad');
       return { tags: set };
     },
+    recordVersion: async () => ({ bootId: name, incarnation: 1 }),
     confirm: async () => ({ index: 7 }),
     handOver: async ({ target }) => ({ refused: `not to ${target}` }),
     expectKey: async () => ({ proof: name, using: '' }),
@@ -78,6 +79,7 @@ test('only admitted members may send requests', async t => {
     usage: () => calls.usage(b),
     links: () => calls.links(b, []),
     tag: () => calls.tag(b, { site: 'east' }, []),
+    recordVersion: () => calls.recordVersion(b),
     confirm: () => calls.confirm(b),
     handOver: () => calls.handOver(b, ''),
     decide: () => calls.decide(b, { kind: 'want-voters', count: 3 }, { client: 'c', seq: 2 }),

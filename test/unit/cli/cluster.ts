@@ -85,6 +85,7 @@ export function healthy() {
       ...votes,
     },
     leader: { ...leader, sinceMs: 76 * hour, confirmed: true } as unknown,
+    checkReports: { generation: 30 } as unknown,
     operations: { operations: [operation(21, 'atlas', 'done')] },
     events: [
       event(2 * hour, 'leader.elected', 'atlas', 'atlas was elected leader in term 7', { term: '7' }),

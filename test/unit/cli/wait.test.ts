@@ -6,7 +6,7 @@ import { progressIntervalMs } from '../../../src/cli/limits.ts';
 import { withProgress } from '../../../src/cli/progress.ts';
 import type { Session } from '../../../src/cli/verb.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
-import { ailing, healthy, kubernetes, operation } from './cluster.ts';
+import { ailing, healthy, kubernetes, member, operation } from './cluster.ts';
 import { clusterctl, clusterctlWith } from './clusterctl.ts';
 import { fakeAgent, refusal } from './fake-agent.ts';
 
@@ -29,6 +29,13 @@ for (const [condition, change, detail] of [
     { members: ailing().members },
     'members: ceres has not responded for 9s; dione was shut down; slurm: borea: slurmd exited.*',
   ],
+  ['healthy', { checkReports: { behind: ['borea'] } }, 'no report on the latest changes from borea'],
+  ['healthy', { checkReports: { silent: ['ceres'] } }, 'no answer from ceres'],
+  [
+    'healthy',
+    { members: { members: [member('atlas', { bootId: 'new', services: [] })] } },
+    'reports: waiting for the first reports of atlas',
+  ],
   ['operations', { status: { operationsRunning: 2 } }, '2 running, 0 about to start'],
   ['operations', { status: { decisionsDue: 1 } }, '0 running, 1 about to start'],
   ['healthy', { status: undefined }, 'request timed out'],
@@ -47,6 +54,12 @@ test('wait returns when a change meets the condition', async () => {
   const replies = { ...healthy(), members: () => answers.shift() };
   const { code } = await clusterctlWith(replies, 'wait --for members=2 --timeout 20s');
   assert.deepEqual([code, answers], [0, []]);
+});
+
+test('wait judges the health by the current reports, not by those that it saw first', async () => {
+  const answers = [healthy().members];
+  const replies = { ...healthy(), members: () => answers.shift() ?? ailing().members };
+  assert.equal((await clusterctlWith(replies, 'wait --for healthy --timeout 1s')).code, 7);
 });
 
 test('wait also waits for the agent to start, and exits with 3 if it never starts', async t => {

@@ -11,6 +11,8 @@ import type { CallServiceRequest as _clusteros_v1_CallServiceRequest, CallServic
 import type { CancelJobReply as _clusteros_v1_CancelJobReply, CancelJobReply__Output as _clusteros_v1_CancelJobReply__Output } from '../../clusteros/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _clusteros_v1_CancelJobRequest, CancelJobRequest__Output as _clusteros_v1_CancelJobRequest__Output } from '../../clusteros/v1/CancelJobRequest.ts';
 import type { ChangeVotingRequest as _clusteros_v1_ChangeVotingRequest, ChangeVotingRequest__Output as _clusteros_v1_ChangeVotingRequest__Output } from '../../clusteros/v1/ChangeVotingRequest.ts';
+import type { CheckReportsReply as _clusteros_v1_CheckReportsReply, CheckReportsReply__Output as _clusteros_v1_CheckReportsReply__Output } from '../../clusteros/v1/CheckReportsReply.ts';
+import type { CheckReportsRequest as _clusteros_v1_CheckReportsRequest, CheckReportsRequest__Output as _clusteros_v1_CheckReportsRequest__Output } from '../../clusteros/v1/CheckReportsRequest.ts';
 import type { ConfigureRequest as _clusteros_v1_ConfigureRequest, ConfigureRequest__Output as _clusteros_v1_ConfigureRequest__Output } from '../../clusteros/v1/ConfigureRequest.ts';
 import type { CreateTailnetKeyReply as _clusteros_v1_CreateTailnetKeyReply, CreateTailnetKeyReply__Output as _clusteros_v1_CreateTailnetKeyReply__Output } from '../../clusteros/v1/CreateTailnetKeyReply.ts';
 import type { CreateTailnetKeyRequest as _clusteros_v1_CreateTailnetKeyRequest, CreateTailnetKeyRequest__Output as _clusteros_v1_CreateTailnetKeyRequest__Output } from '../../clusteros/v1/CreateTailnetKeyRequest.ts';
@@ -127,6 +129,15 @@ export interface AdminServiceClient extends grpc.Client {
   changeVoting(argument: _clusteros_v1_ChangeVotingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_VotingReply__Output>): grpc.ClientUnaryCall;
   changeVoting(argument: _clusteros_v1_ChangeVotingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_VotingReply__Output>): grpc.ClientUnaryCall;
   changeVoting(argument: _clusteros_v1_ChangeVotingRequest, callback: grpc.requestCallback<_clusteros_v1_VotingReply__Output>): grpc.ClientUnaryCall;
+  
+  CheckReports(argument: _clusteros_v1_CheckReportsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  CheckReports(argument: _clusteros_v1_CheckReportsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  CheckReports(argument: _clusteros_v1_CheckReportsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  CheckReports(argument: _clusteros_v1_CheckReportsRequest, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  checkReports(argument: _clusteros_v1_CheckReportsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  checkReports(argument: _clusteros_v1_CheckReportsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  checkReports(argument: _clusteros_v1_CheckReportsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
+  checkReports(argument: _clusteros_v1_CheckReportsRequest, callback: grpc.requestCallback<_clusteros_v1_CheckReportsReply__Output>): grpc.ClientUnaryCall;
   
   Configure(argument: _clusteros_v1_ConfigureRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_SettingsReply__Output>): grpc.ClientUnaryCall;
   Configure(argument: _clusteros_v1_ConfigureRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_SettingsReply__Output>): grpc.ClientUnaryCall;
@@ -460,6 +471,8 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   
   ChangeVoting: grpc.handleUnaryCall<_clusteros_v1_ChangeVotingRequest__Output, _clusteros_v1_VotingReply>;
   
+  CheckReports: grpc.handleUnaryCall<_clusteros_v1_CheckReportsRequest__Output, _clusteros_v1_CheckReportsReply>;
+  
   Configure: grpc.handleUnaryCall<_clusteros_v1_ConfigureRequest__Output, _clusteros_v1_SettingsReply>;
   
   CreateTailnetKey: grpc.handleUnaryCall<_clusteros_v1_CreateTailnetKeyRequest__Output, _clusteros_v1_CreateTailnetKeyReply>;
@@ -543,6 +556,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   CallServiceAsUser: MethodDefinition<_clusteros_v1_CallServiceRequest, _clusteros_v1_CallServiceReply, _clusteros_v1_CallServiceRequest__Output, _clusteros_v1_CallServiceReply__Output>
   CancelJob: MethodDefinition<_clusteros_v1_CancelJobRequest, _clusteros_v1_CancelJobReply, _clusteros_v1_CancelJobRequest__Output, _clusteros_v1_CancelJobReply__Output>
   ChangeVoting: MethodDefinition<_clusteros_v1_ChangeVotingRequest, _clusteros_v1_VotingReply, _clusteros_v1_ChangeVotingRequest__Output, _clusteros_v1_VotingReply__Output>
+  CheckReports: MethodDefinition<_clusteros_v1_CheckReportsRequest, _clusteros_v1_CheckReportsReply, _clusteros_v1_CheckReportsRequest__Output, _clusteros_v1_CheckReportsReply__Output>
   Configure: MethodDefinition<_clusteros_v1_ConfigureRequest, _clusteros_v1_SettingsReply, _clusteros_v1_ConfigureRequest__Output, _clusteros_v1_SettingsReply__Output>
   CreateTailnetKey: MethodDefinition<_clusteros_v1_CreateTailnetKeyRequest, _clusteros_v1_CreateTailnetKeyReply, _clusteros_v1_CreateTailnetKeyRequest__Output, _clusteros_v1_CreateTailnetKeyReply__Output>
   CreateTicket: MethodDefinition<_clusteros_v1_CreateTicketRequest, _clusteros_v1_CreateTicketReply, _clusteros_v1_CreateTicketRequest__Output, _clusteros_v1_CreateTicketReply__Output>

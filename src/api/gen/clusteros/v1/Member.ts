@@ -28,6 +28,8 @@ export interface Member {
   'securityUpdates'?: (number);
   'needsReboot'?: (boolean);
   'updatesUnknown'?: (boolean);
+  'observedGeneration'?: (number | string | Long);
+  'bootId'?: (string);
 }
 
 export interface Member__Output {
@@ -55,4 +57,6 @@ export interface Member__Output {
   'securityUpdates': (number);
   'needsReboot': (boolean);
   'updatesUnknown': (boolean);
+  'observedGeneration': (number);
+  'bootId': (string);
 }

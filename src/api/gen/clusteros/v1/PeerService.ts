@@ -21,6 +21,8 @@ import type { HandOverRequest as _clusteros_v1_HandOverRequest, HandOverRequest_
 import type { LinksReply as _clusteros_v1_LinksReply, LinksReply__Output as _clusteros_v1_LinksReply__Output } from '../../clusteros/v1/LinksReply.ts';
 import type { LinksRequest as _clusteros_v1_LinksRequest, LinksRequest__Output as _clusteros_v1_LinksRequest__Output } from '../../clusteros/v1/LinksRequest.ts';
 import type { ManifestPart as _clusteros_v1_ManifestPart, ManifestPart__Output as _clusteros_v1_ManifestPart__Output } from '../../clusteros/v1/ManifestPart.ts';
+import type { RecordVersionReply as _clusteros_v1_RecordVersionReply, RecordVersionReply__Output as _clusteros_v1_RecordVersionReply__Output } from '../../clusteros/v1/RecordVersionReply.ts';
+import type { RecordVersionRequest as _clusteros_v1_RecordVersionRequest, RecordVersionRequest__Output as _clusteros_v1_RecordVersionRequest__Output } from '../../clusteros/v1/RecordVersionRequest.ts';
 import type { TagReply as _clusteros_v1_TagReply, TagReply__Output as _clusteros_v1_TagReply__Output } from '../../clusteros/v1/TagReply.ts';
 import type { TagRequest as _clusteros_v1_TagRequest, TagRequest__Output as _clusteros_v1_TagRequest__Output } from '../../clusteros/v1/TagRequest.ts';
 import type { UsageReply as _clusteros_v1_UsageReply, UsageReply__Output as _clusteros_v1_UsageReply__Output } from '../../clusteros/v1/UsageReply.ts';
@@ -105,6 +107,15 @@ export interface PeerServiceClient extends grpc.Client {
   links(argument: _clusteros_v1_LinksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_LinksReply__Output>): grpc.ClientUnaryCall;
   links(argument: _clusteros_v1_LinksRequest, callback: grpc.requestCallback<_clusteros_v1_LinksReply__Output>): grpc.ClientUnaryCall;
   
+  RecordVersion(argument: _clusteros_v1_RecordVersionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  RecordVersion(argument: _clusteros_v1_RecordVersionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  RecordVersion(argument: _clusteros_v1_RecordVersionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  RecordVersion(argument: _clusteros_v1_RecordVersionRequest, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  recordVersion(argument: _clusteros_v1_RecordVersionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  recordVersion(argument: _clusteros_v1_RecordVersionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  recordVersion(argument: _clusteros_v1_RecordVersionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  recordVersion(argument: _clusteros_v1_RecordVersionRequest, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
+  
   Tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
   Tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
   Tag(argument: _clusteros_v1_TagRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
@@ -146,6 +157,8 @@ export interface PeerServiceHandlers extends grpc.UntypedServiceImplementation {
   
   Links: grpc.handleUnaryCall<_clusteros_v1_LinksRequest__Output, _clusteros_v1_LinksReply>;
   
+  RecordVersion: grpc.handleUnaryCall<_clusteros_v1_RecordVersionRequest__Output, _clusteros_v1_RecordVersionReply>;
+  
   Tag: grpc.handleUnaryCall<_clusteros_v1_TagRequest__Output, _clusteros_v1_TagReply>;
   
   Usage: grpc.handleUnaryCall<_clusteros_v1_UsageRequest__Output, _clusteros_v1_UsageReply>;
@@ -163,6 +176,7 @@ export interface PeerServiceDefinition extends grpc.ServiceDefinition {
   FetchManifest: MethodDefinition<_clusteros_v1_FetchManifestRequest, _clusteros_v1_ManifestPart, _clusteros_v1_FetchManifestRequest__Output, _clusteros_v1_ManifestPart__Output>
   HandOver: MethodDefinition<_clusteros_v1_HandOverRequest, _clusteros_v1_HandOverReply, _clusteros_v1_HandOverRequest__Output, _clusteros_v1_HandOverReply__Output>
   Links: MethodDefinition<_clusteros_v1_LinksRequest, _clusteros_v1_LinksReply, _clusteros_v1_LinksRequest__Output, _clusteros_v1_LinksReply__Output>
+  RecordVersion: MethodDefinition<_clusteros_v1_RecordVersionRequest, _clusteros_v1_RecordVersionReply, _clusteros_v1_RecordVersionRequest__Output, _clusteros_v1_RecordVersionReply__Output>
   Tag: MethodDefinition<_clusteros_v1_TagRequest, _clusteros_v1_TagReply, _clusteros_v1_TagRequest__Output, _clusteros_v1_TagReply__Output>
   Usage: MethodDefinition<_clusteros_v1_UsageRequest, _clusteros_v1_UsageReply, _clusteros_v1_UsageRequest__Output, _clusteros_v1_UsageReply__Output>
 }

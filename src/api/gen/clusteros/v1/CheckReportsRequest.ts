@@ -1,0 +1,11 @@
+// Original file: proto/clusteros/v1/admin.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface CheckReportsRequest {
+  'generation'?: (number | string | Long);
+}
+
+export interface CheckReportsRequest__Output {
+  'generation': (number);
+}
