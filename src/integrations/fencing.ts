@@ -14,6 +14,8 @@ export interface Fence {
    * @throws ServiceError `stale-token` for an older token
    */
   admit(host: Host, assignment: Assignment): Promise<void>;
+  /** Whether `assignment` is the last one that was admitted for its role. */
+  has(host: Host, assignment: Assignment): Promise<boolean>;
 }
 
 /** Creates a fence that stores its tokens in `file`. The parent folder must exist. */
@@ -22,6 +24,7 @@ export function fenceIn(file: string): Fence {
   return {
     // Roles are reconciled in parallel and share this file, so serialise updates to it.
     admit: (host, assignment) => mutex.run(() => admitNext(host, file, assignment)),
+    has: async (host, { service, role, token }) => (await read(host, file))[`${service}/${role}`] === token,
   };
 }
 

@@ -80,6 +80,8 @@ export const clockEarliestMs = 1_767_225_600_000;
 export const accessEntriesMax = 500;
 /** Lowest UID and GID of an ordinary user. Lower IDs belong to the system (Debian policy, 9.2.2). */
 export const firstUserId = 1000;
+/** Debian gives these IDs to the accounts of packages, such as 64030 to slurm, and systemd to the accounts of services. */
+export const isSystemId = (value: number): boolean => value >= 60_000 && value <= 65_535;
 /** Maximum number of symbolic links to follow in one path, as in Linux. */
 export const linksMax = 40;
 /** If a user takes a port of the cluster again within this time, a program of that user is competing with the daemon for the port. */

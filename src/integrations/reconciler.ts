@@ -49,7 +49,7 @@ export async function reconcile(
     readonly assignment: Assignment;
     /** The stages of the role's join, in order. Each step belongs to one of them (`Step.part`). */
     readonly parts: readonly string[];
-    readonly fence: Fence;
+    readonly fence: Pick<Fence, 'admit'>;
     readonly retry: Retry;
     /** The report from the previous pass, used to detect persistent problems. */
     readonly before: ServiceReport | undefined;

@@ -1,7 +1,7 @@
 // Lists the folders that other services need in the shared home folders. Pure.
 import type { ClusterView } from './cluster-view.ts';
 import type { Home } from './home/entries.ts';
-import { probeFolder, squashedId, volumesFolder } from './home/names.ts';
+import { nobodyId, probeFolder, volumesFolder } from './home/names.ts';
 import { service as k3s, roles } from './k3s/names.ts';
 import { settingsIn as userSettingsIn } from './users/settings.ts';
 
@@ -9,5 +9,5 @@ export function wantedHomes({ settings, assignments }: ClusterView): readonly Ho
   const { users = [] } = userSettingsIn({ settings }) ?? {};
   const hasKubernetes = assignments.some(({ service, role }) => service === k3s && role === roles.server);
   const shared = [probeFolder, ...(hasKubernetes ? [volumesFolder] : [])];
-  return [...users, ...shared.map(home => ({ home, uid: squashedId }))];
+  return [...users, ...shared.map(home => ({ home, uid: nobodyId }))];
 }

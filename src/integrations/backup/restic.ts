@@ -1,8 +1,10 @@
 // Runs restic in a systemd unit that outlives the agent. Root reads and writes users' files here, so it sees the home folders through a
 // private mount with `nosymfollow` (mount(8)): the kernel follows no link in them, whenever a user creates it.
+
 import { randomUUID } from 'node:crypto';
 import type { ClusterView } from '../cluster-view.ts';
 import { keepFiles, logEnd, textOf, textOrEmpty } from '../file-text.ts';
+import { mountOptions } from '../home/consistency.ts';
 import { files as homeFiles, volumeName } from '../home/names.ts';
 import type { Host } from '../host.ts';
 import { ask } from '../packages/apt.ts';
@@ -49,7 +51,7 @@ attach() {
     [ -d $source/.glusterfs ] || fail 'the copy of the home folders is missing'
   else
     source=${workFolder}/volume
-    mount -t glusterfs -o no-root-squash=yes "$2:/${volumeName}" $source && mountpoint -q $source || fail 'cannot mount the home folders'
+    mount -t glusterfs -o ${mountOptions.join()},no-root-squash=yes "$2:/${volumeName}" $source && mountpoint -q $source || fail 'cannot mount the home folders'
   fi
   mount --bind -o "$1,nosymfollow,nodev,nosuid" $source ${topFolder}/home
   [[ $(findmnt -no options ${topFolder}/home) = *nosymfollow* ]] || fail 'this kernel cannot mount with nosymfollow'

@@ -1,38 +1,39 @@
 // Controls the entries of /home. Only root may create one, because a user who owns /home/NAME can run code as NAME at the next login.
-// Every member checks the homes of its own accounts. One storage member makes the changes, because only it can act as root in the volume.
+// Every member checks the homes of its own accounts. The coordinator makes the changes.
+
 import { relative } from 'node:path';
-import type { ClusterView, ServiceReport, ViewNode } from '../cluster-view.ts';
+import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import { textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import { firstUserId } from '../limits.ts';
+import type { Coordinator } from './coordinator.ts';
 import { takenHomesMax } from './limits.ts';
-import { squashedId } from './names.ts';
+import { nobodyId } from './names.ts';
 import { type Entry, entriesAt } from './owners.ts';
-import { storageMembers } from './placement.ts';
+import { isCoordinator, mountReport, storageMembers } from './placement.ts';
 import { type Change, changeAsRoot, installRepairMount } from './repair-mount.ts';
-import { homeFolder, service } from './settings.ts';
+import { homeFolder } from './settings.ts';
 
 export interface Home {
   readonly home: string;
   readonly uid: number;
 }
 
-/** Evidence that a member's agent can make the changes. Older agents cannot. */
-const ableMark = 'keeps-entries';
 /** Evidence such as `taken=20001:/home/admin`: a home on the reporting member belongs to another account there. */
 const takenPattern = /^taken=(\d+):(\/home\/\w[\w.@-]*|\/home\/\.(?:kubernetes|health))$/;
 
 /**
- * Checks /home, which must be mounted, and corrects it if this member is the one that makes the changes.
+ * Checks /home, which must be mounted, and corrects it if this member is the coordinator.
  * @param needed the folders that the cluster's services need
  * @returns the fields for the report of the mount
- * @throws ServiceError if the home folders do not respond
+ * @throws Waiting for the coordinator's turn; ServiceError if the home folders do not respond
  */
 export async function keepEntries(
   host: Host,
   view: ClusterView,
   isReplicated: boolean,
   needed: readonly Home[],
+  coordinator: Coordinator,
 ): Promise<Partial<ServiceReport>> {
   const isShared = ({ home }: Home) => home.startsWith(`${homeFolder}/`) && !home.includes('/..');
   const wanted = isReplicated ? needed.filter(isShared) : [];
@@ -54,7 +55,7 @@ export async function keepEntries(
     await installRepairMount(host, view.self.ip);
     const changes = changesFor(view, entries, wanted, taken());
     if (changes.length > 0) {
-      problems.push(...(await changeAsRoot(host, changes)));
+      problems.push(...(await changeAsRoot(host, changes, work => coordinator.change(host, view, work))));
       entries = await look();
     }
   }
@@ -67,7 +68,6 @@ export async function keepEntries(
   for (const { home, uid } of new Map(foreign().map(each => [each.home, each])).values())
     problems.push(foreignHomeText(home, uid));
   const evidence = [
-    ableMark,
     ...new Set(
       taken()
         .slice(0, takenHomesMax)
@@ -87,23 +87,7 @@ async function localAccounts(host: Host): Promise<readonly Home[]> {
   const lines = (await textOrEmpty(host, '/etc/passwd')).split('\n').map(line => line.split(':'));
   return lines
     .map(([, , uid, , , home = '']) => ({ home, uid: Number(uid) }))
-    .filter(({ uid }) => uid >= firstUserId && uid !== squashedId);
-}
-
-const mountReport = ({ reports }: ViewNode) =>
-  reports.find(each => each.service === service && each.role === 'mount');
-
-/**
- * Whether this member makes the changes: it does if no storage member before it can. One that is still mounting keeps its turn, because
- * all members mount a new volume at the same moment. Two members can still overlap while one recovers. Pure.
- */
-export function makesChanges(view: ClusterView): boolean {
-  const isAble = (node: ViewNode) => {
-    const report = mountReport(node);
-    if (node.state === 'dead' || node.state === 'left' || report?.state === 'failing') return false;
-    return report?.state !== 'ready' || report.evidence?.includes(ableMark) === true;
-  };
-  return storageMembers(view).find(each => each.id === view.self.id || isAble(each))?.id === view.self.id;
+    .filter(({ uid }) => uid >= firstUserId && uid !== nobodyId);
 }
 
 /** Returns the changes that this storage member must make. Pure. */
@@ -113,7 +97,7 @@ function changesFor(
   wanted: readonly Home[],
   taken: readonly Home[],
 ): readonly Change[] {
-  if (!makesChanges(view)) return [];
+  if (!isCoordinator(view)) return [];
   const reported = view.nodes
     .filter(({ id, state }) => id !== view.self.id && state === 'alive')
     .flatMap(each => mountReport(each)?.evidence ?? [])
@@ -140,7 +124,7 @@ function changesFor(
           `create ${each.home}`,
           createScript,
           ...argumentsOf(each),
-          each.uid === squashedId ? '' : '/etc/skel',
+          each.uid === nobodyId ? '' : '/etc/skel',
         ],
       ),
   ];

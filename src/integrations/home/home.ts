@@ -1,8 +1,9 @@
 // The home integration: gives all members the same home folders, either stored on an NFS server or replicated across three members.
+
 import { isEvacuating, isHere } from '../availability/drains.ts';
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
-import { fenceIn } from '../fencing.ts';
+import { type Fence, fenceIn } from '../fencing.ts';
 import type { Host } from '../host.ts';
 import type { Integration, RoleGroup, SettingsChecker } from '../integration.ts';
 import { reconcile } from '../reconciler.ts';
@@ -11,12 +12,13 @@ import { readable } from '../settings-file.ts';
 import { systemctl } from '../systemd.ts';
 import { isLaptop } from '../tags.ts';
 import { restoreCertificate } from './certificate.ts';
+import { Coordinator } from './coordinator.ts';
 import { wantsToStopCopy } from './disk.ts';
 import type { Home } from './entries.ts';
 import { healStatus } from './gluster.ts';
 import { homeCopies } from './limits.ts';
 import { mountGroup, unmountHome } from './mount.ts';
-import { certificateKey, files, storageParts } from './names.ts';
+import { certificateKey, coordinatorCapability, files, storageParts } from './names.ts';
 import { commands, operatorAnswer } from './operator-requests.ts';
 import {
   decideHome,
@@ -51,7 +53,7 @@ const splitBrain = {
     'some files in /home cannot be used because their copies contradict each other: see "Resolve a split-brain" in troubleshooting.md',
 };
 
-type Parts = Pick<Context, 'dataDir' | 'retry'>;
+type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp'>;
 
 /** @param homesIn returns the folders that other services need */
 export function homeIntegration(
@@ -59,6 +61,8 @@ export function homeIntegration(
   homesIn: (view: ClusterView) => readonly Home[] = () => [],
 ): Integration {
   let lastView: ClusterView | undefined;
+  const fence = fenceIn(`${parts.dataDir}/fencing-home.json`);
+  const coordinator = new Coordinator(fence, parts.catchUp);
   return {
     name: service,
     keys: [],
@@ -88,14 +92,14 @@ export function homeIntegration(
       mountGroup(view => {
         lastView = view;
         return homesIn(view);
-      }),
-      storageGroup(parts),
+      }, coordinator),
+      storageGroup(parts, fence, coordinator),
+      coordinator,
     ],
   };
 }
 
-function storageGroup({ dataDir, retry }: Parts): RoleGroup {
-  const fence = fenceIn(`${dataDir}/fencing-home.json`);
+function storageGroup({ retry }: Parts, fence: Fence, coordinator: Coordinator): RoleGroup {
   const processes = new Processes();
   let last: ServiceReport | undefined;
   let brick = { pid: undefined as number | undefined, sinceMs: 0 };
@@ -132,7 +136,7 @@ function storageGroup({ dataDir, retry }: Parts): RoleGroup {
         last = { ...base, state: 'ready', step: '', reason: 'copies-missing', detail: missing, evidence };
         return [last];
       }
-      last = await reconcile(() => missingStorageStep(host, view, processes), {
+      last = await reconcile(() => missingStorageStep(host, view, processes, coordinator), {
         host,
         assignment,
         parts: storageParts,
@@ -163,7 +167,7 @@ function storageGroup({ dataDir, retry }: Parts): RoleGroup {
 async function capabilities(host: Host): Promise<string[]> {
   if ((await host.which('glusterd')) === undefined) return [];
   const bytes = (await host.roomIn(files.private)) ?? (await host.roomIn('/srv')) ?? 0;
-  return ['home-storage', `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
+  return ['home-storage', coordinatorCapability, `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
 }
 
 /** Asks all copies whether they are up to date. This is also the proof that this member's copy responds. */

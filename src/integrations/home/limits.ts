@@ -14,3 +14,9 @@ export const silenceTimeoutS = 60;
 export const homeAnswerTimeoutMs = 15_000;
 /** Maximum number of homes in the wrong hands that a member reports at once. The others are reported when these have been moved aside. */
 export const takenHomesMax = 8;
+/** A change must begin within this time after the coordinator has asked for a confirmation, which takes at most 4 s. */
+export const confirmationLifeMs = 5000;
+/** How long a new coordinator waits if the previous one does not report that it has stopped. The last second is for clock drift. */
+export const takeoverMs = confirmationLifeMs + glusterTimeoutMs + 1000;
+/** How long the coordinator must be away before its role moves. Files do not need it, and a shorter gap costs less than a takeover. */
+export const coordinatorAwayMs = 15_000;

@@ -1,15 +1,18 @@
 // Mounts the shared home folders on every member. Uses a systemd unit so that they are also mounted at boot.
+
 import { dirname } from 'node:path';
 import { Backoff } from '../backoff.ts';
 import type { ClusterView, ServiceReport, ViewNode } from '../cluster-view.ts';
 import { confMark, isGenerated, textOf, textOrEmpty } from '../file-text.ts';
 import type { Host } from '../host.ts';
 import type { RoleGroup } from '../integration.ts';
-import { commandTimeoutMs } from '../limits.ts';
+import { commandTimeoutMs, firstUserId, isSystemId } from '../limits.ts';
 import { Waiting } from '../reconciler.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../service-error.ts';
-import { controlPlane, isActive, runUnconfined, systemctl } from '../systemd.ts';
+import { controlPlane, failureUnconfined, isActive, runUnconfined, systemctl } from '../systemd.ts';
 import { ensureCertificate } from './certificate.ts';
+import { mountOptions } from './consistency.ts';
+import type { Coordinator } from './coordinator.ts';
 import { type Home, keepEntries } from './entries.ts';
 import { glusterPortTimeoutMs, homeAnswerTimeoutMs, mountTimeoutMs } from './limits.ts';
 import { clientPattern, files, glusterdPort, volumeName, volumesFolder } from './names.ts';
@@ -33,7 +36,10 @@ interface Memory {
   failure: unknown;
 }
 
-export function mountGroup(homesIn: (view: ClusterView) => readonly Home[]): RoleGroup {
+export function mountGroup(
+  homesIn: (view: ClusterView) => readonly Home[],
+  coordinator: Coordinator,
+): RoleGroup {
   const memory: Memory = { client: undefined, attempts: new Backoff(2000, 30_000), failure: undefined };
   let hasWarning = false;
   return {
@@ -47,7 +53,7 @@ export function mountGroup(homesIn: (view: ClusterView) => readonly Home[]): Rol
       return `${fill} ${(await presentMount(host))?.type} ${client === undefined || (await host.isRunning(client, 'glusterfs'))}`;
     },
     async pass(host, view) {
-      const reports = await mountHome(host, view, homesIn(view), memory);
+      const reports = await mountHome(host, view, homesIn(view), memory, coordinator);
       hasWarning = reports.some(({ reason }) => reason !== '');
       return reports;
     },
@@ -63,6 +69,7 @@ async function mountHome(
   view: ClusterView,
   homes: readonly Home[],
   memory: Memory,
+  coordinator: Coordinator,
 ): Promise<readonly ServiceReport[]> {
   const settings = settingsIn(view);
   // This version of ClusterOS cannot read the settings, so change nothing.
@@ -76,9 +83,13 @@ async function mountHome(
     }
     await mount(host, view, settings.storage, memory);
     const space = spaceReport(view, await spaceInHome(host));
-    const entries = await keepEntries(host, view, settings.storage === 'replicated', homes);
-    const detail = oneLine(entries.detail ?? space.detail);
-    return [{ ...report, state: 'ready', settingsVersion: version, ...space, ...entries, detail }];
+    const entries = await keepEntries(host, view, settings.storage === 'replicated', homes, coordinator);
+    const outdated = (await isOutdated(host, memory)) && {
+      reason: 'remount-needed',
+      detail: `${homeFolder} can serve old files and lose writes until it is mounted again, which happens when nobody uses this machine: to hurry that, run "clusterctl member reboot ${view.self.name}"`,
+    };
+    const found = { ...space, ...outdated, ...entries };
+    return [{ ...report, state: 'ready', settingsVersion: version, ...found, detail: oneLine(found.detail) }];
   } catch (error) {
     if (error instanceof Waiting)
       return [{ ...report, state: 'starting', step: 'mount', detail: error.message }];
@@ -145,7 +156,7 @@ async function unitText(host: Host, view: ClusterView, storage: string, isUp: bo
   const [first, ...others] = await serversFor(host, view, isUp);
   await ensureCertificate(host, view);
   const more = others.length === 0 ? [] : [`backup-volfile-servers=${others.join(':')}`];
-  return unitFor(`${first}:/${volumeName}`, 'glusterfs', more);
+  return unitFor(`${first}:/${volumeName}`, 'glusterfs', [...mountOptions, ...more]);
 }
 
 function unitFor(what: string, type: string, options: readonly string[]): string {
@@ -193,6 +204,7 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
     await host.removeFile(files.mounting);
     // If the folders are in use, the restart fails and the next pass retries it.
     if (!isWanted(present, text)) await systemctl(host, 'restart', unit);
+    else if (await isOutdated(host, memory)) await remountIfIdle(host, memory);
     return;
   }
   if (!memory.attempts.tryNow(view.wallMs))
@@ -209,9 +221,45 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
   }
 }
 
-async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
+/** Whether the GlusterFS client was started by an older agent, without `mountOptions`. A running client cannot take new options. */
+async function isOutdated(host: Host, { client }: Memory): Promise<boolean> {
+  if (client === undefined || !(await host.isRunning(client, 'glusterfs'))) return false;
+  const args = (await textOrEmpty(host, `/proc/${client}/cmdline`)).split('\0');
+  return !mountOptions.every(each => args.includes(`--${each}`));
+}
+
+/** Mounts the folders again, unless a person has a process here. Even one without an open file could miss them meanwhile. */
+async function remountIfIdle(host: Host, memory: Memory): Promise<void> {
+  const isIdle = async () => {
+    const { exitCode, stdout } = await host.run('ps', ['-e', '-o', 'uid='], { timeoutMs: commandTimeoutMs });
+    return (
+      exitCode === 0 &&
+      stdout
+        .split('\n')
+        .map(Number)
+        .every(uid => uid < firstUserId || isSystemId(uid))
+    );
+  };
+  if (!(await isIdle())) return;
+  await holdJobs(host);
+  // Unlike systemctl, umount never stops the units that need the folders. It fails if they are in use, and the warning then stays.
+  const isUnmounted =
+    (await isIdle()) &&
+    (await failureUnconfined(host, ['umount', homeFolder], mountTimeoutMs / 1000)) === undefined;
+  if (!isUnmounted) return host.removeFile(files.mounting);
+  memory.client = undefined;
+  await startMount(host, true);
+  await findClient(host, memory);
+}
+
+/** Makes SLURM's Prolog wait. */
+async function holdJobs(host: Host): Promise<void> {
   await host.ensureFolder(dirname(files.mounting), { mode: 0o755 });
   await host.writeFile(files.mounting, '', { mode: 0o644, isVolatile: true });
+}
+
+async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
+  await holdJobs(host);
   if (isInTheWay) {
     // Programs may have their working directory in the dead mount, so only a lazy unmount succeeds.
     if (await presentMount(host))

@@ -5,6 +5,9 @@ import type { SecretKey } from '../integration.ts';
 export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };
 /** Join steps for the `storage` role, in order. */
 export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume', 'copy'];
+export const coordinatorRole = 'coordinator';
+/** The capability of an agent that makes changes only as the coordinator. An older agent decides that from gossip. */
+export const coordinatorCapability = 'home-coordinator';
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */
 export const glusterdPort = 24_007;
@@ -14,8 +17,8 @@ export const volumesFolder = '/home/.kubernetes';
 export const probeFolder = '/home/.health';
 /** Matches the command line of the GlusterFS client that serves /home (pgrep(1)). */
 export const clientPattern = '^[^ ]*/glusterfs .* /home$';
-/** The shared storage maps root on a member to this user and group, `nobody`. */
-export const squashedId = 65_534;
+/** The user and group `nobody`, to which root squash maps root. It owns the folders of services. */
+export const nobodyId = 65_534;
 export const files = {
   /** Only root can enter this folder. GlusterFS follows links in a copy as root, so a user must never be able to change a copy directly. */
   private: '/srv/clusteros',

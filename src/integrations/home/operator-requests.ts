@@ -1,9 +1,11 @@
 // Handles `clusterctl home usage` and `clusterctl home use-disk` on a member.
+
 import { isHere } from '../availability/drains.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { CostlyAnswers } from '../costly-answers.ts';
 import type { Host } from '../host.ts';
 import type { ServiceCommands } from '../service-commands.ts';
+import { workloadQuestion } from '../workload.ts';
 import { checkDisk, moveStatus, startMove } from './disk.ts';
 import { spaceInHome } from './mount.ts';
 import { files } from './names.ts';
@@ -33,6 +35,8 @@ export async function operatorAnswer(
   view: ClusterView | undefined,
   question: string,
 ): Promise<string> {
+  // An older agent asks the holder of every exclusive role.
+  if (question === workloadQuestion) return '{}';
   const [verb, ...rest] = question.split(' ');
   if (verb === 'usage') return JSON.stringify(await usageOn(host, (await spaceInHome(host)).freeBytes));
   if (verb === 'recent-usage') return recent.get(verb, async () => JSON.stringify(await usageOn(host, 0)));

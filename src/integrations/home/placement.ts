@@ -2,12 +2,12 @@
 
 import { z } from 'zod';
 import { isCurrent, isEvacuating, isHere, quorumHarms } from '../availability/drains.ts';
-import type { ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
+import type { Assignment, ClusterView, Decision, ServiceReport, ViewNode } from '../cluster-view.ts';
 import type { Harm, Work } from '../integration.ts';
 import { joinsOf } from '../joins.ts';
 import { isLaptop } from '../tags.ts';
-import { homeCopies } from './limits.ts';
-import { certificateKey, storageParts } from './names.ts';
+import { coordinatorAwayMs, homeCopies } from './limits.ts';
+import { certificateKey, coordinatorCapability, coordinatorRole, storageParts } from './names.ts';
 import { service, settingsIn } from './settings.ts';
 
 /** The members that store the home folders, in the order of their assignments. */
@@ -22,6 +22,14 @@ export function storageMembers({ assignments, nodes }: ClusterView): readonly Vi
 export function storageReport({ reports }: ViewNode): ServiceReport | undefined {
   return reports.find(each => each.service === service && each.role === 'storage');
 }
+
+export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
+  reports.find(each => each.service === service && each.role === 'mount');
+
+export const coordinatorIn = ({ assignments }: ClusterView): Assignment | undefined =>
+  assignments.find(each => each.service === service && each.role === coordinatorRole);
+
+export const isCoordinator = (view: ClusterView): boolean => coordinatorIn(view)?.node === view.self.id;
 
 /** The evidence in a storage report. */
 export const marks = {
@@ -77,6 +85,34 @@ export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
   ];
 }
 
+/** Gives the coordinator role to a storage member, unless its holder can do the work. */
+function coordinatorMoves(view: ClusterView): Decision[] {
+  const members = storageMembers(view);
+  const present = coordinatorIn(view);
+  const isCandidate = (node: ViewNode) =>
+    node.capabilities.includes(coordinatorCapability) && storageReport(node) !== undefined;
+  // The first holder waits until each member has said whether it has a copy, and no older agent makes changes on its own.
+  if (!present && !members.filter(isHere).every(isCandidate)) return [];
+  const lacksCopy = (node: ViewNode) =>
+    !hasMark(node, marks.copy) && members.some(each => hasMark(each, marks.copy));
+  const isUnfit = (node: ViewNode) => {
+    const storage = storageReport(node);
+    // A change that GlusterFS refuses would fail on the next holder too, and the role would move for ever.
+    const isBroken = storage?.state === 'failing' && (storage.reason !== 'gluster-failed' || lacksCopy(node));
+    return isBroken || isEvacuating(node) || mountReport(node)?.state === 'failing';
+  };
+  const holder = members.find(({ id }) => id === present?.node);
+  if (holder && holder.awayMs < coordinatorAwayMs && !isUnfit(holder)) return [];
+  const isReady = (node: ViewNode) => Number(storageReport(node)?.state === 'ready');
+  const able = members
+    .filter(each => isHere(each) && isCandidate(each) && !lacksCopy(each))
+    .toSorted((a, b) => isReady(b) - isReady(a));
+  const next = able.find(each => !isUnfit(each)) ?? (holder ? undefined : able[0]);
+  return next
+    ? [{ kind: 'move', service, role: coordinatorRole, node: next.id, from: present?.token ?? 0 }]
+    : [];
+}
+
 const backupPlace = z.object({ member: z.string() });
 
 export function decideHome(view: ClusterView): Decision[] {
@@ -118,6 +154,10 @@ export function decideHome(view: ClusterView): Decision[] {
   return [
     ...secret,
     ...chosen.map(({ id }): Decision => ({ kind: 'assign', service, role: 'storage', node: id })),
-    ...joinsOf(view, service, { partsOf: () => storageParts, isPermanent: () => false }),
+    ...coordinatorMoves(view),
+    ...joinsOf(view, service, {
+      partsOf: role => (role === coordinatorRole ? ['takeover'] : storageParts),
+      isPermanent: () => false,
+    }),
   ];
 }

@@ -1,10 +1,12 @@
-// A second mount of the replicated home folders, on which root keeps its privileges. GlusterFS allows this only on a storage member that
-// mounts from its own address. The agent uses the mount to create home folders, and an administrator to repair them.
+// A second mount of the replicated home folders, which does not depend on /home. Root keeps its privileges there even while the volume has
+// root squash, as one of 0.2.0 does. The agent uses the mount to create home folders, and an administrator to repair them.
 import { confMark, isGenerated, textOf } from '../file-text.ts';
 import type { Host } from '../host.ts';
-import { ServiceError } from '../service-error.ts';
+import { Waiting } from '../reconciler.ts';
+import { messageOf } from '../service-error.ts';
 import { systemctl } from '../systemd.ts';
-import { glusterTimeoutMs, mountTimeoutMs } from './limits.ts';
+import { mountOptions } from './consistency.ts';
+import { glusterTimeoutMs, mountTimeoutMs, takeoverMs } from './limits.ts';
 import { files, volumeName } from './names.ts';
 
 /** The agent has a mount of its own, so that it never unmounts the one that an administrator has just started. */
@@ -32,7 +34,7 @@ After=glusterd.service
 What=${ip}:/${volumeName}
 Where=${mountPoint}
 Type=glusterfs
-Options=no-root-squash=yes,_netdev,nosuid,nodev,noexec
+Options=${mountOptions.join()},no-root-squash=yes,_netdev,nosuid,nodev,noexec
 TimeoutSec=${mountTimeoutMs / 1000}
 `;
   const former = await textOf(host, fileOf(mountPoint));
@@ -54,21 +56,34 @@ export async function removeRepairMount(host: Host): Promise<void> {
 /** A shell script and its arguments. It runs in the top folder of the mount. */
 export type Change = readonly [what: string, script: string, ...args: string[]];
 
-/** Makes the changes in order, and continues after a failure. Resolves with a message for each failure. @throws ServiceError */
-export async function changeAsRoot(host: Host, changes: readonly Change[]): Promise<readonly string[]> {
+/**
+ * Makes the changes in order, and continues after one has failed, unless it hung. Resolves with a message for each failure.
+ * @param fenced runs one change (`Coordinator.change`)
+ * @throws Waiting
+ */
+export async function changeAsRoot(
+  host: Host,
+  changes: readonly Change[],
+  fenced: <T>(work: () => Promise<T>) => Promise<T>,
+): Promise<readonly string[]> {
   const unit = unitOf(files.agentMount);
-  await systemctl(host, 'start', unit);
   const problems: string[] = [];
   try {
+    await fenced(() => systemctl(host, 'start', unit));
     for (const [what, script, ...args] of changes) {
       // mount.glusterfs can report success without a mount. The changes must not go to the local disk then.
       const inMount = `cd ${files.agentMount}; mountpoint . >&2; ${script}`;
-      const { exitCode, stderr } = await host.run('sh', ['-ec', inMount, 'sh', ...args], {
-        timeoutMs: glusterTimeoutMs,
-      });
-      if (exitCode < 0) throw new ServiceError('home-unavailable', false, `cannot ${what}: ${stderr}`);
+      // timeout(1) also ends the script's children, and does so even if the agent has died.
+      const limited = ['--signal=KILL', String(glusterTimeoutMs / 1000), 'sh', '-ec', inMount, 'sh', ...args];
+      const { exitCode, stderr } = await fenced(() =>
+        host.run('timeout', limited, { timeoutMs: takeoverMs }),
+      );
+      if (exitCode < 0) throw new Error(`cannot ${what}: the home folders do not respond`);
       if (exitCode > 0) problems.push(`cannot ${what}: ${stderr.trim().split('\n').at(-1)}`);
     }
+  } catch (error) {
+    if (error instanceof Waiting) throw error;
+    problems.push(messageOf(error));
   } finally {
     await systemctl(host, 'stop', unit);
   }

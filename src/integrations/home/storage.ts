@@ -1,18 +1,30 @@
-// Reconciles the `storage` role: runs GlusterFS on this member, which stores a copy of the home folders. Only one of the storage members
-// manages the volume, because GlusterFS allows only one change at a time.
+// Reconciles the `storage` role: runs GlusterFS on this member, which stores a copy of the home folders. Only the coordinator changes the
+// volume, because GlusterFS allows only one change at a time.
+
 import { basename, dirname } from 'node:path';
 import type { ClusterView, ViewNode } from '../cluster-view.ts';
 import type { Host } from '../host.ts';
 import { processesWith } from '../port-holders.ts';
-import { action, type Step, waiting } from '../step.ts';
+import { ServiceError } from '../service-error.ts';
+import { action, failure, type Step, waiting } from '../step.ts';
 import { isActive } from '../systemd.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
+import { newVolumeOptions, volumeOptions } from './consistency.ts';
+import type { Coordinator } from './coordinator.ts';
 import { allowStop, isDiskMissing, isMovingCopy, mountDisk, wantsToStopCopy } from './disk.ts';
 import { gluster, peersOn, placeOn, probePeer, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
 import { entriesAt } from './owners.ts';
-import { decideHome, hasMark, homeHarms, marks, storageMembers, storageReport } from './placement.ts';
+import {
+  decideHome,
+  hasMark,
+  homeHarms,
+  isCoordinator,
+  marks,
+  storageMembers,
+  storageReport,
+} from './placement.ts';
 import { missingDropInStep, type Processes } from './processes.ts';
 import { reservePercent, spaceEvidence } from './space.ts';
 
@@ -22,7 +34,8 @@ interface Desired {
   readonly storage: readonly string[];
   /** Addresses of the other storage members that are alive and have not reported an error. */
   readonly awaited: readonly string[];
-  readonly manages: boolean;
+  /** Whether another member serves the volume, or has a copy while this one has none. */
+  readonly isElsewhere: boolean;
   /** Whether the leader still has to choose more storage members. */
   readonly isIncomplete: boolean;
   /** Names of the members that have a copy but are down. */
@@ -43,8 +56,7 @@ interface Observed {
 export function desiredIn(view: ClusterView): Desired {
   const members = storageMembers(view);
   const alive = members.filter(({ state }) => state === 'alive');
-  // If possible, let a member with a copy manage the volume, because a member that has lost its disk would create an empty volume.
-  const manager = alive.find(hasCopy) ?? alive[0];
+  const hasOwnCopy = members.some(each => each.id === view.self.id && hasCopy(each));
   return {
     ip: view.self.ip,
     storage: members.map(({ ip }) => ip),
@@ -52,7 +64,10 @@ export function desiredIn(view: ClusterView): Desired {
       .filter(each => each.id !== view.self.id && storageReport(each)?.state !== 'failing')
       .map(({ ip }) => ip),
     copiesAway: members.filter(each => each.state !== 'alive' && hasCopy(each)).map(({ name }) => name),
-    manages: manager?.id === view.self.id,
+    isElsewhere: members.some(
+      each =>
+        each.id !== view.self.id && hasCopy(each) && (!hasOwnCopy || storageReport(each)?.state === 'ready'),
+    ),
     isIncomplete: decideHome(view).some(({ kind }) => kind === 'assign'),
     options: optionsFor(view),
   };
@@ -77,6 +92,7 @@ export async function missingStorageStep(
   host: Host,
   view: ClusterView,
   processes: Processes,
+  coordinator: Coordinator,
 ): Promise<Step | undefined> {
   const own = storageMembers(view).find(({ id }) => id === view.self.id);
   if (own && (await wantsToStopCopy(host)) && homeHarms(view, own).length === 0)
@@ -101,8 +117,10 @@ export async function missingStorageStep(
   if (restart) return restart;
   const naming = isServed ? await missingAddressStep(host, volume, desired) : undefined;
   if (naming) return naming;
-  if (desired.manages) return planVolume(desired, { volume, ...(await observePeers(host, desired)) })[0];
-  return isServed ? undefined : waiting('volume', 'waiting to be added to the GlusterFS volume');
+  if (!isCoordinator(view))
+    return isServed ? undefined : waiting('volume', 'waiting to be added to the GlusterFS volume');
+  const [step] = planVolume(desired, { volume, ...(await observePeers(host, desired)) });
+  return step && { ...step, run: () => coordinator.change(host, view, () => step.run(host)) };
 }
 
 /** A name stops resolving when its member is removed. GlusterFS must know the address by then, to find the copy that it has to replace. */
@@ -137,26 +155,25 @@ export async function hideCopy(host: Host): Promise<void> {
 const hasCopy = (node: ViewNode) => hasMark(node, marks.copy);
 
 export async function evidenceOn(host: Host): Promise<readonly string[]> {
-  // This folder appears when the copy is first served. With an earlier sign, a second member would start to manage a half-made volume.
+  // This folder appears when the copy is first served.
   const copy = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00') ? [marks.copy] : [];
   return [...copy, ...(await spaceEvidence(host))];
 }
 
-/** Returns the volume options. They stop root on a member from reading other users' files, and block addresses outside the cluster. */
+/** Returns the volume options. They block addresses outside the cluster. */
 function optionsFor(view: ClusterView): Readonly<Record<string, string>> {
   return {
     'client.ssl': 'on',
     'server.ssl': 'on',
-    'server.root-squash': 'on',
+    // A client reopens its files as root when a copy has restarted. If that is refused, open files fail after the second restart.
+    'server.root-squash': 'off',
     // Each of these timers ends a silent connection, and programs get errors when they have lost two of the three copies.
     'network.ping-timeout': String(silenceTimeoutS),
     'client.tcp-user-timeout': String(silenceTimeoutS),
     'server.tcp-user-timeout': String(silenceTimeoutS),
     // Number of seconds between scans for files that are missing from a copy. The default is 600.
     'cluster.heal-timeout': '30',
-    // Disable these caches, because they often make a member read stale data from a file that another member has just written.
-    'performance.quick-read': 'off',
-    'performance.stat-prefetch': 'off',
+    ...volumeOptions,
     // Allow writes only while at least two of the three copies are available. Otherwise, the same file could be changed on both sides of a
     // network partition.
     'cluster.quorum-type': 'auto',
@@ -176,7 +193,7 @@ function optionsFor(view: ClusterView): Readonly<Record<string, string>> {
  * programs that use the files. Members that are down or failing are skipped, and their replicas are added later.
  */
 export function planVolume(
-  { ip, storage, awaited, isIncomplete, copiesAway, options }: Desired,
+  { ip, storage, awaited, isIncomplete, copiesAway, isElsewhere, options }: Desired,
   { volume, peers, silent, reachable }: Observed,
 ): readonly Step[] {
   // A change made now would block on the unreachable machines, and GlusterFS would reject all other changes for minutes.
@@ -200,6 +217,10 @@ export function planVolume(
           `waiting for ${copiesAway.join(' or ')} to come back online with a copy of the files`,
         ),
       ];
+    if (isElsewhere) {
+      const detail = 'GlusterFS on this member does not know the volume that the others have';
+      return [failure('volume', detail, new ServiceError('volume-missing', true, detail))];
+    }
     if (isIncomplete || awaited.some(each => !peers.includes(each)))
       return [waiting('volume', 'waiting for GlusterFS on the other members')];
     const others = storage.filter(each => peers.includes(each));
@@ -209,7 +230,8 @@ export function planVolume(
         : placeOn(ip);
     return [change('create the volume', `volume create ${volumeName} ${copies} force`)];
   }
-  const differing = Object.entries(options).filter(([key, value]) => volume.options[key] !== value);
+  const wanted = volume.isStarted ? options : { ...options, ...newVolumeOptions };
+  const differing = Object.entries(wanted).filter(([key, value]) => volume.options[key] !== value);
   const [first] = differing;
   if (first) return [change(`set ${first[0]}`, `volume set ${volumeName} ${differing.flat().join(' ')}`)];
   if (!volume.isStarted) return [change('start the volume', `volume start ${volumeName}`)];

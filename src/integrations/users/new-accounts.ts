@@ -1,12 +1,13 @@
 // Checks the users and group memberships that a change adds, so that an operator cannot give away a system account by accident. Settings
 // that are already in force are not checked again, because members must always be able to read them.
+
 import { entriesOf } from '../getent.ts';
 import { foreignHomeText } from '../home/entries.ts';
 import { belongsTo, entriesAt } from '../home/owners.ts';
 import type { Host } from '../host.ts';
-import { firstUserId } from '../limits.ts';
+import { firstUserId, isSystemId } from '../limits.ts';
 import { isPublicKey } from './public-key.ts';
-import { isSystemId, type User, type UserSettings } from './settings.ts';
+import type { User, UserSettings } from './settings.ts';
 
 /** The accounts of the cluster's daemons. They are listed because this member may not have the packages that another member has. */
 const daemonAccounts: readonly string[] = ['root', 'slurm', 'munge', 'mysql', 'gluster', 'sshd', 'nobody'];

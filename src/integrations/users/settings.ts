@@ -1,13 +1,13 @@
 // Settings for the `users` service: the accounts that exist on all members. Pure.
+
 import { z } from 'zod';
 import type { ClusterView } from '../cluster-view.ts';
+import { isSystemId } from '../limits.ts';
 import { readable, settingsError, withoutUnknown } from '../settings-file.ts';
 import { firstSharedId, groupsMax, sshKeyLengthMax, sshKeysMax, userNumberMax, usersMax } from './limits.ts';
 
 /** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
 const reservedIds: readonly number[] = [65_534, 65_535];
-/** Debian gives these IDs to the accounts of packages, such as 64030 to slurm, and systemd to the accounts of services. */
-export const isSystemId = (value: number): boolean => value >= 60_000 && value <= 65_535;
 const id = z
   .int()
   .min(1000, 'must be at least 1000: lower IDs are reserved for the system')

@@ -1,4 +1,5 @@
 // The users integration: gives every member the same accounts, groups, SSH keys and home folders.
+
 import type { ClusterView, ServiceReport } from '../cluster-view.ts';
 import type { Context } from '../definition.ts';
 import { confMark, keepFiles, textOf } from '../file-text.ts';
@@ -6,19 +7,12 @@ import { isMounted } from '../home/mount.ts';
 import { settingsIn as homeSettingsIn } from '../home/settings.ts';
 import type { Host } from '../host.ts';
 import { type Integration, newerSettings, type SettingsChecker } from '../integration.ts';
+import { isSystemId } from '../limits.ts';
 import { messageOf, oneLine } from '../service-error.ts';
 import { matchAccounts, systemGroups, withTheirId } from './accounts.ts';
 import { matchHomes } from './homes.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
-import {
-  changesBetween,
-  isSystemId,
-  noUsers,
-  settingsFrom,
-  settingsIn,
-  settingsOf,
-  type User,
-} from './settings.ts';
+import { changesBetween, noUsers, settingsFrom, settingsIn, settingsOf, type User } from './settings.ts';
 import { matchSshKeys, removeSshKeys, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
-import { makesChanges } from '../../../src/integrations/home/entries.ts';
 import { peersOn, type Volume } from '../../../src/integrations/home/gluster.ts';
 import { homeIntegration } from '../../../src/integrations/home/home.ts';
 import { desiredIn, planVolume } from '../../../src/integrations/home/storage.ts';
@@ -72,24 +71,18 @@ test('the volume is not changed before GlusterFS has noticed that a machine is o
   assert.match(stepsOfA({ copies: ids, volume })[0] ?? '', /^set /);
 });
 
-test('one member creates the home folders, also while all are still mounting them', () => {
-  const makers = (a: Partial<ServiceReport>, state: MemberState = 'alive') => {
-    const starting = { role: 'mount', state: 'starting' } as const;
-    const reports = { a: { ...starting, ...a }, b: starting, c: starting };
-    return ['b', 'c'].filter(id => makesChanges(viewOf(id, { a: state }, reports)));
-  };
-  assert.equal(makesChanges(viewOf('a', {}, {})), true);
-  assert.deepEqual(makers({}), []);
-  assert.deepEqual(makers({ role: 'storage' }), [], 'no report on the mount yet');
-  assert.deepEqual(makers({ state: 'ready', evidence: ['keeps-entries'] }), []);
-  assert.deepEqual(makers({ state: 'ready' }), ['b'], 'an older agent');
-  assert.deepEqual(makers({ state: 'failing' }), ['b']);
-  assert.deepEqual(makers({}, 'degraded'), []);
-  assert.deepEqual(makers({}, 'dead'), ['b']);
+test('no empty volume is created while another member has the files', () => {
+  assert.match(stepsOfA({ copies: ['c'] }).join(), /does not know the volume/);
+});
+
+test('an option that ends the processes of the copies is set only before the volume starts', () => {
+  const volume = { copies: ids.map(ipOf), options: desiredIn(viewOf('a', {}, {})).options };
+  assert.deepEqual(stepsOfA({ volume: { ...volume, isStarted: false } }), ['set features.sdfs']);
+  assert.deepEqual(stepsOfA({ volume: { ...volume, isStarted: true } }), []);
 });
 
 test('a member is not removed while the other copies are incomplete', () => {
-  const home = homeIntegration({ dataDir: '/unused', retry: {} as Retry });
+  const home = homeIntegration({ dataDir: '/unused', retry: {} as Retry, catchUp: async () => true });
   const harm = (reports: Readonly<Record<string, Partial<ServiceReport>>>, state: MemberState = 'alive') =>
     home.removalHarm?.(viewOf('b', { a: state }, reports), 'a') ?? '';
   assert.equal(harm({}), '');

@@ -29,22 +29,22 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   if (present === text || (present === undefined && !isOffered)) return '';
   // Wait until the shared storage is mounted. Otherwise, the folder for the volumes would be created on the local disk.
   if (isOffered && !(await isMounted(host))) return '';
-  const problem = isOffered ? await prepareFolder(host) : '';
+  const problem = isOffered ? await prepareFolder(host, settings.storage) : '';
   if (problem === '') await host.writeFile(files.homeManifest, text, { mode: 0o600 });
   return problem;
 }
 
 /**
- * Creates the parent folder of all volumes on an NFS server; on replicated storage, a storage member creates it (home/entries.ts). Also
+ * Creates the parent folder of all volumes on an NFS server; on replicated storage, the coordinator creates it (home/entries.ts). Also
  * checks its type and owner, because a user could have put a symbolic link there while /home was writable.
  * @returns why the folder cannot be used; empty when there is no problem
  */
-async function prepareFolder(host: Host): Promise<string> {
+async function prepareFolder(host: Host, storage: string): Promise<string> {
   const options = { timeoutMs: volumesTimeoutMs };
-  await host.run('mkdir', ['--mode=0700', volumesFolder], options);
+  if (storage !== 'replicated') await host.run('mkdir', ['--mode=0700', volumesFolder], options);
   const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%F %U', volumesFolder], options);
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
-  // The shared storage maps a member's root user to the `nobody` user.
+  // The shared storage may map a member's root user to the `nobody` user.
   if (/^directory (root|nobody)$/.test(stdout.trim())) return '';
   return `cannot use ${volumesFolder} for Kubernetes because it belongs to another user: remove the folder`;
 }

@@ -1,11 +1,12 @@
 // Gives each user an association in the accounting, with the shares and limits of `clusterctl user set` (sacctmgr(1)). SLURM then computes
 // the priorities (slurm.schedmd.com/fair_tree.html).
+
 import type { ClusterView } from '../../cluster-view.ts';
 import { textOrEmpty } from '../../file-text.ts';
 import { entriesOf } from '../../getent.ts';
 import type { Host } from '../../host.ts';
-import { firstUserId } from '../../limits.ts';
-import { isSystemId, settingsIn, type User } from '../../users/settings.ts';
+import { firstUserId, isSystemId } from '../../limits.ts';
+import { settingsIn, type User } from '../../users/settings.ts';
 import { outputOf, squeue } from '../commands.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { isServing } from '../plan/candidates.ts';

@@ -158,7 +158,11 @@ async function slowCoordinator(bench: K3sBench) {
     await promise;
     return found;
   };
-  const coordinator = new Coordinator({ ...kube, node }, { admit: async () => {} }, () => bench.wallMs);
+  const coordinator = new Coordinator(
+    { ...kube, node },
+    { admit: async () => {}, has: async () => true },
+    () => bench.wallMs,
+  );
   await coordinator.pass(machine.host, bench.view(bench.coordinator()));
   bench.k3s.kube.changes.length = 0;
   machine.host.commands.length = 0;
