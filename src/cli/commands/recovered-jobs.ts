@@ -30,7 +30,8 @@ export function addSlurm(program: Verb): void {
 async function recovered(session: Session): Promise<void> {
   const { client, shell, isLocalUser } = session;
   const all = await client.recoveredJobs({ service: 'slurm' });
-  const jobs = all.jobs.filter(({ user }) => !isLocalUser || user === userInfo().username);
+  // A job whose owner was lost with it may be this user's.
+  const jobs = all.jobs.filter(({ user }) => !isLocalUser || user === '' || user === userInfo().username);
   await printList(session, jobNoun(shell.nowMs()), jobs);
   if (!isTable(session)) return;
   const held = jobs.filter(({ id, formerId }) => id !== 0 && id !== formerId).length;
