@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-all test-lab test-soak test-health test-fleet test-gpu test-people test-k3s test-tailnet test-image test-package test-disk test-pods soak check package release image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-e2e test-faults test-vm soak check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -20,60 +20,20 @@ demo-stop: node_modules/.installed
 test: node_modules/.installed
 	@$(NODE) test/run.ts
 
-# Run all tests with all seeds. Takes hours. Each of the other test-* targets runs some of these tests.
-test-all: node_modules/.installed
-	@$(NODE) test/run.ts --all
+# Run the six journeys, each on a fresh cluster with the built package. ONLY=homes runs one. Takes about 25 minutes. Needs root and Go.
+# The first run also compiles tailscaled and k3s, which takes up to an hour.
+test-e2e: node_modules/.installed
+	@$(NODE) test/run.ts --suite e2e --only "$$ONLY"
 
-# Run clusters with real SLURM in network namespaces, and break machines, agents and disks. Takes about 45 minutes. SUITE=trixie uses the
-# programs of that Debian release.
-test-lab: node_modules/.installed
-	@$(NODE) $(if $(SUITE),test/harness/lab/on-debian.ts $(SUITE),test/run.ts --tier lab)
+# Break machines, networks and disks under the real programs, and run the simulator with all seeds. Takes hours; ONLY=slurm,home runs
+# these folders of test/faults. SUITE=trixie uses the programs of that Debian release. Needs root and Go.
+test-faults: node_modules/.installed
+	@$(NODE) $(if $(SUITE),test/harness/lab/on-debian.ts $(SUITE),test/run.ts) --suite faults --only "$$ONLY"
 
-# Run Kubernetes with real k3s on lab hosts. Takes an hour. The first run also compiles k3s, which takes up to 45 minutes
-# (test/harness/k3s/README.md).
-test-k3s: node_modules/.installed
-	@$(NODE) test/run.ts --tier k3s
-
-# Run jobs through faults that last for minutes, such as a three-minute network gap. Takes 8 minutes. Needs root.
-test-soak: node_modules/.installed
-	@$(NODE) test/run.ts --tier soak
-
-# Kill daemons, fill disks and reboot members, and check that the cluster says so and repairs itself. Takes 25 minutes. Needs root.
-test-health: node_modules/.installed
-	@$(NODE) test/run.ts --tier health
-
-# Install clusters from a release with one line, add packages to them and upgrade them. Takes 30 minutes. Needs root and Go.
-test-fleet: node_modules/.installed
-	@$(NODE) test/run.ts --tier fleet
-
-# Test GPUs with stand-ins, and run the scripts in examples/ with PyTorch, dask and others. Takes 20 minutes. Needs root.
-test-gpu: node_modules/.installed
-	@$(NODE) test/run.ts --tier gpu
-
-# Use a cluster as its users do: fair share, scratch, workspaces, notifications and backups. Takes 25 minutes. Needs root.
-test-people: node_modules/.installed
-	@$(NODE) test/run.ts --tier people
-
-# Run the tests on a real tailnet. Takes 6 minutes. The first run also compiles tailscaled and headscale, which takes up to 15 minutes.
-test-tailnet: node_modules/.installed
-	@$(NODE) test/run.ts --tier tailnet
-
-# Run all tests that need virtual machines, including test-disk. Takes hours without KVM. Needs root and Go.
-test-image: node_modules/.installed
-	@$(NODE) test/run.ts --tier image,disk
-
-# Build the Debian packages, then install, upgrade, remove and purge them in a clean Debian. Takes 10 minutes. Needs root.
-test-package: node_modules/.installed
-	@$(NODE) test/run.ts --tier package
-
-# Build the image, then boot, install and upgrade it with BIOS, UEFI and Secure Boot. Takes hours without KVM. Needs root and Go.
-test-disk: node_modules/.installed
-	@$(NODE) test/run.ts --tier disk
-
-# Run pods with real k3s on two virtual machines. Takes over an hour without KVM. Builds k3s first (up to 45 minutes, once). Needs root
-# and Go.
-test-pods: node_modules/.installed
-	@$(NODE) test/run.ts test/vm/disk/kubernetes.test.ts test/vm/disk/shares.test.ts
+# Boot, install and upgrade the image in virtual machines, and run pods there. Takes hours without KVM; ONLY=disk runs that folder of
+# test/vm. Needs root and Go.
+test-vm: node_modules/.installed
+	@$(NODE) test/run.ts --suite vm --only "$$ONLY"
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
 # the faults, and MINUTES=10 their duration. Needs root.

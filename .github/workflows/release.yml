@@ -6,7 +6,14 @@ permissions:
   contents: read
 concurrency: release
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    with:
+      name: ci
+      # Unlike .ci/run, this has the time to compile k3s, so no journey is left out.
+      command: make test test-e2e
   release:
+    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:

@@ -3,17 +3,39 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
+    inputs:
+      name: { type: string, required: true }
+      command: { type: string, required: true }
 permissions:
   contents: read
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    # The tests create network namespaces and loop devices.
+    timeout-minutes: ${{ inputs.command && 240 || 75 }}
+    # The tests create network namespaces, control groups and loop devices. An overlay cannot keep its changes on the container's own one.
     container:
       image: debian:13
-      options: --privileged --init
+      options: --privileged --init --cgroupns=host
+      volumes: ['/dev:/dev', '/tmp']
     steps:
-      - run: apt-get update && apt-get install --yes ca-certificates git make
+      - run: apt-get update && apt-get install --yes ca-certificates git make zstd
       - uses: actions/checkout@v4
-      - run: git config --global safe.directory "$PWD" && make test
+      - uses: actions/setup-go@v5
+        with: { go-version: '1.26', cache: false }
+      - run: git config --global safe.directory "$PWD" && ln -s "$(go env GOROOT)" /usr/local/go
+      # Each run saves a new cache, so that an unfinished compilation continues.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/clusteros/k3s
+            ~/.cache/clusteros/tailnet
+            ~/.cache/go-build
+          key: programs-${{ inputs.name || 'ci' }}-${{ github.run_id }}
+          restore-keys: programs-${{ inputs.name || 'ci' }}-
+      - run: ${{ inputs.command || '.ci/run' }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ inputs.name || 'ci' }}
+          path: build/test-logs

@@ -25,7 +25,7 @@ import { sumOf, sumsIn } from '../package/sums.ts';
 import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn } from '../package/tools.ts';
 import { uvPackage } from '../package/uv.ts';
 import { downloadK3s, downloadTailscale } from './downloads.ts';
-import { k3sPackage, k3sVersion, ownKeyring, tailscaleKeyring } from './packages.ts';
+import { k3sPackage, k3sReleaseUrl, ownKeyring, tailscaleKeyring } from './packages.ts';
 import { indexRepository } from './repository.ts';
 import { Signer } from './signer.ts';
 
@@ -47,10 +47,7 @@ function releaseSettings(environment: Environment) {
   return {
     ...packageSettings(root, { RELEASE: '1', OUT: 'dist/release', ...environment }),
     url: address('URL', ''),
-    k3sUrl: address(
-      'K3S_URL',
-      `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(k3sVersion)}`,
-    ),
+    k3sUrl: address('K3S_URL', k3sReleaseUrl),
     tailscaleUrl: address('TAILSCALE_URL', 'https://pkgs.tailscale.com/stable'),
     signingKey: resolve(
       root,

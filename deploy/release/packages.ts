@@ -5,6 +5,7 @@ import type { Package } from '../package/deb.ts';
 
 /** The k3s release that the tests run. */
 export const k3sVersion = 'v1.35.1+k3s1';
+export const k3sReleaseUrl = `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(k3sVersion)}`;
 
 const fields = { Maintainer: maintainer, Section: 'admin', Priority: 'optional' };
 

@@ -43,7 +43,7 @@ export function exampleOf(task: string): string {
  * that do not have their own entry here or in `notRun`.
  */
 export const runBy = {
-  'faults/security/security.test.ts': ['Repair a home folder'],
+  'e2e/6-attacks.test.ts': ['Repair a home folder'],
   'faults/operations/operations.test.ts': [
     'Check the cluster',
     'node-agent doctor',
@@ -79,17 +79,18 @@ export const runBy = {
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
-  'faults/fleet/tailnet.test.ts': ['clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
+  'e2e/1-install.test.ts': ['clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
   'faults/fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],
-  'faults/fleet/upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
-  'faults/fleet/k3s.test.ts': ['clusterctl k3s enable'],
+  'e2e/5-upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
+  'e2e/3-kubernetes.test.ts': ['clusterctl k3s enable'],
   'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl share set --tag use=course --gpu-shards 4'],
   'faults/people/sharing.test.ts': [
     'Share the cluster fairly',
     'Add a workstation or a laptop',
     'Get notifications',
   ],
-  'faults/home/backup.test.ts': ['Back up the home folders', 'Restore files', 'Restore a lost cluster'],
+  'e2e/4-homes.test.ts': ['Back up the home folders', 'Restore files'],
+  'faults/home/backup.test.ts': ['Restore a lost cluster'],
   'faults/gpu/drivers.test.ts': ['clusterctl gpu enable'],
   'faults/k3s/shares.test.ts': ['Divide machines between jobs and pods'],
   'faults/k3s/k3s.test.ts': ['Use kubectl'],

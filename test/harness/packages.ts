@@ -9,21 +9,23 @@ const compiler = ['gcc', 'libc6-dev'];
 const k3sCompiler = [...compiler, 'libsqlite3-dev'];
 const virtualMachines = [...debianBuilder, ...diskTools, 'qemu-system-x86', 'qemu-utils', 'socat'];
 
-/** Packages for a run without arguments. */
-export const quickPackages = [...clusterPackages, ...diskTools, 'fish', 'netplan.io', 'wpasupplicant', 'zsh'];
+const journeys = [
+  ...clusterPackages,
+  ...debianBuilder,
+  ...diskTools,
+  ...k3sCompiler,
+  'apt-utils',
+  'curl',
+  'gnupg',
+  'gpgv',
+  'python3',
+  'unzip',
+];
 
-/** Packages for each tier that needs any. */
-export const tierPackages: Readonly<Record<string, readonly string[]>> = {
-  unit: quickPackages,
-  k3s: [...clusterPackages, ...k3sCompiler, 'curl', 'iptables', 'python3'],
-  package: [...clusterPackages, ...debianBuilder, ...diskTools],
-  lab: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl'],
-  soak: [...clusterPackages, ...debianBuilder, ...compiler],
-  health: [...clusterPackages, ...debianBuilder, ...compiler],
-  fleet: [...clusterPackages, ...debianBuilder, ...compiler, 'apt-utils', 'curl', 'gnupg', 'gpgv', 'unzip'],
-  people: [...clusterPackages, ...debianBuilder, ...compiler, 'chromium', 'curl', 'unzip'],
-  gpu: [...clusterPackages, ...debianBuilder, ...compiler, 'apt-utils', 'gnupg', 'gpgv'],
-  tailnet: clusterPackages,
-  image: virtualMachines,
-  disk: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],
+/** The packages of each suite. `quick` is "make test". */
+export const suitePackages: Readonly<Record<string, readonly string[]>> = {
+  quick: [...clusterPackages, ...diskTools, 'fish', 'netplan.io', 'wpasupplicant', 'zsh'],
+  e2e: journeys,
+  faults: [...journeys, 'chromium', 'iptables'],
+  vm: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],
 };

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { after } from 'node:test';
 import { topFolder } from '../../../src/integrations/backup/restic.ts';
 import { untilHealthy } from '../../harness/cluster/agent-service.ts';
-import { atHome, loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
 import { installPackage } from '../../harness/cluster/installed-package.ts';
 import { attempt, runJobOn, untilStatus } from '../../harness/cluster/observe.ts';
-import { type People, startLab } from '../../harness/cluster/people.ts';
+import { fillHome, homeListing, type People, startLab } from '../../harness/cluster/people.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import { must } from '../../harness/command.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -25,29 +25,20 @@ let lab: Lab;
 after(() => lab?.stop());
 
 const ada = (script: string) => people.ssh('ada', people.b, script);
-const listing = (host: Host) =>
-  atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");
 
-test('a user restores a deleted file with one command, and keeps her newer work', async t => {
+test('the first backup starts at once', async () => {
   people = await startLab();
   ({ lab } = people);
   await shell(
     people.a,
     'clusterctl user add bob --ssh-key /root/key.pub; clusterctl user set ada --shares 3 --group vision',
   );
-  await ada(`echo thesis >thesis.tex; echo old >notes; echo '# mine' >>.bashrc; mkdir -m 2750 data; chgrp vision data
-head -c 3M /dev/urandom >'data/a [1] $x*'; echo code >data/planted; chmod 400 data/a*; ln -s /etc etc; ln -s /etc/shadow shadow`);
-  t.diagnostic(await guide.follow('Back up the home folders', shellOn(people.a, '/root')));
+  await ada(fillHome);
+  await shell(
+    people.a,
+    'clusterctl home backup set /mnt/backup/lab; clusterctl home backup password >/root/password',
+  );
   await untilStatus(people.c, /backup +ok +the last backup is less than an hour old/);
-  await ada('chmod o+x data');
-  const before = await listing(people.b);
-  t.diagnostic(await ada("rm -f data/a*; clusterctl home restore 'data/a [1] $x*'"));
-  assert.equal(await listing(people.b), before);
-  await ada('rm -r thesis.tex data/planted; echo new >notes');
-  t.diagnostic(await guide.follow('Restore files', shellOn(people.c, '/root')));
-  assert.equal(await ada('cat thesis.tex data/planted notes'), 'thesis\ncode\nnew\n');
-  await ada('clusterctl home restore notes --overwrite --yes; chmod o+x data');
-  assert.equal(await listing(people.c), before);
 });
 
 test("a user's links lead neither the backup nor the restore out of her home", async () => {
@@ -75,21 +66,21 @@ test("a user's links lead neither the backup nor the restore out of her home", a
 
 test('a restore that failed halfway can be repeated', async () => {
   const { a, b, login } = people;
-  const before = await listing(b);
+  const before = await homeListing(b);
   const pack = (await shell(a, 'ls -S /mnt/backup/lab/data/*/* | head -n 1')).trim();
   await shell(a, `cp -a ${pack} /root/pack; dd if=/dev/zero of=${pack} bs=1k seek=2900 count=1 conv=notrunc`);
   await ada('rm -rf data');
   assert.equal((await login('ada', b, 'clusterctl home restore data')).exitCode, 1);
   await shell(a, `cp -a /root/pack ${pack}`);
   await ada('clusterctl home restore data; rm -f data/*.incomplete-*');
-  assert.equal(await listing(b), before);
+  assert.equal(await homeListing(b), before);
   // This restic is killed while it writes.
   const killed = `#!/bin/sh\ncase "$*" in *--target*) install -m 600 /dev/null ${topFolder}/home/ada/notes; exit 137 ;; esac\nexec /usr/bin/restic "$@"`;
   a.writeFile('/usr/local/bin/restic', killed, { mode: 0o755 });
   assert.equal((await login('ada', b, 'rm notes; clusterctl home restore notes')).exitCode, 1);
   await shell(a, 'rm /usr/local/bin/restic');
   await ada('test ! -s notes; clusterctl home restore notes');
-  assert.equal(await listing(b), before);
+  assert.equal(await homeListing(b), before);
 });
 
 test('a full or unreachable target is reported', async () => {
@@ -122,7 +113,7 @@ test('after the loss of all disks, a new cluster restores the users, the setting
   await untilStatus(a, /node-c was shut down/);
   await shell(a, 'clusterctl home backup now');
   const state = async (host: Host) =>
-    `${await shell(host, 'clusterctl user list; clusterctl share list; ls -ln --time-style=+ /home | cut -c-25 | tail -n +2')}${await listing(host)}`;
+    `${await shell(host, 'clusterctl user list; clusterctl share list; ls -ln --time-style=+ /home | cut -c-25 | tail -n +2')}${await homeListing(host)}`;
   const before = await state(a);
   const kept = mkdtempSync(join(tmpdir(), 'clusteros-backup-'));
   t.after(() => rmSync(kept, { recursive: true }));

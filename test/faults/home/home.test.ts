@@ -1,7 +1,10 @@
-// Tests replicated home folders with the real GlusterFS: shared files, the loss of a member during writes, its return, and its replacement.
+// Tests replicated home folders with the real GlusterFS: the loss of members during writes, their return, and old mounts.
+
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { done, installAgents, until } from '../../harness/cluster/agent-service.ts';
+import { mountOptions } from '../../../src/integrations/home/consistency.ts';
+import { clusterctl, done, until } from '../../harness/cluster/agent-service.ts';
+import { shell } from '../../harness/cluster/cluster.ts';
 import { control, startMembers, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -44,35 +47,12 @@ async function untilCopied(host: Host): Promise<readonly string[]> {
   return copies;
 }
 
-test('a file in a home folder is immediately available on all members, and root on another member cannot read it', async () => {
+test('three members get a copy', async () => {
   lab = await startMembers(4, 3);
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   await control(a, 'home', 'set', 'replicated', '--yes');
   await control(a, 'user', 'add', 'ada');
   assert.deepEqual(await untilCopied(a), ['node-a', 'node-b', 'node-c']);
-  const written = await asAda(b, 'echo hello > note && mkdir work');
-  assert.equal(written.exitCode, 0, written.stderr);
-  assert.equal((await asAda(a, 'cat note; stat -c %U note')).stdout, 'hello\nada\n');
-  const stolen = await c.run(['cat', '/home/ada/note']);
-  assert.match(stolen.stderr, /Permission denied/);
-});
-
-test('file locks and concurrent appends work across members', async () => {
-  await done(a, ['systemd-run', '--uid=ada', '--unit=lock', 'flock', '/home/ada/lock', 'sleep', '1000']);
-  await until(
-    b,
-    { what: 'the file to be locked' },
-    async () => (await asAda(b, 'flock --nonblock lock true')).exitCode === 1,
-  );
-  await done(a, ['systemctl', 'stop', 'lock']);
-  const append = 'for i in $(seq 200); do echo $(hostname) >> both; done';
-  const outcomes = await Promise.all([a, b].map(each => asAda(each, append)));
-  assert.deepEqual(
-    outcomes.map(({ stderr }) => stderr),
-    ['', ''],
-  );
-  const { stdout, stderr } = await asAda(a, 'sort both | uniq -c | tr -s " "');
-  assert.equal(stdout, ' 200 node-a\n 200 node-b\n', stderr);
 });
 
 test('a machine outside the cluster cannot mount the home folders', async () => {
@@ -143,24 +123,20 @@ test('without two of three copies, the cluster names the machines to start, and 
   assert.equal((await untilCopied(a)).length, 3);
 });
 
-test('after a lost member is removed, another member gets its copy, and files stay available', async () => {
-  await installAgents([d], [a]);
-  await until(d, { what: 'the new member to mount the home folders' }, async () => {
-    return (await asAda(d, 'cat note')).stdout === 'hello\n';
-  });
-  // The hardest member to lose is the one that created the volume: it manages the volume, and the others first knew it by name.
-  const info = await done(a, ['gluster', 'volume', 'info']);
-  const lost = lab.hosts.find(({ ip }) => info.includes(`Brick1: ${ip}:`));
-  assert.ok(lost, info);
-  await lab.powerOff(lost.name);
-  await until(d, { what: `${lost.name} to be marked dead` }, async () => {
-    return (await control(d, 'members', '--state', 'dead', '-o', 'json')).includes(lost.name);
-  });
-  await until(d, { what: 'the others to be alive' }, async () => {
-    return JSON.parse(await control(d, 'members', '--state', 'alive', '-o', 'json')).length === 3;
-  });
-  await control(d, 'member', 'remove', lost.name, '--yes', '--no-rotate');
-  const others = lab.hosts.filter(each => each !== lost).map(({ name }) => name);
-  assert.deepEqual(await untilCopied(d), others);
-  assert.equal(await done(d, ['cat', '/srv/clusteros/home/ada/note']), 'hello\n');
+test('a mount with the options of an older agent is reported while it is in use, and then replaced', async () => {
+  await shell(
+    b,
+    `systemctl stop node-agent
+sed -i 's/${mountOptions.join()},//' /etc/systemd/system/home.mount; systemctl daemon-reload; systemctl restart home.mount
+systemd-run --uid=ada --unit=work sleep 1000; systemctl start node-agent`,
+  );
+  await until(a, { what: 'the warning' }, async () =>
+    /node-b: \/home can serve old files/.test((await clusterctl(a, ['status'])).stdout),
+  );
+  await shell(b, 'systemctl is-active work; systemctl stop work');
+  await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');
+  for (const value of ['1', '2']) {
+    await asAda(a, `echo ${value} >p`);
+    assert.equal((await asAda(b, 'cat p')).stdout, `${value}\n`);
+  }
 });

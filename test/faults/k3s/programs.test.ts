@@ -11,7 +11,7 @@ import { buildRelease, isReleaseBuilt } from '../../harness/k3s/release.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(
-  isReleaseBuilt() ? undefined : 'k3s is not built yet; run "make test-pods" to build it',
+  isReleaseBuilt() ? undefined : 'k3s is not built yet; run "node test/harness/k3s/release.ts" to build it',
 );
 const folder = mkdtempSync(join(tmpdir(), 'clusteros-k3s-programs-'));
 const bin = join(folder, 'data/current/bin');

@@ -1,7 +1,8 @@
 // Upgrades k3s as described in docs/operations.md: one machine at a time, servers first. Kubernetes must keep its objects, and every node
 // must report the new release. The older release is the same k3s with a different version number.
+
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after } from 'node:test';
 import { k3sVersion, olderK3sVersion } from '../../harness/k3s/build.ts';
 import { killK3s } from '../../harness/k3s/k3s-by-hand.ts';
 import {
@@ -17,10 +18,11 @@ import {
   untilWhole,
 } from '../../harness/k3s/k3s-cluster.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
+import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const missing = missingForK3s() ?? missingForK3s(olderK3sVersion);
-const options = missing === undefined ? { timeout: 1_200_000 } : { skip: missing };
+const test = testUnless(missing, 1_200_000);
 const cluster = k3sCluster(pathWith(olderK3sVersion));
 after(() => cluster.stop());
 
@@ -47,7 +49,7 @@ function untilRunning(name: string, version = k3sVersion): Promise<true> {
   });
 }
 
-test('three servers and an agent run the older release', options, async () => {
+test('three servers and an agent run the older release', async () => {
   await cluster.start(4);
   await untilRoles(cluster.first, { server: 3, agent: 1 });
   await untilWhole(cluster.first, cluster.lab.hosts);
@@ -56,20 +58,16 @@ test('three servers and an agent run the older release', options, async () => {
   await done(cluster.first, ['k3s', 'snapshot', 'save', '--name', 'before-upgrade'], 120_000);
 });
 
-test(
-  'an agent with a newer k3s than the servers waits for their upgrade, and reports why',
-  options,
-  async () => {
-    const [agent = ''] = await membersWith('agent', cluster.first);
-    await install(agent);
-    await restartK3s(agent);
-    const isNewer = ({ reason, detail }: Part) =>
-      reason === 'version-skew' && /update the servers first/.test(detail);
-    await untilPart(cluster.first, agent, isNewer, 'to report why it is waiting');
-  },
-);
+test('an agent with a newer k3s than the servers waits for their upgrade, and reports why', async () => {
+  const [agent = ''] = await membersWith('agent', cluster.first);
+  await install(agent);
+  await restartK3s(agent);
+  const isNewer = ({ reason, detail }: Part) =>
+    reason === 'version-skew' && /update the servers first/.test(detail);
+  await untilPart(cluster.first, agent, isNewer, 'to report why it is waiting');
+});
 
-test('after the servers have been upgraded one at a time, the agent starts', options, async () => {
+test('after the servers have been upgraded one at a time, the agent starts', async () => {
   const [agent = ''] = await membersWith('agent', cluster.first);
   const servers = await membersWith('server', cluster.first);
   for (const name of servers) {
@@ -85,7 +83,7 @@ test('after the servers have been upgraded one at a time, the agent starts', opt
   for (const name of servers) assert.equal((await kubectl(cluster.lab.host(name), release)).trim(), 'old');
 });
 
-test('installing the old program and restoring a snapshot downgrades k3s', options, async () => {
+test('installing the old program and restoring a snapshot downgrades k3s', async () => {
   const [agent = ''] = await membersWith('agent', cluster.first);
   await kubectl(cluster.first, ['create', 'configmap', 'after']);
   for (const { name } of cluster.lab.hosts) await install(name, olderK3sVersion);

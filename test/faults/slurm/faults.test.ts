@@ -1,7 +1,9 @@
 // Causes faults on a machine or between two machines. Each fault must be reported with its reason, and jobs must still run on all other
 // machines.
+
 import assert from 'node:assert/strict';
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { after } from 'node:test';
 import {
   clusterctlProgram,
@@ -15,7 +17,7 @@ import {
 import { LabCluster } from '../../harness/agents/lab-cluster.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
-import { shell } from '../../harness/lab/machine.ts';
+import { environment, shell } from '../../harness/lab/machine.ts';
 import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { compileShim, missingForShim } from '../../harness/lab/shim.ts';
 import {
@@ -46,7 +48,18 @@ const test = testUnless(missing, 300_000);
 const compiled = missing === undefined ? compileShim('clock-ahead') : undefined;
 /** File on each host with the number of seconds by which its clock is ahead. */
 const clockFile = '/run/clock-ahead';
-const cluster = new LabCluster({}, { LD_PRELOAD: compiled?.shim ?? '', CLOCK_AHEAD_FILE: clockFile });
+// munged runs with another UID, so it does not inherit the library from the agent.
+const programs = dirname(compiled?.shim ?? '');
+if (compiled)
+  writeFileSync(
+    `${programs}/munged`,
+    `#!/bin/sh\nLD_PRELOAD=${compiled.shim} CLOCK_AHEAD_FILE=${clockFile} exec /usr/sbin/munged "$@"\n`,
+    { mode: 0o755 },
+  );
+const cluster = new LabCluster(
+  {},
+  { LD_PRELOAD: compiled?.shim ?? '', CLOCK_AHEAD_FILE: clockFile, PATH: `${programs}:${environment.PATH}` },
+);
 after(async () => {
   await cluster.stop();
   compiled?.remove();
@@ -201,7 +214,7 @@ async function prepare(lab: Lab): Promise<void> {
     await shell(host, 'cp /etc/passwd /run/passwd && mount --bind /run/passwd /etc/passwd');
     await shell(host, `echo alice:x:${alice}:60::/:/bin/sh >> /etc/passwd`);
   }
-  for (const program of ['munged', 'slurmctld', 'slurmd'])
+  for (const program of ['munged', `${programs}/munged`, 'slurmctld', 'slurmd'])
     await shell(lab.host(withoutSlurm), `mount --bind /dev/null "$(command -v ${program})"`);
 }
 

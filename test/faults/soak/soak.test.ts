@@ -1,4 +1,4 @@
-// A short soak, and then the faults that do move the controller. `make test-soak` has the faults that last for minutes.
+// A short soak, and then the faults that do move the controller. long-faults.test.ts has the faults that last for minutes.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { done, until } from '../../harness/cluster/agent-service.ts';

@@ -99,7 +99,8 @@ export async function until(
 }
 
 export async function clusterctl(machine: ServiceMachine, args: readonly string[], timeoutMs = runTimeoutMs) {
-  const argv = [`${programsPath}/bin/clusterctl`, ...args];
+  // The package's program comes first, where it is installed.
+  const argv = ['sh', '-c', `PATH=$PATH:${programsPath}/bin exec clusterctl "$@"`, 'sh', ...args];
   // Lab hosts run the sources, and need a compile cache that they can write to.
   return await machine.run(argv, { timeoutMs, env: { NODE_COMPILE_CACHE: '/var/tmp/compile' } });
 }

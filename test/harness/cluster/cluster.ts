@@ -1,4 +1,5 @@
 // A cluster as a lab would have it: three machines with systemd, the built package, replicated homes, accounting and an ordinary user.
+
 import { readFileSync } from 'node:fs';
 import type { MemberRow } from '../agents/agent-host.ts';
 import { debianTree } from '../lab/debian-tree.ts';
@@ -7,6 +8,7 @@ import { Lab } from '../lab/lab.ts';
 import { missingForSystemd } from '../lab/requirements.ts';
 import { compileShim, missingForShim } from '../lab/shim.ts';
 import { missingForPackage } from '../package/requirements.ts';
+import { explainFailure } from '../post-mortem.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
 import { done, untilHealthy } from './agent-service.ts';
@@ -55,6 +57,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
     await untilSettled(lab);
     return lab;
   } catch (error) {
+    await explainFailure();
     await lab.stop();
     throw error;
   }
@@ -87,7 +90,11 @@ export async function controllerStarts({ hosts }: Lab): Promise<number> {
 }
 
 /** Packages of a machine that people log in to. */
-export const loginPackages = ['dbus', 'libpam-systemd', 'python3-venv', 'restic', 'sudo'];
+export const loginPackages =
+  'adduser dbus jq less libpam-systemd make python3-venv restic rsync strace stress-ng sudo'.split(' ');
+
+/** The Debian system of the journeys and of the testbed. */
+export const labTree = () => debianTree('trixie', loginPackages);
 
 /** Runs a script as the user in the home folder, and resolves with its output. */
 export const atHome = (host: Host, script: string) => done(host, asUser(`set -e; cd; ${script}`), 600_000);

@@ -7,22 +7,42 @@ import type { Host } from '../lab/host.ts';
 import { buildPackages } from '../package/packages.ts';
 import { done } from './agent-service.ts';
 
-/** Configures the hosts as one cluster, but does not start their agents. */
-export async function installPackage(members: readonly Host[], accounting = true): Promise<void> {
-  const out = mkdtempSync(join(tmpdir(), 'clusteros-security-'));
-  if (!process.env.CLUSTEROS_TEST_PACKAGE) buildPackages({ OUT: out });
-  const [deb = ''] = globSync(process.env.CLUSTEROS_TEST_PACKAGE ?? `${out}/clusteros_*.deb`);
+let built = process.env.CLUSTEROS_TEST_PACKAGE;
+
+/** Returns the path of the package under test. Builds it at most once in each process. */
+export function packageFile(): string {
+  if (!built) {
+    const out = mkdtempSync(join(tmpdir(), 'clusteros-package-'));
+    process.once('exit', () => rmSync(out, { recursive: true }));
+    buildPackages({ OUT: out });
+    built = `${out}/clusteros_*.deb`;
+  }
+  const [deb] = globSync(built);
+  if (deb === undefined) throw new Error(`no package matches ${built}: run "make package"`);
+  return deb;
+}
+
+export async function installDeb(host: Host, deb = packageFile()): Promise<void> {
+  copyFileSync(deb, host.outside('/root/clusteros.deb'));
+  await done(host, ['apt-get', 'install', '--yes', '/root/clusteros.deb'], 300_000);
+}
+
+/** Returns a function that gives a host the key and the settings of one new cluster. */
+export function newCluster(members: readonly Host[], accounting: boolean): (host: Host) => void {
   const key = `${randomBytes(32).toString('base64')}\n`;
-  for (const host of members) {
-    copyFileSync(deb, host.outside('/root/clusteros.deb'));
-    await done(host, ['dpkg', '-i', '/root/clusteros.deb'], 120_000);
-    const integrations = `{ tailscale: { enabled: false }, slurm: { accounting: ${accounting} } }`;
-    const peers = members.map(({ ip }) => `${ip}:7443`).join(', ');
+  const integrations = `{ tailscale: { enabled: false }${accounting ? ', slurm: { accounting: true }' : ''} }`;
+  const peers = members.map(({ ip }) => `${ip}:7443`).join(', ');
+  return host => {
     host.writeFile(
       host.paths.config,
       `bind: ${host.ip}:7443\npeers: [ ${peers} ]\nintegrations: ${integrations}\n`,
     );
     host.writeFile(host.paths.clusterKey, key, { mode: 0o600 });
-  }
-  rmSync(out, { recursive: true });
+  };
+}
+
+/** Configures the hosts as one cluster, but does not start their agents. */
+export async function installPackage(members: readonly Host[], accounting = true): Promise<void> {
+  await Promise.all(members.map(host => installDeb(host)));
+  members.forEach(newCluster(members, accounting));
 }

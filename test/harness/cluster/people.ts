@@ -7,7 +7,7 @@ import { cacheFolder } from '../cache-folder.ts';
 import { must } from '../command.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
-import { type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
+import { atHome, type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
 import { wheelsOf } from './wheels.ts';
 
 export async function startLab(options: ClusterOptions = {}) {
@@ -51,3 +51,11 @@ export async function giveUv({ a, b, c, outside }: People): Promise<void> {
 export const newProject = `uv init -q project; cd project
 printf '[tool.uv]\\nenvironments = ["sys_platform == %s and os_name == %s and implementation_name == %s and python_version == %s"]\\n' "'linux'" "'posix'" "'cpython'" "'3.13'" >>pyproject.toml
 echo 'import os, sys, ${sciencePackages.join()}; print(os.path.realpath(sys.prefix))' >train.py`;
+
+/** Creates files that are hard to back up. The user must be in the group `vision`. */
+export const fillHome = `echo thesis >thesis.tex; echo old >notes; echo '# mine' >>.bashrc; mkdir -m 2750 data; chgrp vision data
+head -c 3M /dev/urandom >'data/a [1] $x*'; echo code >data/planted; chmod 400 data/a*; ln -s /etc etc; ln -s /etc/shadow shadow`;
+
+/** The names, owners, modes and contents of everything in the user's home folder. */
+export const homeListing = (host: Host) =>
+  atHome(host, "{ find . -printf '%p %y %U %G %m %l\\n'; find . -type f -exec sha256sum {} +; } | sort");

@@ -1,10 +1,12 @@
 // Jobs and synced writes that must survive while the first three machines reboot.
+
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { waitForHealthy } from '../journey.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { done } from './agent-service.ts';
-import { asUser, linesOf, shell, untilSettled } from './cluster.ts';
+import { asUser, linesOf, shell } from './cluster.ts';
 import { untilOutput } from './observe.ts';
 
 const folder = '/var/tmp/load';
@@ -63,7 +65,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
     `touch ${folder}/end; while systemctl is-active --quiet submit write; do sleep 0.2; done`,
   );
   await untilOutput(login, 'squeue -h; echo end', /^end/);
-  await untilSettled(lab);
+  await waitForHealthy(login);
   const acknowledged = (await linesOf([login], `${folder}/acknowledged`)).sort();
   const ran = await linesOf(lab.hosts, `${folder}/ran`);
   assert.equal(new Set(ran).size, ran.length, 'a job ran twice');
@@ -72,7 +74,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
     acknowledged.filter(name => !results.includes(name)),
     [],
   );
-  assert.deepEqual(await linesOf([login], `${folder}/failed`), []);
+  assert.equal((await linesOf([login], `${folder}/failed`)).length, 0, 'writes have failed');
   const written = login.readFile(`${folder}/written`);
   for (const host of lab.hosts.slice(0, 3))
     await untilOutput(

@@ -1,11 +1,13 @@
 // Runs SLURM on three hosts with systemd, where the agent is a service. Kills, freezes and stops agents while jobs are being submitted, and
 // checks that each job has run exactly once. A fourth host checks that there are never two controllers at the same time.
+
 import assert from 'node:assert/strict';
 import type { MemberRow } from '../agents/agent-host.ts';
 import { programsPath } from '../image/programs-disk.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
+import { explainFailure } from '../post-mortem.ts';
 import { trustArguments, turnsOf } from '../slurm/port-watch.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
@@ -54,6 +56,7 @@ export class SystemdCluster {
       await installAgents(cluster.#members);
       cluster.#turns.push((await cluster.#settled()).ip);
     } catch (error) {
+      await explainFailure();
       await lab.stop();
       throw error;
     }

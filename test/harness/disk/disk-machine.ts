@@ -1,5 +1,6 @@
 // A virtual machine that boots from its first disk as a real machine does, with firmware and a boot loader. Tests log in with an SSH key
 // that systemd reads from the firmware, so the disks contain no test files.
+
 import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
@@ -16,6 +17,7 @@ import { acceleration } from '../image/requirements.ts';
 import { Shell } from '../image/shell.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
+import { explainFailure, machinesInUse } from '../post-mortem.ts';
 import { bootTimeoutMs, emulatedSlowdown, menuPollMs, powerOffTimeoutMs } from './limits.ts';
 import { takePicture } from './screen.ts';
 import { clusterSlowdown, removeSlowClockFiles, withSlowClock } from './slow-clock.ts';
@@ -108,6 +110,7 @@ export class DiskMachine {
 
   /** Resolves when a shell is available. @throws Error with the last lines of the console output if the machine does not boot in time */
   async powerOn(): Promise<void> {
+    machinesInUse.add(this);
     const deadline = performance.now() + bootTimeoutMs * this.#slowdown;
     while (!(await this.#boot(deadline)));
   }
@@ -151,6 +154,7 @@ export class DiskMachine {
 
   /** Cuts the power. */
   async powerOff(): Promise<void> {
+    machinesInUse.delete(this);
     this.#qemu?.kill('SIGKILL');
     await this.#qemu?.exited;
     if (this.#qemu !== undefined) removeSlowClockFiles(this.#qemu.pid);
@@ -162,6 +166,9 @@ export class DiskMachine {
     try {
       await this.powerOn();
       await this.heard(work);
+    } catch (error) {
+      await explainFailure();
+      throw error;
     } finally {
       await this.powerOff();
     }

@@ -1,11 +1,13 @@
 // A virtual machine in QEMU with its own kernel, systemd, control groups and disk. QEMU loads the kernel directly, without a boot loader.
 // Data that the machine has synced survives a power cut.
+
 import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../command.ts';
 import { freePort } from '../free-port.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
+import { machinesInUse } from '../post-mortem.ts';
 import { dieWithUs } from './build.ts';
 import {
   bootTimeoutMs,
@@ -70,6 +72,7 @@ export class VirtualMachine {
 
   /** Boots the machine. Resolves when commands can run. @throws Error with the last lines of the console output if it takes too long */
   async powerOn(): Promise<void> {
+    machinesInUse.add(this);
     if (this.isOn) throw new Error(`${this.name} is already on`);
     const port = await freePort();
     this.#qemu = await Child.launch([...dieWithUs, ...this.#command(port)], { env: environment });
@@ -91,6 +94,7 @@ export class VirtualMachine {
 
   /** Cuts the power. Data that was not synced is lost. */
   async powerOff(): Promise<void> {
+    machinesInUse.delete(this);
     this.#qemu?.kill('SIGKILL');
     await this.#qemu?.exited;
     await this.#shell?.close();

@@ -1,4 +1,5 @@
 // A host of a lab. To the programs on it, a host looks like a machine with its own name, address, disk and processes.
+import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,6 +17,7 @@ import {
 } from './machine.ts';
 import { layOutDisk, privateFolders } from './mount-points.ts';
 import type { Port } from './network.ts';
+import { createDisk, cutDisk, diskMountPoint, imageIn, untilDiskFree } from './own-disk.ts';
 import { childrenOf, isRunning, type ProcessIdentity, sendSignal, untilGone } from './processes.ts';
 
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -28,6 +30,7 @@ export interface HostOptions {
   readonly outlivesOwner: boolean;
   /** Folder with a Debian system from `debianTree`, which the host boots with systemd. The checkout is then at /opt/clusteros. */
   readonly tree?: string | undefined;
+  readonly hasOwnDisk: boolean;
 }
 
 export class Host implements Machine {
@@ -52,11 +55,13 @@ export class Host implements Machine {
     this.#disk = `${labFolder}/${port.letter}`;
     this.#options = options;
     if (options.tree === undefined) layOutDisk(this.#disk);
+    if (options.hasOwnDisk) createDisk(this.#disk);
   }
 
   /** Boots the host. @throws Error with the output of PID 1 if the host does not become ready */
   async boot(): Promise<void> {
-    const { outlivesOwner, tree } = this.#options;
+    const { outlivesOwner, tree, hasOwnDisk } = this.#options;
+    if (hasOwnDisk) await untilDiskFree(this.#disk);
     const deathWish = outlivesOwner ? [] : ['setpriv', '--pdeathsig', 'KILL', '--'];
     const unshare = 'unshare --mount --uts --pid --ipc --fork --kill-child=KILL --mount-proc'.split(' ');
     const enter = ['ip', 'netns', 'exec', this.port.namespace, ...deathWish];
@@ -95,10 +100,20 @@ export class Host implements Machine {
   /** Kills all processes on the host at once. Unplug the host first. Otherwise, its peers notice that their connections are closed. */
   async kill(): Promise<void> {
     if (this.#init === undefined) return;
+    if (this.#options.hasOwnDisk && this.isOn) cutDisk(this.#disk, this.outside(diskMountPoint));
     const wrapped = childrenOf(this.#init.pid);
     sendSignal(this.#init, 'SIGKILL');
     await untilGone([this.#init, ...wrapped]);
     this.#init = undefined;
+  }
+
+  /** Copies as much of /var/log as can be read to the folder `log` in `folder`, even if the host is off. */
+  copyLogs(folder: string): void {
+    const { tree, hasOwnDisk } = this.#options;
+    if (this.isOn || tree === undefined) spawnSync('cp', ['-r', this.outside('/var/log'), folder]);
+    else if (hasOwnDisk)
+      spawnSync('debugfs', ['-c', '-R', 'rdump /changes/var/log .', imageIn(this.#disk)], { cwd: folder });
+    else spawnSync('cp', ['-r', `${this.#disk}/changes/var/log`, folder]);
   }
 
   async run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {

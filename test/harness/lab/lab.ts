@@ -1,7 +1,9 @@
 // Simulates several machines with Linux namespaces, for tests that need real processes and failures. See README.md.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { machinesInUse } from '../post-mortem.ts';
 import { Host } from './host.ts';
 import {
   createFolder,
@@ -33,6 +35,8 @@ export interface LabOptions {
    * and do not run systemd.
    */
   readonly tree?: string;
+  /** Gives each host with systemd an ext4 disk of its own. {@link Lab.powerOff} then loses the data that was not synced. */
+  readonly ownDisks?: boolean;
 }
 
 let labsOfThisProcess = 0;
@@ -48,10 +52,17 @@ export class Lab {
     this.hosts = hosts;
     this.#network = network;
     this.#janitor = janitor;
+    for (const host of hosts) machinesInUse.add(host);
   }
 
   /** Creates the network and boots the hosts. Call `missingForLab` first. */
-  static async start({ hosts: count, mayBeKept = false, wire, tree }: LabOptions): Promise<Lab> {
+  static async start({
+    hosts: count,
+    mayBeKept = false,
+    wire,
+    tree,
+    ownDisks = false,
+  }: LabOptions): Promise<Lab> {
     await sweepLabs();
     labsOfThisProcess += 1;
     const name = `clab-${process.pid}-${labsOfThisProcess}`;
@@ -62,7 +73,7 @@ export class Lab {
       const network = new Network(name, count, wire);
       await network.create();
       const hosts = network.ports.map(
-        port => new Host(port, folderOf(name), { outlivesOwner: mayBeKept, tree }),
+        port => new Host(port, folderOf(name), { outlivesOwner: mayBeKept, tree, hasOwnDisk: ownDisks }),
       );
       await Promise.all(hosts.map(host => host.boot()));
       return new Lab(name, hosts, network, janitor);
@@ -124,6 +135,7 @@ export class Lab {
 
   /** Kills all processes in the lab, and removes everything that the lab created. */
   async stop(): Promise<void> {
+    for (const host of this.hosts) machinesInUse.delete(host);
     await takeApart(this.name, this.#janitor);
   }
 

@@ -1,4 +1,4 @@
-// Runs tests on a different Debian release, with its version of SLURM and other programs, but with this computer's kernel. `make test-lab
+// Runs tests on a different Debian release, with its version of SLURM and other programs, but with this computer's kernel. `make test-faults
 // SUITE=trixie` uses this program. Needs root.
 // usage: node test/harness/lab/on-debian.ts SUITE [arguments of test/run.ts]
 import { spawnSync } from 'node:child_process';
@@ -39,8 +39,7 @@ if (!['bookworm', 'trixie'].includes(suite) || process.getuid?.() !== 0) {
   process.exit(2);
 }
 const namespaces = ['--mount', '--uts', '--ipc', '--net', '--pid', '--fork', '--kill-child=KILL'];
-const wanted = args.length === 0 ? ['--tier', 'lab'] : args;
-const command = [join(root, 'node_modules/.bin/node'), 'test/run.ts', ...wanted];
+const command = [join(root, 'node_modules/.bin/node'), 'test/run.ts', ...args];
 const shell = ['bash', '-euc', enter, 'bash', debianTree(suite), root, cacheFolder];
 const { status } = spawnSync('unshare', [...namespaces, ...shell, ...command], { stdio: 'inherit' });
 process.exit(status ?? 1);

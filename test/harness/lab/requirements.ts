@@ -71,7 +71,7 @@ export function missingForK3s(version?: string): string | undefined {
   if (missing !== undefined) return missingForLab() ?? `needs ${missing} (package ${missing})`;
   return (
     missingForLab() ??
-    (isBuilt(version) ? undefined : 'k3s is not built yet: run "make test-k3s" to build it')
+    (isBuilt(version) ? undefined : 'k3s is not built yet: run "make test-faults ONLY=k3s" to build it')
   );
 }
 

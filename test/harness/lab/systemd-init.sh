@@ -1,12 +1,19 @@
 #!/bin/bash
 # PID 1 of a lab host with systemd. It mounts the host's Debian system, prints "ready", and then executes systemd. Changes to the system are
-# kept in the host's folder and survive a power cut.
+# kept in the host's folder, or on its own disk there (own-disk.ts).
 # usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP
 set -euo pipefail
 name=$1 folder=$2 tree=$3 checkout=$4 group=$5
 root=$folder/root
 
 printf %s "$name" > /proc/sys/kernel/hostname
+if [ -e "$folder/disk.img" ]; then
+  disk=$folder/disk
+  mkdir -p "$disk"
+  mount -o loop,noinit_itable "$folder/disk.img" "$disk"
+  chmod 700 "$disk"
+  folder=$disk
+fi
 mkdir -p "$folder/changes" "$folder/work" "$root"
 mount -t overlay -o "lowerdir=$tree,upperdir=$folder/changes,workdir=$folder/work,redirect_dir=on" overlay "$root"
 printf '%s\n' "$name" > "$root/etc/hostname"
@@ -20,6 +27,7 @@ mount -t tmpfs -o mode=0755,nosuid,nodev tmpfs "$root/run"
 mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs "$root/tmp"
 mount -t tmpfs -o mode=0755,nosuid tmpfs "$root/dev"
 mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
+[ -z "${disk:-}" ] || mount --mkdir --bind "$disk" "$root/dev/.disk"
 mknod "$root/dev/net/tun" c 10 200
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"

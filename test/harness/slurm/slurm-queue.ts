@@ -115,11 +115,11 @@ export async function queueKept(
 }
 
 /** Waits until this number of standbys have a copy of everything that is now in the state folder on `holder`. */
-export async function stateCopied(holder: Host, standbys: number): Promise<void> {
+export async function stateCopied(holder: Host, standbys: number, ask: Ask = clusterctl): Promise<void> {
   // A marker file forces a new copy. Do this twice, because the agent may have started to read the first copy before this call.
   for (let copies = 0; copies < 2; copies++) {
     const markedAtMs = await shell(holder, 'date +%s%3N | tee /var/lib/slurm/slurmctld/marker');
-    await untilCopied(holder, Number(markedAtMs), standbys);
+    await untilCopied(holder, Number(markedAtMs), standbys, ask);
   }
 }
 

@@ -1,14 +1,15 @@
-// Compiles tailscaled, tailscale and headscale from pinned sources, and keeps the programs in build/tailnet.
+// Compiles tailscaled, tailscale and headscale from pinned sources, and keeps the programs in the cache folder.
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { goProgram } from '../../../deploy/image/go.ts';
 import { tailscaleSource } from '../../../deploy/image/tailscale.ts';
+import { cacheFolder } from '../cache-folder.ts';
 import { missingForLab } from '../lab/requirements.ts';
 import { buildTimeoutMs } from './limits.ts';
 
-const folder = fileURLToPath(new URL('../../../build/tailnet/', import.meta.url));
+const folder = join(cacheFolder, 'tailnet');
 
 /** Features that the tests do not need and that take a long time to compile (tailscale.com/feature/featuretags). */
 const omitted = [

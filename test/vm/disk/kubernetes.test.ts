@@ -1,8 +1,9 @@
 // Runs pods with the real k3s on two machines, without a tailnet or internet access. The machines boot an image that contains k3s and its
-// container images. `make test-pods` runs this file. Each test continues where the previous one ended.
+// container images. `make test-vm ONLY=disk` runs this file. Each test continues where the previous one ended.
+
 import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
-import { after, before, type TestContext, test } from 'node:test';
+import { after, before, type TestContext } from 'node:test';
 import { folders } from '../../../src/integrations/k3s/names.ts';
 import type { DiskMachine } from '../../harness/disk/disk-machine.ts';
 import { diskImage, makeImage, missingForDisk } from '../../harness/disk/image.ts';
@@ -12,6 +13,7 @@ import { machineFiles, until } from '../../harness/disk/slow-k3s.ts';
 import { wiredMachines, wiredName } from '../../harness/disk/wired-machines.ts';
 import { type WatchedFolder, watchedFolder } from '../../harness/image/janitor.ts';
 import { buildRelease, missingForRelease, podImage, shellImage } from '../../harness/k3s/release.ts';
+import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const names = [wiredName(1), wiredName(2)];
@@ -159,7 +161,7 @@ async function stateOf(machine: DiskMachine): Promise<string> {
 let hasFailed = false;
 /** Defines a test that depends on the previous tests. After a failure, the remaining tests are skipped. */
 function step(title: string, work: () => Promise<void>): void {
-  test(title, missing === undefined ? {} : { skip: missing }, async (t: TestContext) => {
+  testUnless(missing)(title, async (t: TestContext) => {
     if (hasFailed) return t.skip('an earlier test failed');
     const startedAt = performance.now();
     try {

@@ -1,5 +1,5 @@
 // Checks that the kernel enforces the shares of logins, jobs and pods, on the image with the real k3s. Lab hosts have no cgroup
-// controllers. `make test-pods` runs this file.
+// controllers. `make test-vm ONLY=disk` runs this file.
 import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
 import { after } from 'node:test';

@@ -1,31 +1,28 @@
 // Upgrades three members with homes and accounting under load. A fourth member submits the jobs, and never needs a reboot.
+
 import assert from 'node:assert/strict';
 import { globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { version } from '../../../src/api/version.ts';
-import { untilHealthy } from '../../harness/cluster/agent-service.ts';
-import { shell, startCluster } from '../../harness/cluster/cluster.ts';
-import { attempt, secondsSince, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
-import { checkLoad, restartHalted, startLoad } from '../../harness/cluster/steady-load.ts';
-import { must } from '../../harness/command.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
-import type { Host } from '../../harness/lab/host.ts';
-import type { Lab } from '../../harness/lab/lab.ts';
-import { nextClusterVersion, writeNextVersion } from '../../harness/release/next-version.ts';
-import { missingForFleet, Site, versionsOf, withPostinst } from '../../harness/release/site.ts';
-import { testUnless } from '../../harness/test-unless.ts';
+import { version } from '../../src/api/version.ts';
+import { shell } from '../harness/cluster/cluster.ts';
+import { attempt, secondsSince, untilOutput, untilStatus } from '../harness/cluster/observe.ts';
+import { checkLoad, restartHalted, startLoad } from '../harness/cluster/steady-load.ts';
+import { must } from '../harness/command.ts';
+import { Guide, shellOn } from '../harness/guide.ts';
+import { joinCluster, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
+import type { Host } from '../harness/lab/host.ts';
+import type { Lab } from '../harness/lab/lab.ts';
+import { nextClusterVersion, writeNextVersion } from '../harness/release/next-version.ts';
+import { missingForFleet, Site, versionsOf, withPostinst } from '../harness/release/site.ts';
 
-const test = testUnless(missingForFleet());
-const guide = new Guide('faults/fleet/upgrade.test.ts');
+const step = journey(missingForFleet());
+const guide = new Guide('e2e/5-upgrade.test.ts');
 let lab: Lab;
 let site: Site;
 let login: Host;
 let storage: readonly Host[];
-after(async () => {
-  await lab?.stop();
-  site?.stop();
-});
+after(() => site?.stop());
 
 function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersion>[1] = []): void {
   const folder = join(site.folder, VERSION);
@@ -37,16 +34,16 @@ function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersi
   site.publish('debian', globSync(`${folder}/dist/clusteros_*.deb`));
 }
 
-test('a move to another Debian release is refused', async () => {
-  lab = await startCluster({ spares: 1 });
+step('a move to another Debian release is refused', async () => {
+  lab = await newFullLab(4);
   [storage, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
-  await shell(login, 'systemctl start node-agent');
+  await joinCluster(login, lab.host('node-a'));
   site = new Site(login.ip);
   site.publish('debian', [{ name: 'base-files', version: '14' }, { name: 'firmware' }, { name: 'library' }]);
   await site.serve(login);
   for (const host of lab.hosts) site.useAsMirror(host);
   for (const host of storage) await shell(host, 'apt-get update; apt-get install --yes firmware');
-  await untilHealthy(login);
+  await waitForHealthy(login);
   assert.match(
     (await attempt(login, 'clusterctl upgrade --yes')).text,
     /another release of the distribution/,
@@ -54,7 +51,7 @@ test('a move to another Debian release is refused', async () => {
   rmSync(join(site.folder, 'debian/pool/base-files_14_all.deb'));
 });
 
-test('a broken version stops at the canary, which is rolled back', async t => {
+step('a broken version stops at the canary, which is rolled back', async t => {
   publishVersion('8.0.0', [
     ['agent/commands/start.ts', 'const node = await openNode(config);', 'process.exit(1);'],
   ]);
@@ -82,7 +79,7 @@ test('a broken version stops at the canary, which is rolled back', async t => {
   );
 });
 
-test('an upgrade with reboots loses no job and no write, although the leader is killed', async t => {
+step('an upgrade with reboots loses no job and no write, although the leader is killed', async t => {
   publishVersion('9.0.0');
   site.publish('debian', [withPostinst('firmware', 'touch /run/reboot-required', '2')]);
   await shell(login, 'clusterctl member drain node-c --reason fans');
@@ -119,7 +116,7 @@ test('an upgrade with reboots loses no job and no write, although the leader is 
   t.diagnostic(await checkLoad(lab, login));
 });
 
-test('a security update is shown, and the schedule installs it under a running job', async () => {
+step('a security update is shown, and the schedule installs it under a running job', async () => {
   site.publish('security', [{ name: 'library', version: '2' }], 'trixie-security');
   site.publish('debian', [{ name: 'firmware', version: '3' }]);
   await shell(

@@ -1,13 +1,13 @@
 // Installs the real k3s from a package, and upgrades it. Both versions are builds of the same source (test/harness/k3s/README.md).
+
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { k3sPackage } from '../../../deploy/release/packages.ts';
 import { done } from '../../harness/cluster/agent-service.ts';
 import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
-import { must } from '../../harness/command.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
-import { buildFolder, k3sVersion, labFolder, olderK3sVersion } from '../../harness/k3s/build.ts';
+import { waitForHealthy } from '../../harness/journey.ts';
+import { k3sVersion, olderK3sVersion } from '../../harness/k3s/build.ts';
+import { publishCompiledK3s } from '../../harness/k3s/package.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
@@ -15,7 +15,6 @@ import { missingForFleet, type Site, startFleet } from '../../harness/release/si
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForFleet() ?? missingForK3s() ?? missingForK3s(olderK3sVersion));
-const guide = new Guide('faults/fleet/k3s.test.ts');
 const longMs = 1_500_000;
 let lab: Lab;
 let site: Site;
@@ -25,46 +24,19 @@ after(async () => {
   site?.stop();
 });
 
-/** The package contains a launcher for the lab's k3s, which needs folders in place of the control groups, and cannot stack overlays. */
-function publishK3s(version: string): void {
-  labFolder(version);
-  for (const host of lab.hosts) must('cp', ['-a', buildFolder(version), host.outside(`/opt/${version}`)]);
-  const text = `#!/bin/sh
-case $1 in server | agent) exec unshare --mount sh -ec 'mount -t tmpfs none /sys/fs/cgroup
-  mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
-  mount --mkdir -t tmpfs none /var/lib/rancher/k3s/agent/containerd
-  exec "$0" "$@"' /opt/${version}/lab/k3s "$@" ;; esac
-exec /opt/${version}/lab/k3s "$@"
-`;
-  site.publish('debian', [
-    { ...k3sPackage('', 'all', version), entries: [{ path: '/usr/bin/k3s', text, mode: 0o755 }] },
-  ]);
-}
-
-test('one command installs Kubernetes on the present members, and on a later one', async () => {
+test('three servers and an agent run the older release', async () => {
   ({ lab, site } = await startFleet(4, 3));
   const first = lab.host('node-a');
   agent = lab.host('node-d');
-  publishK3s(olderK3sVersion);
-  await guide.follow('clusterctl k3s enable', shellOn(first, '/root'));
-  const untilReady = (role: string, count: number) =>
-    done(
-      first,
-      [
-        'sh',
-        '-c',
-        `until [ "$(clusterctl service show k3s | grep -c '^${role} .* ready')" = ${count} ]; do sleep 5; done`,
-      ],
-      600_000,
-    );
-  await untilReady('server', 3);
+  publishCompiledK3s(site, lab.hosts, olderK3sVersion);
+  await done(first, ['clusterctl', 'k3s', 'enable'], longMs);
+  await waitForHealthy(first);
   await shell(agent, 'systemctl start node-agent');
-  await untilReady('agent', 1);
-  guide.assertFinished();
+  await waitForHealthy(agent);
 });
 
 test('the servers are upgraded one at a time before the agent, and the API stays available', async t => {
-  publishK3s(k3sVersion);
+  publishCompiledK3s(site, lab.hosts, k3sVersion);
   const servers = lab.hosts.slice(0, 3);
   const readyz =
     'cd /var/lib/rancher/k3s/server/tls; sleep 1; curl -sfk -m 20 --cert client-admin.crt --key client-admin.key https://127.0.0.1:6443/api/v1/namespaces/default';

@@ -1,0 +1,422 @@
+// Attacks a cluster as an ordinary user, from the LAN, and from the tailnet. The three members run the built package on Debian 13, with
+// replicated homes and accounting. CLUSTEROS_TEST_PACKAGE names another package to test, such as an older one.
+
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { done, until } from '../harness/cluster/agent-service.ts';
+import { controllerOf } from '../harness/cluster/cluster.ts';
+import {
+  connectByLan,
+  documentedReachOf,
+  listeningPorts,
+  openPorts,
+  reachOf,
+  sockets,
+} from '../harness/cluster/documented-ports.ts';
+import { control } from '../harness/cluster/systemd-cluster.ts';
+import { Guide, shellOn } from '../harness/guide.ts';
+import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
+import type { Host } from '../harness/lab/host.ts';
+import type { Lab } from '../harness/lab/lab.ts';
+import { waitFor } from '../harness/wait-for.ts';
+
+const step = journey();
+let lab: Lab;
+let a: Host;
+let members: readonly Host[];
+let outsider: Host;
+
+const listen = 'python3 /opt/clusteros/test/harness/fixtures/sockets.py listen';
+
+/** Runs a script in an SSH login. Resolves with all its output. */
+async function login(user: string, host: Host, script: string): Promise<string> {
+  const options = [
+    '-i',
+    '/root/key',
+    '-o',
+    'StrictHostKeyChecking=no',
+    '-o',
+    'BatchMode=yes',
+    '-o',
+    'LogLevel=error',
+  ];
+  const { stdout, stderr } = await outsider.run(['ssh', ...options, `${user}@${host.ip}`, script], {
+    timeoutMs: 90_000,
+  });
+  return `${stdout}${stderr}`;
+}
+
+const shell = (host: Host, script: string) => done(host, ['sh', '-ec', script], 120_000);
+const exists = async (host: Host, path: string) => (await host.run(['test', '-e', path])).exitCode === 0;
+
+step(
+  'the package forms a cluster next to another firewall, and users can run jobs on all members',
+  async () => {
+    lab = await newFullLab(4);
+    [a, , , outsider] = lab.hosts as [Host, Host, Host, Host];
+    members = lab.hosts.slice(0, 3);
+    await shell(a, 'nft add table inet own; nft add chain inet own marker');
+    outsider.writeFile('/root/key', a.readFile('/root/key'), { mode: 0o600 });
+    await asRoot(a, 'clusterctl user add eve --ssh-key key.pub');
+    await waitForHealthy(a);
+    assert.equal(await login('ada', a, 'srun --mem=10 -N3 id -un'), 'ada\nada\nada\n');
+    const terminal = await login(
+      'ada',
+      a,
+      `script -qc 'srun --mem=10 -w node-b --pty sh -c "hostname; tty"' /dev/null`,
+    );
+    assert.match(terminal, /node-b\s+\/dev\/pts\//);
+    const ring =
+      'mpicc -o ring /opt/clusteros/test/harness/fixtures/ring.c && srun --mem=10 -N3 --mpi=pmix ./ring | sort';
+    assert.equal(await login('ada', a, ring), 'node-a\nnode-b\nnode-c\n');
+  },
+);
+
+step("no other process has the agent's files, and no process of a user has its environment", async t => {
+  const host = await controllerOf(lab);
+  // The scratch cleaner runs with eve's UID when the agent starts. She gives it enough work to catch it, and stops it.
+  await login('eve', host, 'cd /scratch/eve; touch file{1..3000}');
+  host.writeFile(
+    '/run/systemd/system/node-agent.service.d/mark.conf',
+    '[Service]\nEnvironment=AGENT_ONLY=1\n',
+  );
+  const caught = login(
+    'eve',
+    host,
+    `for _ in {1..1200}; do pid=$(pgrep --oldest --uid eve --full '^bash -s') && break; sleep 0.05; done; kill -STOP $pid; echo $pid`,
+  );
+  await shell(host, 'systemctl daemon-reload; systemctl restart node-agent');
+  const cleaner = (await caught).trim();
+  assert.match(cleaner, /^\d+$/);
+  await waitForHealthy(host);
+  const agent = (await shell(host, 'systemctl show -P MainPID node-agent')).trim();
+  /** The processes whose paths in /proc a script prints. It runs twice, because a child has all descriptors for an instant after fork(2). */
+  const pidsIn = async (script: string) => {
+    const look = async () =>
+      new Set((await host.run(['sh', '-c', script])).stdout.match(/(?<=^\/proc\/)\d+/gm));
+    return [...(await look()).intersection(await sleep(1000).then(look))];
+  };
+  await t.test('descriptors', async () => {
+    assert.deepEqual(await pidsIn("find /proc/[0-9]*/fd -lname '/var/lib/clusteros/*'"), [agent]);
+  });
+  await t.test('environment', async () => {
+    assert.ok((await pidsIn('grep -l AGENT_ONLY /proc/[0-9]*/environ')).includes(agent));
+    assert.deepEqual(
+      await pidsIn('for pid in $(pgrep --inverse --uid 0); do grep -l AGENT_ONLY /proc/$pid/environ; done'),
+      [],
+    );
+  });
+  await t.test('modes', async () => {
+    assert.equal(
+      await shell(host, "cd /var/lib/clusteros; find log members copies -type f -printf '%m\\n' | sort -u"),
+      '600\n',
+    );
+  });
+  assert.equal(await login('eve', host, `kill -KILL ${cleaner}; rm /scratch/eve/file*`), '');
+});
+
+step('a user cannot make GlusterFS write outside the home folders through a link in a copy', async () => {
+  const output = await login(
+    'eve',
+    a,
+    `mkdir -p p/x; cd p/x; copy=/srv/clusteros/home/eve/p
+mv $copy/x $copy/y && ln -s /usr/local/sbin $copy/x; echo x > planted`,
+  );
+  assert.equal(await exists(a, '/usr/local/sbin/planted'), false);
+  assert.match(output, /Permission denied/);
+});
+
+step('a user cannot create the home folder of somebody else', async () => {
+  const output = await login('eve', a, 'mkdir /home/cem; ln -s /home/eve /home/dov; touch /home/x');
+  assert.equal(output.match(/Permission denied/g)?.length, 3, output);
+});
+
+step('a user cannot become root through a container', async () => {
+  // SLURM runs the commands that query and delete a container as root, in a shell, and with a folder of the user.
+  const output = await login(
+    'eve',
+    a,
+    `sh /opt/clusteros/test/harness/fixtures/make-bundle.sh; cp -a bundle '/tmp/b;id>injected'
+srun --mem=10 -w node-a --container '/tmp/b;id>injected' sh -c 'echo ran'`,
+  );
+  assert.equal(output, 'ran\n');
+  await until(a, { what: 'the job to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');
+  assert.equal(await exists(a, '/injected'), false);
+  await shell(
+    a,
+    'install -d -o eve /var/tmp/step; mkdir /var/tmp/step/crun; touch /var/tmp/step/crun/of-root',
+  );
+  const { stderr } = await a.run(['/etc/slurm/clusteros-container', 'delete', '/var/tmp/step/crun', 'id']);
+  assert.match(stderr, /of-root.*Permission denied/, "the clean-up does not run as the folder's owner");
+});
+
+step('the account slurm cannot make root change a file', async () => {
+  const host = await controllerOf(lab);
+  const plant = `ln -sf /etc/target/log /var/log/slurm/slurmd.log; mv /var/lib/slurm/accounting /var/lib/slurm/mine
+cd /var/lib/slurm/slurmctld; mv unrecorded former; ln -s /etc/target unrecorded`;
+  await shell(host, 'mkdir /etc/target');
+  const { stderr } = await host.run(['runuser', '-u', 'slurm', '--', 'sh', '-c', plant]);
+  await shell(host, 'pkill -x slurmctld');
+  const isRefused = async () =>
+    /unrecorded is a symbolic link/.test((await a.run(['clusterctl', 'service', 'show', 'slurm'])).stdout);
+  const stateOfTarget = () => done(host, ['stat', '--format=%U %a', '/etc/target']);
+  await until(
+    host,
+    { what: 'the agent to find the link' },
+    async () => (await isRefused()) || (await stateOfTarget()) !== 'root 755\n',
+  );
+  await shell(host, 'rm /var/lib/slurm/slurmctld/unrecorded');
+  assert.equal(await stateOfTarget(), 'root 755\n');
+  assert.equal(stderr.match(/Permission denied/g)?.length, 2, stderr);
+  await waitForHealthy(a);
+});
+
+step('slurmctld gets a new log file after logrotate has renamed the old one', async () => {
+  const host = await controllerOf(lab);
+  await shell(host, 'cd /var/log/slurm; mv slurmctld.log slurmctld.log.1; pkill -USR2 -x slurmctld');
+  await until(host, { what: 'a job in the new log' }, async () => {
+    await login('ada', host, 'srun --mem=10 true');
+    return /JobId=/.test(host.readFile('/var/log/slurm/slurmctld.log'));
+  });
+});
+
+let lanAddresses: readonly [string, string];
+let target: Host;
+
+step('every listening socket is reachable exactly as docs/security.md says', async () => {
+  target = await controllerOf(lab);
+  const member = members.find(each => each !== target) ?? a;
+  lanAddresses = await connectByLan(target, outsider);
+  // These ports are in use only on a tailnet, or with packages that the hosts do not have.
+  const standIns = await target.spawn(sockets('listen', '745', '111', 'udp/111', '5355', 'udp/5355'));
+  const job = login('ada', target, `srun --mem=10 --mpi=pmix -w ${target.name} sleep 100`);
+  await until(target, { what: 'srun to listen' }, async () =>
+    /slurmstepd/.test(await done(target, ['ss', '-Hlntp'])),
+  );
+  const documented = await documentedReachOf(target);
+  const ports = Object.keys(documented);
+  const found = await reachOf(target, { outsider, lanAddresses, member }, ports);
+  await done(target, ['scancel', '--user=ada']);
+  await job;
+  standIns.kill('SIGKILL');
+  assert.deepEqual(
+    ['22', '745', '6817', '6818', '6819', '7443', '24007'].filter(each => !ports.includes(each)),
+    [],
+  );
+  assert.deepEqual(found, documented);
+});
+
+step('900 idle connections from the LAN do not reach slurmctld', async () => {
+  const flood = await outsider.spawn(sockets('flood', lanAddresses[0], '6817', '900'));
+  const accepted = await waitFor(() => flood.stdout[0], { what: 'the connections' });
+  const jobs = await login('ada', a, 'squeue --noheader --states=running');
+  flood.kill('SIGKILL');
+  assert.deepEqual([accepted, jobs], ['0', '']);
+});
+
+step(
+  "the LAN can reach the owner's own services but not those of users, unless it is a member or trusted",
+  async () => {
+    const member = members.find(each => each !== target) ?? a;
+    const [betweenMembers] = await connectByLan(target, member);
+    const own = await target.spawn(sockets('listen', '8080'));
+    const users = await target.spawn(['runuser', '-u', 'ada', '--', ...sockets('listen', '8888', '40000')]);
+    await waitFor(() => own.stdout.length > 0 && users.stdout.length > 0, { what: 'the listeners' });
+    const ports = ['8080', '8888', '40000', '6818'];
+    const fromLan = async () => String(await openPorts(outsider, lanAddresses[0], ports));
+    assert.equal(await fromLan(), '8080');
+    const flood = await outsider.spawn(sockets('flood', lanAddresses[0], '8888', '600'));
+    assert.equal(await waitFor(() => flood.stdout[0], { what: 'the connections' }), '0', 'with SYN cookies');
+    flood.kill('SIGKILL');
+    assert.equal(String(await openPorts(outsider, target.ip, ports)), '8080,8888');
+    await until(target, { what: "jobs to reach each other in the members' LAN" }, async () => {
+      return String(await openPorts(member, betweenMembers, ports)) === '8080,8888,40000';
+    });
+    const configure = (networks: string) =>
+      shell(
+        a,
+        `echo 'trustedNetworks: [ ${networks} ]' | clusterctl service configure firewall --file - --yes`,
+      );
+    await configure('192.168.4.0/24, 192.168.4.4');
+    assert.equal(await fromLan(), String(ports));
+    await configure('');
+    assert.equal(await fromLan(), '8080');
+    own.kill('SIGKILL');
+    await done(target, ['pkill', '--uid', 'ada', 'python3']);
+  },
+);
+
+step("a user's lost job does not run inside the agent's unit, and cannot keep the agent busy", async () => {
+  const host = await controllerOf(lab);
+  // sbatch blocks when the agent resubmits this job. The licence makes slurmctld log a line that is hard to match.
+  host.writeFile('/tmp/job', '#!/bin/sh\n#SBATCH --wait\n');
+  await login(
+    'eve',
+    host,
+    `sbatch --licenses="$(yes 'cannot stat file a: retrying' | head -2000 | xargs)" --wrap true`,
+  );
+  const agent = () => done(host, ['systemctl', 'show', '--value', '--property=MainPID', 'node-agent']);
+  const before = await agent();
+  // slurmctld saves the first job at once, and the second one up to five seconds later.
+  const submit =
+    "runuser -u eve -- sh -c 'cd /tmp; sbatch --hold --wrap true; sleep 1; timeout 0.5 sbatch --hold /tmp/job; true'";
+  let cgroup = '';
+  for (let tries = 0; tries < 5 && cgroup === ''; tries++) {
+    await shell(host, `${submit}; kill -KILL $(pidof slurmctld)`);
+    const find =
+      'for _ in $(seq 150); do pid=$(pgrep --newest --uid eve -x sbatch) && cat /proc/$pid/cgroup && exit; sleep 0.2; done';
+    cgroup = await shell(host, find);
+  }
+  assert.match(cgroup, /^0::.*\/user\.slice\//m);
+  await waitForHealthy(host);
+  await shell(host, 'scancel --user=eve');
+  assert.equal(await agent(), before);
+});
+
+step(
+  'a user cannot bind a port of the cluster in a login or in a job, and cannot connect to an agent',
+  async () => {
+    const standby = members.find(each => each !== target) ?? a;
+    const attempts = `for port in 6817 6819; do timeout 2 ${listen} $port 2>&1 | tail -n 1; done`;
+    const denied = 'PermissionError: [Errno 1] Operation not permitted\n'.repeat(2);
+    await shell(standby, 'systemctl daemon-reload; systemctl daemon-reload');
+    // After a reload, the agent has to reserve the ports again, one unit at a time (docs/security.md, "Known limits").
+    const both = `${attempts}; srun --quiet --mem=10 -w ${standby.name} sh -c '${attempts}'`;
+    await until(
+      standby,
+      { what: 'the ports to be denied' },
+      async () => (await login('eve', standby, both)) === denied.repeat(2),
+    );
+    // The agent limits connections by address, so a user could otherwise lock out the agent of her own machine.
+    assert.match(await login('eve', standby, `exec 3<>/dev/tcp/${target.ip}/7443`), /Connection refused/);
+  },
+);
+
+/** Listens as eve from outside all units of the host, where systemd cannot deny it. Starts the listener again whenever it ends. */
+async function squat(host: Host, ...ports: readonly string[]) {
+  const loop = `for i in $(seq 3000); do ${listen} ${ports.join(' ')} 2>/dev/null; sleep 0.1; done`;
+  return await host.spawn(['setpriv', '--reuid=eve', '--regid=eve', '--clear-groups', 'sh', '-c', loop]);
+}
+
+step(
+  "a user who holds SLURM's ports on both standbys neither receives a login nor prevents a failover",
+  async () => {
+    const former = await controllerOf(lab);
+    const standbys = members.filter(each => each !== former);
+    const squatters = await Promise.all(standbys.map(each => squat(each, '6817', '6819')));
+    await waitFor(() => squatters.every(({ stdout }) => stdout.length > 0), { what: 'eve to listen' });
+    for (const each of standbys) assert.deepEqual(await openPorts(former, each.ip, ['6817', '6819']), []);
+    await shell(former, 'systemctl stop node-agent');
+    const [standby = a] = standbys;
+    await until(standby, { what: 'a job to run and be recorded' }, async () => {
+      const job =
+        'timeout 10 srun --mem=10 --job-name=after true && timeout 10 sacct --noheader --name=after';
+      return /COMPLETED/.test(await login('ada', standby, job));
+    });
+    assert.deepEqual(
+      squatters.flatMap(({ stdout }) => stdout.filter(line => line !== 'listening')),
+      [],
+    );
+    for (const each of standbys) await each.run(['pkill', '--uid', 'eve']);
+    await shell(former, 'systemctl start node-agent');
+    await waitForHealthy(a);
+  },
+);
+
+step("a user who takes the agent's port while two agents restart does not keep them down", async () => {
+  const restarted = members.slice(1);
+  for (const each of restarted) await shell(each, 'systemctl stop node-agent');
+  for (const each of restarted)
+    assert.match(await login('eve', each, `timeout 2 ${listen} 7443`), /not permitted/);
+  const squatters = await Promise.all(restarted.map(each => squat(each, '7443', '7480')));
+  await waitFor(() => squatters.every(({ stdout }) => stdout.length > 0), { what: 'eve to listen' });
+  for (const each of restarted) await shell(each, 'systemctl start --no-block node-agent');
+  await control(a, 'wait', '--for', 'healthy', '--timeout', '2m');
+  for (const each of restarted) await each.run(['pkill', '--uid', 'eve']);
+});
+
+step(
+  'a new agent closes a cluster that an older agent left open, and root can repair the homes',
+  async () => {
+    const b = lab.host('node-b');
+    await shell(b, 'useradd --uid 1500 --no-create-home admin');
+    for (const each of members) await shell(each, 'systemctl stop node-agent');
+    await shell(
+      a,
+      'systemctl start srv-clusteros-repair.mount; chmod 1777 /srv/clusteros/repair; systemctl stop srv-clusteros-repair.mount',
+    );
+    await shell(
+      a,
+      'chmod 755 /srv/clusteros; systemd-run --uid=eve --unit=inside --working-directory=/srv/clusteros/home/eve sleep 1000',
+    );
+    const plant = 'for name in admin bea; do mkdir /home/$name && echo id > /home/$name/.profile; done';
+    await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
+    for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
+    await waitForHealthy(a);
+    assert.equal(await exists(b, '/home/admin'), false);
+    assert.equal(await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']), '755\n700\n');
+    assert.notEqual((await a.run(['systemctl', 'is-active', 'inside'])).exitCode, 0);
+    const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
+    assert.match(refusal.stderr, /\/home\/bea belongs to somebody else/);
+    const guide = new Guide('e2e/6-attacks.test.ts');
+    assert.match(await guide.follow('Repair a home folder', shellOn(a, '/root')), /\.profile/);
+    guide.assertFinished();
+    await control(a, 'user', 'add', 'bea', '--ssh-key', '/root/key.pub');
+    assert.equal(await login('bea', b, 'stat --format="%U %a" . .profile'), 'bea 710\nbea 600\n');
+  },
+);
+
+const tablesOn = (host: Host) => done(host, ['nft', 'list', 'tables']);
+
+step('a deleted table comes back, and status and doctor report it if that is impossible', async () => {
+  await shell(a, 'nft delete table inet clusteros; mv /usr/sbin/nft /usr/sbin/nft.away');
+  await until(a, { what: 'the report' }, async () => {
+    const { exitCode, stdout } = await a.run(['clusterctl', 'status']);
+    return exitCode !== 0 && /open to the LAN because nft is not installed/.test(stdout);
+  });
+  const doctor = await a.run(['node-agent', 'doctor']);
+  assert.match(doctor.stdout, /firewall.*firewall-off/);
+  assert.notEqual(doctor.exitCode, 0);
+  await shell(a, 'mv /usr/sbin/nft.away /usr/sbin/nft');
+  await waitForHealthy(a);
+  assert.match(await tablesOn(a), /table inet own\ntable inet clusteros\n$/);
+});
+
+step('the table is loaded at boot, before the agent starts', async () => {
+  const c = lab.host('node-c');
+  await shell(c, 'systemctl disable node-agent');
+  await lab.powerOff(c.name);
+  await lab.powerOn(c.name);
+  await until(c, { what: 'sshd and glusterd to start' }, async () => {
+    const ports = (await listeningPorts(c)).map(({ port }) => port);
+    return ports.includes('22') && ports.includes('24007');
+  });
+  assert.deepEqual(await openPorts(outsider, c.ip, ['22', '24007']), ['22']);
+  await shell(c, 'systemctl start node-agent');
+  await waitForHealthy(c);
+});
+
+step(
+  'removing a member or the package removes the table and the reservations, and a removed member is an outsider',
+  async () => {
+    const [, b = a, c = a] = members;
+    await control(a, 'member', 'remove', c.name, '--force', '--yes', '--no-rotate');
+    await until(
+      c,
+      { what: 'the agent to stop' },
+      async () => (await c.run(['systemctl', 'is-active', 'node-agent'])).exitCode !== 0,
+    );
+    await until(a, { what: 'only SSH to be open to the removed member' }, async () => {
+      return (await openPorts(c, a.ip, ['22', '6818', '24007'])).join() === '22';
+    });
+    await done(b, ['dpkg', '--remove', 'clusteros'], 120_000);
+    for (const each of [b, c]) {
+      assert.doesNotMatch(await tablesOn(each), /clusteros/);
+      assert.equal(
+        await done(each, ['systemctl', 'show', '--property=SocketBindDeny', 'user.slice', 'ssh.service']),
+        '\n',
+      );
+      assert.equal(await shell(each, 'find /etc -name "clusteros-firewall*" -o -name firewall.nft'), '');
+    }
+  },
+);
