@@ -51,6 +51,8 @@ export class Coordinator implements RoleGroup {
   #lostSince: ReadonlyMap<string, number> = new Map();
   #last: ServiceReport | undefined;
   #lastAtMs = 0;
+  /** What the operators had asked for when `#last` was made. A report must not outlive that, because it would count as current. */
+  #lastGoal = '';
 
   constructor(kube: Kube, fence: Fence, wallMs: () => number) {
     this.#kube = kube;
@@ -81,8 +83,14 @@ export class Coordinator implements RoleGroup {
         return starting('waiting for the k3s server on this machine');
       this.#view = view;
       const ageMs = Math.abs(this.#wallMs() - this.#lastAtMs);
-      if (this.#last?.token !== assignment.token || ageMs >= (isBusy(view) ? keepBusyMs : keepEveryMs)) {
+      const goal = JSON.stringify([
+        assignment.token,
+        view.settings[service]?.version,
+        view.nodes.map(({ id, tags, drain }) => [id, tags, drain]),
+      ]);
+      if (!this.#last || goal !== this.#lastGoal || ageMs >= (isBusy(view) ? keepBusyMs : keepEveryMs)) {
         this.#lastAtMs = this.#wallMs();
+        this.#lastGoal = goal;
         const kept = await this.#keep(view);
         const problem = kept.detail === '' ? await this.#troubles.look(this.#seen.nodes) : {};
         this.#last = reportWith(assignment, { ...kept, ...problem, ...followed(view) });

@@ -50,9 +50,11 @@ test('a drain moves pods as far as PodDisruptionBudgets allow and reports the ot
   await bench.until(() => bench.report(node, 'agent')?.state === 'drained', 'the member to be drained');
   assert.deepEqual(podsLeft(), ['daemon', 'over']);
   node.drain = undefined;
-  await bench.rounds(10);
+  // The member may report before the coordinator's pass, which then has nothing else to wait for.
+  node.reports = node.reports.map(each => ({ ...each, state: 'ready' }));
+  await bench.round();
+  assert.deepEqual(cordon(), [false, undefined], 'the first pass after the resume');
   await bench.settle();
-  assert.deepEqual(cordon(), [false, undefined]);
 });
 
 test('a node that somebody else has cordoned stays cordoned after a drain', async () => {
