@@ -7,9 +7,8 @@ import { Lab } from '../test/harness/lab/lab.ts';
 
 const runs = 5;
 const work = {
-  'create 5,000 files of 1 kB':
-    'rm -rf files; mkdir files; sync; TIMED tar -C files -xf /opt/files.tar; sync',
-  'git status of 5,000 files': 'TIMED git -C repository status --short',
+  'create 500 files of 1 kB': 'rm -rf files; mkdir files; sync; TIMED tar -C files -xf /opt/files.tar; sync',
+  'git status of 500 files': 'TIMED git -C repository status --short',
   'write 256 MB': 'rm -f large; sync; TIMED dd if=/dev/zero of=large bs=1M count=256 conv=fsync status=none',
 };
 
@@ -26,7 +25,7 @@ try {
   ])
     await clusterctl(machine, args);
   await run(`mkdir /opt/files /var/tmp/ada; cd /opt/files
-for n in {1..5000}; do mkdir -p $((n % 50)); head -c 1000 /dev/urandom > $((n % 50))/$n; done
+for n in {1..500}; do mkdir -p $((n % 50)); head -c 1000 /dev/urandom > $((n % 50))/$n; done
 tar -C /opt/files -cf /opt/files.tar .; chown ada /var/tmp/ada`);
   const asAda = (folder: string, script: string) =>
     run(`cd ${folder}; runuser -u ada -- bash -ec '${script}'`);
