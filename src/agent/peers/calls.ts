@@ -1,7 +1,7 @@
 // Sends requests to other agents on behalf of an operator or an integration, for example to change tags or to run a command on the leader.
 // The peer must authenticate with the expected id.
 
-import type { MethodDefinition } from '@grpc/grpc-js';
+import { type MethodDefinition, status } from '@grpc/grpc-js';
 import type { DecideReply__Output } from '../../api/gen/clusteros/v1/DecideReply.ts';
 import type { DescribeCopyReply__Output } from '../../api/gen/clusteros/v1/DescribeCopyReply.ts';
 import type { ExpectKeyReply__Output } from '../../api/gen/clusteros/v1/ExpectKeyReply.ts';
@@ -28,6 +28,16 @@ interface Connection {
 }
 
 const { service } = v1.PeerService;
+
+/**
+ * The codes with which a peer refuses a request. They show that the connection works. Reconnecting after each refusal would use up the
+ * peer's handshake limit for this address, and lock out the next request.
+ */
+const refusalCodes: ReadonlySet<status | undefined> = new Set([
+  status.UNKNOWN,
+  status.INVALID_ARGUMENT,
+  status.PERMISSION_DENIED,
+]);
 
 /** Unless documented otherwise, the methods reject with gRPC's error if the peer does not respond or refuses the request. */
 export class PeerCalls {
@@ -142,8 +152,8 @@ export class PeerCalls {
           resolve(reply);
           return;
         }
-        // The connection may be broken, so discard it unless it has already been replaced. The next request reconnects.
-        if (this.#connections.get(key)?.client === client) this.#end(key);
+        // The connection may be broken or have an old key. Discard it unless it has already been replaced. The next request reconnects.
+        if (!refusalCodes.has(error?.code) && this.#connections.get(key)?.client === client) this.#end(key);
         // Use `details`, because gRPC prefixes `message` with the status code.
         reject(error && Object.assign(error, { message: error.details }));
       });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { status } from '@grpc/grpc-js';
+import { handshakeBurst } from '../../../src/agent/limits.ts';
 import { PeerCalls } from '../../../src/agent/peers/calls.ts';
 import type { PeerHandlers } from '../../../src/agent/peers/handlers.ts';
 import { TagError } from '../../../src/agent/storage/tags.ts';
@@ -99,6 +100,27 @@ test('only admitted members may send requests', async t => {
   }
 });
 
+test('refused requests do not use up the handshake limit', async t => {
+  const [{ calls, id }, b] = await pair(t);
+  for (let n = 0; n < handshakeBurst; n++) {
+    await assert.rejects(calls.tag(b, { site: 'bad' }, []), { code: status.INVALID_ARGUMENT });
+    await assert.rejects(calls.ask(b, 'k3s', 'a key'), { code: status.UNKNOWN });
+    b.strangers.add(id);
+    await assert.rejects(calls.confirm(b), { code: status.PERMISSION_DENIED });
+    b.strangers.clear();
+  }
+  assert.equal(b.transport.shed, 0);
+});
+
+test('the request after a timeout gets a new connection', async t => {
+  const [a, b] = await pair(t);
+  const connect = t.mock.method(a.transport, 'client');
+  b.answers.counterpart = () => new Promise(() => {});
+  await assert.rejects(a.calls.ask(b, 'slurm', 'a key', 50), { code: status.DEADLINE_EXCEEDED });
+  assert.deepEqual(await a.calls.confirm(b), { index: 7 });
+  assert.equal(connect.mock.callCount(), 2);
+});
+
 test('a removed node gets no stream and no answer', async t => {
   const [a, b] = await pair(t);
   b.removed.add(a.id);
@@ -124,6 +146,9 @@ test('a request that arrives while the agent is starting is answered after the s
 
 test('a request that fails late does not end the connection of a newer request', async t => {
   const [a, b] = await pair(t);
+  const connect = t.mock.method(a.transport, 'client');
+  const broken = (message: string) => Object.assign(new Error(message), { code: status.UNAVAILABLE });
+  b.answers.tag = () => Promise.reject(broken('broken'));
   const late = Promise.withResolvers<never>();
   const isAsked = Promise.withResolvers<void>();
   b.answers.counterpart = () => {
@@ -132,9 +157,11 @@ test('a request that fails late does not end the connection of a newer request',
   };
   const first = assert.rejects(a.calls.ask(b, 'slurm', 'a key'), { message: 'too late' });
   await isAsked.promise;
-  await assert.rejects(a.calls.tag(b, { site: 'bad' }, []));
+  await assert.rejects(a.calls.tag(b, {}, []), { message: 'broken' });
   const newer = a.calls.confirm(b);
-  late.reject(new Error('too late'));
+  late.reject(broken('too late'));
   await first;
   assert.deepEqual(await newer, { index: 7 });
+  await a.calls.confirm(b);
+  assert.equal(connect.mock.callCount(), 2);
 });
