@@ -84,10 +84,7 @@ async function mountHome(
     await mount(host, view, settings.storage, memory);
     const space = spaceReport(view, await spaceInHome(host));
     const entries = await keepEntries(host, view, settings.storage === 'replicated', homes, coordinator);
-    const outdated = (await isOutdated(host, memory)) && {
-      reason: 'remount-needed',
-      detail: `${homeFolder} can serve old files and lose writes until it is mounted again, which happens when nobody uses this machine: to hurry that, run "clusterctl member reboot ${view.self.name}"`,
-    };
+    const outdated = await outdatedReport(host, view, memory);
     const found = { ...space, ...outdated, ...entries };
     return [{ ...report, state: 'ready', settingsVersion: version, ...found, detail: oneLine(found.detail) }];
   } catch (error) {
@@ -204,7 +201,8 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
     await host.removeFile(files.mounting);
     // If the folders are in use, the restart fails and the next pass retries it.
     if (!isWanted(present, text)) await systemctl(host, 'restart', unit);
-    else if (await isOutdated(host, memory)) await remountIfIdle(host, memory);
+    else if (memory.client !== undefined && (await isOutdated(host, memory.client)))
+      await remountIfIdle(host, memory);
     return;
   }
   if (!memory.attempts.tryNow(view.wallMs))
@@ -221,9 +219,26 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
   }
 }
 
-/** Whether the GlusterFS client was started by an older agent, without `mountOptions`. A running client cannot take new options. */
-async function isOutdated(host: Host, { client }: Memory): Promise<boolean> {
-  if (client === undefined || !(await host.isRunning(client, 'glusterfs'))) return false;
+/** Warns about every outdated client. One that has been replaced keeps serving the pods that started before, in their own mount namespaces. */
+async function outdatedReport(
+  host: Host,
+  view: ClusterView,
+  memory: Memory,
+): Promise<Partial<ServiceReport>> {
+  if (memory.client === undefined) return {};
+  const outdated: number[] = [];
+  for (const pid of await clientPids(host)) if (await isOutdated(host, pid)) outdated.push(pid);
+  if (outdated.length === 0) return {};
+  const reboot = `run "clusterctl member reboot ${view.self.name}"`;
+  const detail = outdated.includes(memory.client)
+    ? `${homeFolder} can serve old files and lose writes until it is mounted again, which happens when nobody uses this machine: to hurry that, ${reboot}`
+    : `pods or containers still use an earlier mount of ${homeFolder}, which can serve old files and lose writes: restart them, or ${reboot}`;
+  return { reason: 'remount-needed', detail };
+}
+
+/** Whether a GlusterFS client was started by an older agent, without `mountOptions`. A running client cannot take new options. */
+async function isOutdated(host: Host, client: number): Promise<boolean> {
+  if (!(await host.isRunning(client, 'glusterfs'))) return false;
   const args = (await textOrEmpty(host, `/proc/${client}/cmdline`)).split('\0');
   return !mountOptions.every(each => args.includes(`--${each}`));
 }
@@ -283,13 +298,17 @@ async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
 /** Returns whether the GlusterFS client is running, and remembers its PID. */
 async function findClient(host: Host, memory: Memory): Promise<boolean> {
   if (memory.client !== undefined && (await host.isRunning(memory.client, 'glusterfs'))) return true;
-  const args = ['--uid', '0', '--newest', '--full', clientPattern];
+  [memory.client] = await clientPids(host, '--newest');
+  return memory.client !== undefined;
+}
+
+async function clientPids(host: Host, ...options: readonly string[]): Promise<readonly number[]> {
+  const args = ['--uid', '0', ...options, '--full', clientPattern];
   const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
   // Only exit code 1 means that there is no such process. A working mount must not be detached after any other failure.
   if (exitCode !== 0 && exitCode !== 1)
     throw new ServiceError('unexpected', false, `pgrep failed: ${stderr}`);
-  memory.client = exitCode === 0 ? Number(stdout) : undefined;
-  return exitCode === 0;
+  return exitCode === 0 ? stdout.trim().split('\n').map(Number) : [];
 }
 
 /** `isLoaded`: the unit is enabled, and systemd has loaded the current unit file. A pass can be interrupted before either step. */
