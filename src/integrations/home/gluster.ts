@@ -19,7 +19,7 @@ export async function volumeOn(host: Host): Promise<Volume | undefined> {
   const { exitCode, stdout, stderr } = await run(host, `volume info ${volumeName}`);
   if (exitCode === 0) return volumeFrom(stdout);
   if (/does not exist/.test(stderr)) return undefined;
-  throw failed('volume info', stderr);
+  throw unanswered('volume info', stderr);
 }
 
 /** Parses the output of `gluster volume info home`. */
@@ -55,9 +55,10 @@ export interface Peer {
  * @throws ServiceError
  */
 export async function peersOn(host: Host): Promise<readonly Peer[]> {
-  const xml = await gluster(host, 'peer status --xml');
+  const { exitCode, stdout: xml, stderr } = await run(host, 'peer status --xml');
   // With --xml, the exit code is 0 even if glusterd has refused.
-  if (elements(xml, 'opRet')[0] !== '0') throw failed('peer status', elements(xml, 'opErrstr')[0] ?? xml);
+  if (exitCode !== 0 || elements(xml, 'opRet')[0] !== '0')
+    throw unanswered('peer status', elements(xml, 'opErrstr')[0] ?? `${stderr}${xml}`);
   return Promise.all(
     elements(xml, 'peer').map(async peer => {
       const names = elements(peer, 'hostname');
@@ -122,6 +123,11 @@ const run = (host: Host, command: string) =>
   host.run('gluster', ['--mode=script', '--log-level=WARNING', ...command.split(' ')], {
     timeoutMs: glusterTimeoutMs,
   });
+
+/** This machine's glusterd answers a query alone, so the fault is here, and another member can take over as the coordinator. */
+function unanswered(query: string, why: string): ServiceError {
+  return new ServiceError('glusterd-unavailable', false, failed(query, why).message, true);
+}
 
 /** GlusterFS allows one change at a time, so an error often just means that another change is still running. The next pass retries. */
 function failed(command: string, why: string): ServiceError {

@@ -128,15 +128,33 @@ test('a mount with the options of an older agent is reported while it is in use,
     b,
     `systemctl stop node-agent
 sed -i 's/${mountOptions.join()},//' /etc/systemd/system/home.mount; systemctl daemon-reload; systemctl restart home.mount
+systemd-run --unit=pod --service-type=exec unshare --mount sleep 1000
 systemd-run --uid=ada --unit=work sleep 1000; systemctl start node-agent`,
   );
   await until(a, { what: 'the warning' }, async () =>
     /node-b: \/home can serve old files/.test((await clusterctl(a, ['status'])).stdout),
   );
   await shell(b, 'systemctl is-active work; systemctl stop work');
+  await until(a, { what: 'the warning about the pod' }, async () =>
+    /node-b: pods or containers still use an earlier mount/.test((await clusterctl(a, ['status'])).stdout),
+  );
+  await shell(b, 'systemctl stop pod');
   await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');
   for (const value of ['1', '2']) {
     await asAda(a, `echo ${value} >p`);
     assert.equal((await asAda(b, 'cat p')).stdout, `${value}\n`);
   }
+});
+
+test('another member creates a home folder while the glusterd of the coordinator hangs', async () => {
+  const coordinator = async () =>
+    (await partsOf(a)).find(each => each.role === 'coordinator' && each.state === 'ready')?.member ?? '';
+  const hung = lab.host(await coordinator());
+  await shell(hung, 'systemctl kill --signal=STOP --kill-whom=main glusterd');
+  const added = await clusterctl(a, ['user', 'add', 'bob', '--timeout', '6m'], 400_000);
+  assert.equal(added.exitCode, 0, `${added.stdout}${added.stderr}`);
+  assert.equal(await shell(a, 'stat -c %U /home/bob'), 'bob\n');
+  assert.notEqual(await coordinator(), hung.name);
+  await shell(hung, 'systemctl kill --signal=CONT --kill-whom=main glusterd');
+  await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');
 });
