@@ -7,7 +7,7 @@ import {
   type ServerInterceptor,
   status,
 } from '@grpc/grpc-js';
-import { callsPerConnectionMax, requestArrivalMs } from './limits.ts';
+import { callsPerConnectionMax, connectionIdleMs, requestArrivalMs } from './limits.ts';
 
 export interface Guard {
   /** Maximum size of one message from a caller. */
@@ -25,6 +25,7 @@ export interface Guard {
 export function guardedServer(guard: Guard) {
   const server = new Server({
     'grpc.max_concurrent_streams': callsPerConnectionMax,
+    'grpc.max_connection_idle_ms': connectionIdleMs,
     'grpc.max_receive_message_length': guard.messageBytesMax,
     interceptors: [interceptorOf(guard)],
   });

@@ -92,6 +92,8 @@ export const memberSocketsMax = 8;
 export const callsPerConnectionMax = 32;
 /** Idle timeout for RPC connections to peers. Connections are reused because a handshake costs more than most requests. */
 export const peerCallIdleMs = 60_000;
+/** Time after which a server closes a connection without calls. A caller that lost power never closes its connections, and they count towards its limit. A living peer closes first. */
+export const connectionIdleMs = 1.5 * peerCallIdleMs;
 /** Maximum time to wait for a new leader after a leadership transfer. An election among reachable voters normally completes well within this time. */
 export const handOverSeenMs = 1000;
 /** How long an operator's leadership transfer is retried while the cluster has a leader. Each attempt interrupts writes. */

@@ -38,5 +38,23 @@ export function channelFor(
     'grpc.enable_retries': 0,
     'grpc.enable_http_proxy': 0,
   };
-  return [secure, options];
+  return [withoutLateConnection(secure), options];
+}
+
+/**
+ * Works around a bug in grpc-js 1.14 (`Subchannel.unref`): a client that is closed while it waits to reconnect still connects once more,
+ * and never closes that connection. gRPC destroys the connector with the client, and asks it before each attempt.
+ */
+function withoutLateConnection(secure: ChannelCredentials): ChannelCredentials {
+  const create = secure._createSecureConnector.bind(secure);
+  secure._createSecureConnector = (...args) => {
+    const connector = create(...args);
+    const destroy = connector.destroy.bind(connector);
+    connector.destroy = () => {
+      connector.waitForReady = () => Promise.reject(new Error('the client is closed'));
+      destroy();
+    };
+    return connector;
+  };
+  return secure;
 }
