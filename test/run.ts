@@ -11,7 +11,7 @@ import { canRunOfficialK3s, downloadOfficialK3s, missingK3sPackage } from './har
 import { installPackages, isRoot, missingForSystemd } from './harness/lab/requirements.ts';
 import { missingForPackage } from './harness/package/requirements.ts';
 import { suitePackages } from './harness/packages.ts';
-import { count, killStuckFiles, prepare, results, startFiles } from './harness/runner.ts';
+import { count, errors, killStuckFiles, prepare, results, startFiles } from './harness/runner.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -184,5 +184,6 @@ else {
 const { passed, failed, skipped } = results;
 console.log(`\nfinished in ${Math.round((Date.now() - startedAt) / 1000)} s`);
 for (const each of skipped) console.log(`skipped: ${each}`);
+for (const each of errors) console.log(each);
 console.log(`${passed} passed, ${failed} failed, ${skipped.length} skipped`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

@@ -5,6 +5,9 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 
 export const results = { passed: 0, failed: 0, skipped: [] as string[] };
+/** The start of each failed test's error, for the summary. CI may keep only the end of the output. */
+export const errors: string[] = [];
+const errorLinesKept = 6;
 
 export function count(name: string, ok: boolean): void {
   console.log(`${ok ? '✔' : '✖'} ${name}`);
@@ -61,7 +64,9 @@ export function startFiles(name: string, files: readonly string[], concurrency: 
     if (details.type === 'suite') return;
     results.failed += 1;
     // The reporter prints errors only after the last file, which can be hours later.
-    console.log(`error in "${title}": ${details.error.message}`);
+    const error = `error in "${title}": ${details.error.message}`;
+    console.log(error);
+    errors.push(error.trim().split('\n', errorLinesKept).join('\n'));
   });
   events.on('test:summary', ({ file: path, duration_ms: ms }) => {
     if (path === undefined) return;
