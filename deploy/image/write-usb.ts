@@ -25,7 +25,7 @@ import {
   diskRefusals,
   diskSelectorFrom,
 } from '../../src/boot/install/plan.ts';
-import { realHost } from '../../src/integrations/host.ts';
+import { realHost } from '../../src/host/host.ts';
 import { ownArchitecture } from '../package/architectures.ts';
 import { sumOf, sumsIn } from '../package/sums.ts';
 import { megabytes } from '../package/tools.ts';

@@ -1,19 +1,19 @@
 // Wires together the membership core, the election core and the service reconciler. The agent accesses the outside world only through its
 // Environment, so that the simulator can run the same class.
 
-import type { ClusterState } from '../election/cluster-state.ts';
 import type { Election } from '../election/election.ts';
 import type { Configuration } from '../election/quorum.ts';
-import type { ClusterView } from '../integrations/cluster-view.ts';
 import { isReachable, type MemberDescription, type MemberRecord } from '../membership/member.ts';
 import type { Contact, Membership } from '../membership/membership.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
+import type { ClusterView } from '../model/view.ts';
 import type { Cores } from './cores.ts';
 import { capabilitiesOf } from './cores.ts';
 import { ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
 import { deviceIn, withDevice } from './identity/device.ts';
 import { handOverPauseMs, leaveGraceMs } from './limits.ts';
-import { ServiceReconciler } from './reconcile/service-reconciler.ts';
+import { ServiceReconciler } from './loops/service-reconciler.ts';
 import { Changes } from './runtime/changes.ts';
 import { nameOf } from './runtime/cluster-view.ts';
 import { Consensus, type Leadership } from './runtime/consensus.ts';

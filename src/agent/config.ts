@@ -6,13 +6,13 @@ import { z } from 'zod';
 import { isTailnetAddress } from '../api/tailnet-range.ts';
 import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
 import type { FoundingPolicy } from '../election/bootstrap.ts';
-import { definitions } from '../integrations/registry.ts';
-import { nearestName } from '../integrations/settings-file.ts';
-import { kinds } from '../integrations/tags.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
 import { tagProblem } from '../membership/claim-codec.ts';
+import { nearestName } from '../model/schema.ts';
+import { kinds } from '../model/tags.ts';
 import { portOf } from './address.ts';
 import { peerPort } from './limits.ts';
+import { definitions } from './registry.ts';
 import { type StartError, usageError } from './start-error.ts';
 
 const defaultConfigFile = '/etc/clusteros/node.yaml';

@@ -1,12 +1,13 @@
 // Loads the membership core and the election core from disk. The cores must load before the agent starts, because the agent's cluster keys
 // and transport are created from their state.
-import { type ClusterState, clusterVersionMax } from '../election/cluster-state.ts';
-import { nodeNameFrom } from '../election/command.ts';
+
 import { Election } from '../election/election.ts';
-import { machineCapabilities } from '../integrations/machine.ts';
 import type { MemberRecord } from '../membership/member.ts';
 import { Membership } from '../membership/membership.ts';
+import { type ClusterState, clusterVersionMax } from '../model/state/cluster-state.ts';
+import { nodeNameFrom } from '../model/state/command.ts';
 import { clusterDescription } from './effects/election-effects.ts';
+import { machineCapabilities } from './machine.ts';
 import type { AgentOptions } from './runtime/context.ts';
 import type { Environment } from './runtime/environment.ts';
 import { usageError } from './start-error.ts';

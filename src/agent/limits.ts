@@ -234,3 +234,14 @@ export const viewerWaitMsMax = 2000;
 export const viewerForwardsMax = 6;
 /** Maximum number of viewers' watches. The agent computes a reply for each after every change. */
 export const viewerWatchesMax = 32;
+
+/** Role lease duration in a single-member cluster. No other node can take the role, so a long lease is safe. The node then keeps the role even if a resource-intensive job stalls the agent. */
+export const roleLeaseAloneMs = 60_000;
+/** Minimum interval between role lease renewals. This is shorter than the heartbeat interval, so that every heartbeat renews the lease. A follower's lease is already two heartbeats old when it is renewed, so skipping renewals would leave almost no time for a late heartbeat. */
+export const roleLeaseRenewMs = 200;
+/** Timeout for nvidia-smi, which needs a second or two to wake GPUs that are not in persistence mode. If the driver hangs, agent startup is delayed by this long. */
+export const gpuQueryTimeoutMs = 5000;
+/** Maximum number of capabilities that a machine reports: half of what a member record can hold (see `capabilitiesMax` in the membership module). */
+export const machineCapabilitiesMax = 32;
+/** Maximum length of one capability, in characters. This limits the combined size of all capabilities to a quarter of a member record. */
+export const machineCapabilityLengthMax = 128;

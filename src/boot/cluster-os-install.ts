@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { answerTo, confirmed, nothingChanged } from './confirmation.ts';
 import { type Device, sizeText } from './disks/devices.ts';
 import { BootError, exitCode, newProgram, type Problem, runProgram } from './exit.ts';

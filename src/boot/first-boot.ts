@@ -1,7 +1,7 @@
 // `first-boot`: creates the machine-id, the SSH host keys and the host name on the first boot, and detects a disk that comes from another
 // machine. Does nothing on later boots. Never deletes files.
 import { hostname } from 'node:os';
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { Changes, exitCode, newProgram, runProgram } from './exit.ts';
 import { createIdentity } from './first-boot/identity.ts';
 

@@ -1,6 +1,6 @@
 // `import-settings`: imports the cluster key and settings from the settings partition of the boot disk, then wipes the originals. Runs at
 // each boot, before the programs that read the settings. Never prints the content of a file.
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { BootError, Changes, exitCode, newProgram, runProgram } from './exit.ts';
 import { importedFiles, partitionLabel, problemsFile } from './import/files.ts';
 import { findPartition } from './import/find.ts';

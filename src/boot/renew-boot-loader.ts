@@ -1,8 +1,8 @@
 // `renew-boot-loader`: reinstalls shim and GRUB on the disk that the system runs from. Upgrading shim or GRUB replaces files in /usr but
 // not the boot loader on the ESP, so dpkg runs this program after each such upgrade.
 import { stat } from 'node:fs/promises';
-import { textOf } from '../integrations/file-text.ts';
-import { realHost } from '../integrations/host.ts';
+import { textOf } from '../host/file-text.ts';
+import { realHost } from '../host/host.ts';
 import { inspectDevices } from './disks/devices.ts';
 import { BootError, exitCode, newProgram, runProgram } from './exit.ts';
 import { grubTimeoutMs } from './limits.ts';

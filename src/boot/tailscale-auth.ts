@@ -1,6 +1,6 @@
 // `tailscale-auth`: signs this machine in to its tailnet automatically at boot. Does nothing if the machine is already signed in.
 // Never prints secrets.
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { isPrivateWay } from '../integrations/tailscale/auth-key.ts';
 import { enrolmentFile } from '../integrations/tailscale/enrolment.ts';
 import { defaultSocket, tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';

@@ -1,5 +1,5 @@
 // `wait-for-tailscale`: waits until this machine can use its tailnet address.
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { defaultSocket, tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { exitCode, newProgram, runProgram, timeoutMsFrom } from './exit.ts';
 import { waitTimeoutMsDefault } from './limits.ts';

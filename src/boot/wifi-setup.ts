@@ -2,7 +2,7 @@
 // automatic rollback. Never prints secrets.
 import { text as textOf } from 'node:stream/consumers';
 import type { Command } from 'commander';
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 import { defaultSocket, tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
 import { confirmed } from './confirmation.ts';
 import { readPrivateFile } from './env-file.ts';

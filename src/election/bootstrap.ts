@@ -1,7 +1,7 @@
 // Decides whether a node creates a cluster, waits to be admitted to one, or switches clusters. Two rules prevent competing clusters. A node
 // never creates a cluster if it knows any node that already belongs to one. Among new nodes, only the one with the lowest ID creates the
 // cluster.
-import type { ClusterState, Recovery } from './cluster-state.ts';
+import type { ClusterState, Recovery } from '../model/state/cluster-state.ts';
 import { aloneMaxMs, discoveryWindowMs, leaderlessBeforeYieldMs } from './limits.ts';
 import type { MemberAdvice } from './messages.ts';
 import type { Raft } from './raft.ts';

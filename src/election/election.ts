@@ -1,9 +1,11 @@
 // A node's election state machine. Combines Raft, the cluster state, cluster bootstrap and the leader's tasks.
 
-import { applyCommand } from './apply-command.ts';
+import { applyCommand } from '../model/state/apply-command.ts';
+import { type ClusterState, clusterVersionMax, emptyState } from '../model/state/cluster-state.ts';
+import type { Command } from '../model/state/command.ts';
+import { versionNeeded } from '../model/state/versions.ts';
 import { Discovery, type FoundingPolicy } from './bootstrap.ts';
-import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
-import type { Command, Entry } from './command.ts';
+import type { Entry } from './entry.ts';
 import { expulsionOf } from './expulsion.ts';
 import { LeaderTasks } from './leader-tasks.ts';
 import { snapshotEntries } from './limits.ts';
@@ -17,7 +19,6 @@ import { Raft } from './raft.ts';
 import { nothingSaved, type Saved } from './replica.ts';
 import { type Snapshot, type SnapshotContent, snapshotContent, snapshotText } from './snapshot.ts';
 import { SnapshotDownload, sendChunk } from './snapshot-transfer.ts';
-import { versionNeeded } from './versions.ts';
 
 export interface ElectionOptions {
   readonly id: string;

@@ -1,5 +1,5 @@
 // Decides when a node must stop taking part in its cluster.
-import type { ClusterState } from './cluster-state.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { ElectionEffect } from './messages.ts';
 import { isQuorum } from './quorum.ts';
 import type { Raft } from './raft.ts';

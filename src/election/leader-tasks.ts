@@ -1,7 +1,8 @@
 // Chooses the leader's next task: admitting a new node, raising the cluster version, or changing the voters and learners.
-import { isApproved } from './admission.ts';
-import type { ClusterState } from './cluster-state.ts';
-import type { Command } from './command.ts';
+import { isApproved } from '../model/state/admission.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
+import type { Command } from '../model/state/command.ts';
+import { mayRollBack } from '../model/state/upgrade.ts';
 import {
   admissionBurst,
   admissionProofMs,
@@ -15,7 +16,6 @@ import {
 import type { Conflict, MemberAdvice } from './messages.ts';
 import type { Configuration } from './quorum.ts';
 import type { Raft } from './raft.ts';
-import { mayRollBack } from './upgrade.ts';
 import { decideConfiguration, explainVoter, type VoterCandidate, type VoterChoice } from './voters.ts';
 
 export type LeaderAction =

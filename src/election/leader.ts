@@ -1,6 +1,6 @@
 // Implements the leader side of Raft: log replication, commits, reads, configuration changes and leadership transfer. `Raft` creates a
 // `Leader` for each term in which this node leads.
-import type { Payload } from './command.ts';
+import type { Payload } from './entry.ts';
 import type { Lease } from './lease.ts';
 import {
   electionTimeoutMinMs,

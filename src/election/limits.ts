@@ -62,8 +62,6 @@ export const readsMax = 256;
 export const discoveryWindowMs = 3000;
 /** How long a new node waits before creating a cluster if it has peer addresses but cannot reach any of them. The peers may still be booting. */
 export const aloneMaxMs = 10_000;
-/** Default number of voters. A cluster with fewer than three nodes has a single voter. */
-export const votersWanted = 3;
 /** How long a voter must be unresponsive or degraded before a learner replaces it. A server can need five minutes to reboot, and a rebooting voter should not be replaced. */
 export const replaceVoterAfterMs = 360_000;
 /** Delay before a healthy voter is replaced by a more suitable node, such as one at another site. Both nodes must stay healthy during the delay. */
@@ -84,18 +82,8 @@ export const leaderlessBeforeYieldMs = 10_000;
 export const conflictsRememberedMax = 5000;
 /** Maximum number of entries by which a learner can lag behind the leader and still be considered up to date. */
 export const caughtUpLagMax = 16;
-/** Maximum number of clients whose most recent request is kept in the cluster state. Clients retry a request for only a few seconds, so there is no need to keep older requests. */
-export const sessionsMax = 256;
 /** Number of log indexes to skip when an operator recovers a cluster from one node. That node's log may be missing recent role assignments. The gap ensures that new assignments get higher fencing tokens than the missing ones. */
 export const recoveryIndexGap = 1_000_000;
-/** Maximum number of finished operations in the cluster state. The oldest are dropped first. */
-export const endedOperationsMax = 200;
-/** Maximum number of service records, such as recovered SLURM jobs, in the cluster state or in a single command. The oldest are dropped first. */
-export const serviceRecordsMax = 500;
-/** Maximum length of a drain reason, in characters. A reason of this length fits on one terminal line. */
-export const drainReasonLengthMax = 120;
-/** Maximum length of a node name, in characters. SLURM and Kubernetes use the name as a host name, so it must be a DNS label (RFC 1035, section 2.3.4). */
-export const nodeNameLengthMax = 63;
 /** How long the leader delays admitting a new node whose name and hardware match those of a live member. If the machine was reinstalled, the old member is declared dead within this time. If the old member stays alive, the new node is admitted under a different name. */
 export const formerSelfWaitMs = 15_000;
 /** Maximum amount by which a message's term may exceed this node's term. Each election raises the term by only one, so a legitimate node never gets this far ahead. */
@@ -110,22 +98,6 @@ export const admissionProofMs = 10_000;
 export const provenAdmissionMs = 500;
 /** If a node has had no leader for this long, it assumes that its cluster state is outdated and starts accepting messages from unknown nodes. */
 export const strangerTrustMs = 30_000;
-/** Maximum number of unexpired tickets for new machines. */
-export const ticketsMax = 256;
-/** Maximum number of approved nodes that have not yet joined. The oldest approvals are dropped first. */
-export const approvalsMax = 256;
-/** Maximum ticket lifetime. Tickets expire so that a ticket left on an old USB stick cannot be used to add a machine to the cluster. */
-export const ticketLifeMaxMs = 7 * 24 * 3600_000;
-/** Maximum number of events in the cluster history. Every cluster state snapshot contains the full history. */
-export const historyMax = 1000;
-/** Maximum number of events in one `record-events` command. The leader proposes one such command per second, and drops the oldest events if there are too many. */
-export const recordedEventsMax = 200;
-/** Maximum depth of the JSON in a log entry. The deepest service settings need seven levels. */
-export const nestingMax = 32;
-/** Number of `clusterctl run` requests in the cluster state. A member needs a request only until it has started the command. */
-export const runsMax = 16;
-/** Maximum length of such a command, in characters. */
-export const runScriptLengthMax = 8192;
 /** A leader with a full disk tries again to transfer its leadership after this delay. Each attempt blocks proposals, so the delay grows. */
 export const handOverRetryMinMs = 10_000;
 /** Longest delay between these attempts. */

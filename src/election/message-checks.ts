@@ -1,6 +1,6 @@
 // Decides whether to accept a message from another node. Raft trusts its members, but any machine with the cluster key can connect. A
 // message is therefore accepted only if it comes from a member and is consistent with the protocol.
-import type { ClusterState } from './cluster-state.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
 import { electionTimeoutMinMs, strangerTrustMs, termJumpMax } from './limits.ts';
 import type { ElectionMessage, MessageOf } from './messages.ts';
 import { isMember, isQuorum, isVoter } from './quorum.ts';

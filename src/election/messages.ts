@@ -1,9 +1,10 @@
 // The election state machine's inputs, effects and messages. The agent encodes the messages for the network.
-import type { ClusterState } from './cluster-state.ts';
-import type { Command, Entry } from './command.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
+import type { Command } from '../model/state/command.ts';
+import type { Session } from '../model/state/sessions.ts';
+import type { Entry } from './entry.ts';
 import type { Configuration } from './quorum.ts';
 import type { LogBase } from './raft-log.ts';
-import type { Session } from './sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** The fields that most messages share. */

@@ -1,7 +1,7 @@
 // Replicates the log to observers: the nodes outside the Raft configuration. Neighbours tell each other their commit index, and an observer
 // fetches committed entries from a neighbour that is ahead. The leader therefore sends entries to only a few nodes, however large the
 // cluster is.
-import type { ClusterState } from './cluster-state.ts';
+import type { ClusterState } from '../model/state/cluster-state.ts';
 import {
   electionTimeoutMaxMs,
   fetchTimeoutMs,

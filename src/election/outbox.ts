@@ -1,5 +1,5 @@
 // Collects outgoing messages and responses, and returns them together with the state that must be saved before they are sent.
-import type { Entry } from './command.ts';
+import type { Entry } from './entry.ts';
 import type { Answer, ElectionMessage, Save, Send } from './messages.ts';
 import type { Replica } from './replica.ts';
 

@@ -1,5 +1,5 @@
 // A node's in-memory log. Tracks unsaved entries and the active configuration.
-import type { Entry, Payload } from './command.ts';
+import type { Entry, Payload } from './entry.ts';
 import { appendBytesMax, entriesPerAppendMax } from './limits.ts';
 import { type Configuration, emptyConfiguration } from './quorum.ts';
 

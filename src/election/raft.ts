@@ -1,8 +1,9 @@
 // Implements a Raft node (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version). Also implements
 // these features from Ongaro's dissertation: pre-vote, check-quorum, leader stickiness, read index, leadership transfer and joint
 // configuration changes. `Raft` handles elections and follower behaviour. While this node is the leader, `Leader` replicates the log.
+
+import type { Command } from '../model/state/command.ts';
 import { ElectionBackoff, SaveTimes } from './backoff.ts';
-import type { Command } from './command.ts';
 import { Leader } from './leader.ts';
 import { Lease } from './lease.ts';
 import {

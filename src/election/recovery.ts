@@ -1,8 +1,8 @@
 // Builds a new cluster from one node's log. This is the last resort when a majority of the voters is permanently lost. The caller makes a
 // backup, asks for confirmation and saves the result. The new cluster is assigned a new ID, so that nodes cannot mistake it for the old
 // cluster.
-import { applyCommand } from './apply-command.ts';
-import { type ClusterState, clusterVersionMax, emptyState } from './cluster-state.ts';
+import { applyCommand } from '../model/state/apply-command.ts';
+import { type ClusterState, clusterVersionMax, emptyState } from '../model/state/cluster-state.ts';
 import { recoveryIndexGap } from './limits.ts';
 import type { Save } from './messages.ts';
 import type { Saved } from './replica.ts';

@@ -1,6 +1,6 @@
 // A node's persistent Raft state (Raft, figure 2): its cluster, term and vote, and its copy of the log. Accepts or refuses appends,
 // installs snapshots, and collects the changes to save.
-import type { Entry, Payload } from './command.ts';
+import type { Entry, Payload } from './entry.ts';
 import { trailingEntries } from './limits.ts';
 import type { MessageOf, Save } from './messages.ts';
 import { type Configuration, isVoter } from './quorum.ts';

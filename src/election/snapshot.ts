@@ -1,10 +1,11 @@
 // A snapshot contains the cluster state as of a given log entry, so the node can delete the log entries before that point. The same entries
 // produce the same snapshot on every node.
-import { type ClusterState, emptyState, isClusterState } from './cluster-state.ts';
-import { configurationFrom } from './command.ts';
-import { nestingMax } from './limits.ts';
+
+import { nestingMax } from '../model/limits.ts';
+import { type ClusterState, emptyState, isClusterState } from '../model/state/cluster-state.ts';
+import { isTooDeep } from '../model/state/shapes.ts';
+import { configurationFrom } from './entry.ts';
 import type { Configuration } from './quorum.ts';
-import { isTooDeep } from './shapes.ts';
 
 export interface Snapshot {
   readonly index: number;

@@ -1,10 +1,9 @@
 // Chooses the voters and learners, and explains the choice. The leader runs this code after it handles each input, and proposes the result
 // as the new Raft configuration.
+
+import type { VoterOverride } from '../model/state/cluster-state.ts';
 import { learnersMax, replaceVoterAfterMs, spreadVotersAfterMs, steadyAfterMs } from './limits.ts';
 import { type Configuration, sameMembers } from './quorum.ts';
-
-/** An operator's override, which forces a node to be a voter or a non-voter. */
-export type VoterOverride = 'always' | 'never';
 
 /** This node's view of an admitted node. */
 export interface VoterCandidate {

@@ -2,10 +2,10 @@
 import type { ClusterFacts } from '../agent/identity/invitation.ts';
 import { spanText } from '../api/text.ts';
 import type { Problem } from '../boot/exit.ts';
-import { clusterVersionMax } from '../election/cluster-state.ts';
-import { defaultSettings, overlaps } from '../integrations/k3s/config/settings.ts';
-import { clockEarliestMs } from '../integrations/limits.ts';
+import { clockEarliestMs } from '../host/limits.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
+import { defaultSettings, overlaps } from '../model/k3s.ts';
+import { clusterVersionMax } from '../model/state/cluster-state.ts';
 
 export interface Machine {
   /** ID and VERSION_ID of os-release(5), such as `debian 13`. */

@@ -1,12 +1,12 @@
 // Looks at a machine that is about to become a member. Changes nothing.
 import type { ClusterFacts } from '../agent/identity/invitation.ts';
-import { isGenerated, textOf, textOrEmpty } from '../integrations/file-text.ts';
-import { entriesOf } from '../integrations/getent.ts';
-import type { Host } from '../integrations/host.ts';
+import { isGenerated, textOf, textOrEmpty } from '../host/file-text.ts';
+import { entriesOf } from '../host/getent.ts';
+import type { Host } from '../host/host.ts';
+import { systemOf } from '../host/os-release.ts';
+import { hasSystemd } from '../host/systemd.ts';
 import { isOthers } from '../integrations/k3s/capabilities.ts';
-import { systemOf } from '../integrations/os-release.ts';
 import { files } from '../integrations/slurm/names.ts';
-import { hasSystemd } from '../integrations/systemd.ts';
 import type { Machine } from './checks.ts';
 
 /** The output of a program; empty if it is missing. */

@@ -1,7 +1,7 @@
 // Reads the file with public SSH keys that a new user has sent. Pure.
 import type { Problem } from '../boot/exit.ts';
 import { textFrom } from '../boot/import/files.ts';
-import { isPublicKey, keyTypeOf } from '../integrations/users/public-key.ts';
+import { isPublicKey, keyTypeOf } from '../model/public-key.ts';
 
 /** Converts the public keys that PuTTYgen saves (RFC 4716) to lines of authorized_keys. */
 const fromRfc4716 = (text: string) =>

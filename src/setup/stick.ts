@@ -15,7 +15,7 @@ import { ticketPrefix } from '../agent/identity/cluster-key.ts';
 import { invitationFrom } from '../agent/identity/invitation.ts';
 import { BootError, type Problem } from '../boot/exit.ts';
 import { contentProblem, type ImportedFile, partitionLabel, textFrom } from '../boot/import/files.ts';
-import { realHost } from '../integrations/host.ts';
+import { realHost } from '../host/host.ts';
 
 export type StickFile = ImportedFile;
 

@@ -1,6 +1,6 @@
 // Steps that many scenarios share: form a cluster, write to it, and wait until every node has the result.
 import assert from 'node:assert/strict';
-import type { Command } from '../../src/election/command.ts';
+import type { Command } from '../../src/model/state/command.ts';
 import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
 import { World, type WorldOptions } from './world.ts';

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Agent } from '../../src/agent/agent.ts';
-import { type Assignment, type ClusterState, emptyState } from '../../src/election/cluster-state.ts';
-import type { Entry } from '../../src/election/command.ts';
+import type { Entry } from '../../src/election/entry.ts';
 import type { Configuration } from '../../src/election/quorum.ts';
 import { nothingSaved, type Saved } from '../../src/election/replica.ts';
 import { streamsMax } from '../../src/membership/limits.ts';
+import { type Assignment, type ClusterState, emptyState } from '../../src/model/state/cluster-state.ts';
 import { Checkers, type Watched } from './checkers.ts';
 import { DecisionChecker } from './decision-checker.ts';
 

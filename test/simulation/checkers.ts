@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { Agent } from '../../src/agent/agent.ts';
 import type { PeerMessage } from '../../src/agent/runtime/environment.ts';
-import type { Entry } from '../../src/election/command.ts';
+import type { Entry } from '../../src/election/entry.ts';
 import type { Saved } from '../../src/election/replica.ts';
 import { membersMax, streamsMax } from '../../src/membership/limits.ts';
 import { DecisionChecker } from './decision-checker.ts';

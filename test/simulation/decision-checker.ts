@@ -1,8 +1,8 @@
 // Checks the invariants about voters, removed nodes and role holders (I11, I12, I13, I16).
 import assert from 'node:assert/strict';
-import type { Assignment, ClusterState } from '../../src/election/cluster-state.ts';
-import type { Entry } from '../../src/election/command.ts';
+import type { Entry } from '../../src/election/entry.ts';
 import { type Configuration, isQuorum } from '../../src/election/quorum.ts';
+import type { Assignment, ClusterState } from '../../src/model/state/cluster-state.ts';
 import type { Watched } from './checkers.ts';
 
 export class DecisionChecker {

@@ -2,7 +2,7 @@
 // the machine crashes earlier, the disk keeps either the whole write or none of it, at random. A LevelDB batch is atomic in the same way.
 
 import type { LogDisk } from '../../src/agent/storage/log-disk.ts';
-import type { Entry } from '../../src/election/command.ts';
+import type { Entry } from '../../src/election/entry.ts';
 import { type LogStore, LogStoreError } from '../../src/election/log-store.ts';
 import type { Save } from '../../src/election/messages.ts';
 import { nothingSaved, type Saved } from '../../src/election/replica.ts';

@@ -2,11 +2,11 @@
 // nodes take as long as on the virtual network, and commands and file writes take time too, so that a process can crash
 // in the middle.
 import assert from 'node:assert/strict';
-import { type ClusterState, clusterVersionMax } from '../../src/election/cluster-state.ts';
-import type { Counterparts } from '../../src/integrations/counterparts.ts';
-import type { Outcome, Ownership } from '../../src/integrations/host.ts';
-import type { Integration, RoleGroup } from '../../src/integrations/integration.ts';
+import type { Outcome, Ownership } from '../../src/host/host.ts';
 import { k3sIntegration } from '../../src/integrations/k3s/k3s.ts';
+import { type ClusterState, clusterVersionMax } from '../../src/model/state/cluster-state.ts';
+import type { Integration, RoleGroup } from '../../src/reconcile/controller.ts';
+import type { Counterparts } from '../../src/reconcile/counterparts.ts';
 import { clientOn } from '../unit/integrations/k3s/memory-kube.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import { MemoryK3s, type MemoryMachine } from '../unit/integrations/memory-k3s.ts';

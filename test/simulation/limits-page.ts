@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as election from '../../src/election/limits.ts';
-import * as integrations from '../../src/integrations/limits.ts';
 import * as membership from '../../src/membership/limits.ts';
+import * as integrations from '../../src/reconcile/limits.ts';
 import { type Costs, costsOf, median } from './large.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -1,7 +1,7 @@
 // A simulated machine, and the environment in which its agent runs.
 import type { Agent } from '../../src/agent/agent.ts';
 import type { Environment } from '../../src/agent/runtime/environment.ts';
-import type { Host } from '../../src/integrations/host.ts';
+import type { Host } from '../../src/host/host.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import type { Watched } from './checkers.ts';
 import type { VirtualDisk } from './disk.ts';

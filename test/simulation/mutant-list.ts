@@ -232,7 +232,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: '',
     },
   ],
-  'src/election/sessions.ts': [
+  'src/model/state/sessions.ts': [
     {
       name: 'a repeated request is applied again',
       caughtBy: 'S49',
@@ -269,7 +269,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: 'return Math.max(...Object.keys(nodes)',
     },
   ],
-  'src/election/apply-command.ts': [
+  'src/model/state/apply-command.ts': [
     {
       name: 'a removed node is admitted again',
       caughtBy: 'S33',
@@ -309,7 +309,7 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: "node.effects.push({ kind: 'duplicate-identity', id, epoch, address, yields: false });",
     },
   ],
-  'src/integrations/exclusive-role.ts': [
+  'src/reconcile/exclusive-role.ts': [
     {
       name: 'the new holder of an exclusive role does not wait for the previous one',
       caughtBy: 'S50',

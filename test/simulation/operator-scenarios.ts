@@ -1,7 +1,7 @@
 // Scenarios about the work of an operator, such as removing nodes, upgrading them, and recovering a cluster.
 import assert from 'node:assert/strict';
-import { clusterVersionMax, emptyState } from '../../src/election/cluster-state.ts';
 import { planRecovery } from '../../src/election/recovery.ts';
+import { clusterVersionMax, emptyState } from '../../src/model/state/cluster-state.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import {
   allHold,

@@ -1,10 +1,10 @@
 // Scenarios about exclusive roles: clients can never reach two holders at the same time, even if a machine freezes or loses its
 // connections.
 import assert from 'node:assert/strict';
-import type { Assignment, ClusterView } from '../../src/integrations/cluster-view.ts';
-import { beginsInMs } from '../../src/integrations/exclusive-role.ts';
-import type { Integration } from '../../src/integrations/integration.ts';
-import { roleLeaseAloneMs } from '../../src/integrations/limits.ts';
+import { roleLeaseAloneMs } from '../../src/agent/limits.ts';
+import type { Assignment, ClusterView } from '../../src/model/view.ts';
+import type { Integration } from '../../src/reconcile/controller.ts';
+import { beginsInMs } from '../../src/reconcile/exclusive-role.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import { haveVoters } from './acts.ts';
 import { scenario } from './scenario.ts';

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey, viewerSocketOf } from '../../api/admin-client.ts';
 import { v1 } from '../../api/proto.ts';
-import { makeFolders } from '../../integrations/host.ts';
+import { makeFolders } from '../../host/host.ts';
 import { guardedServer } from '../guarded-server.ts';
 import { userMessageBytesMax, viewerCallIntervalMs, viewerSocketsMax, viewerWaitMsMax } from '../limits.ts';
 import { exitCode, StartError } from '../start-error.ts';

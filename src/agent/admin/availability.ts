@@ -1,11 +1,13 @@
 // Drains, resumes and reboots members. The rules are in src/integrations/availability.
-import { reasonsOf } from '../../election/drains.ts';
-import { drainReasonLengthMax } from '../../election/limits.ts';
-import { stopHarms } from '../../integrations/availability/phases.ts';
-import { rebootOperation, rebootsIn } from '../../integrations/availability/reboots.ts';
-import { resumeQuestion } from '../../integrations/integration.ts';
-import { messageOf } from '../../integrations/service-error.ts';
+
 import { isReachable } from '../../membership/member.ts';
+import { stopHarms } from '../../model/availability.ts';
+import { drainReasonLengthMax } from '../../model/limits.ts';
+import { rebootsIn } from '../../model/operations.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { reasonsOf } from '../../model/state/drains.ts';
+import { rebootOperation } from '../../operations/reboot/reboot.ts';
+import { resumeQuestion } from '../../reconcile/controller.ts';
 import { checked, decide, memberNamed } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { Refusal, rejected, unavailable } from './refusal.ts';

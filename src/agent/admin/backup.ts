@@ -1,8 +1,9 @@
 // Backs up and restores the cluster state. A backup is human-readable JSON with a checksum. Secrets remain encrypted.
-import { type ClusterState, isClusterState } from '../../election/cluster-state.ts';
-import type { Command } from '../../election/command.ts';
+
 import { snapshotContent, snapshotText } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
+import { type ClusterState, isClusterState } from '../../model/state/cluster-state.ts';
+import type { Command } from '../../model/state/command.ts';
 import type { Sealer } from '../identity/sealing.ts';
 import { decide } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';

@@ -1,5 +1,5 @@
 // The identity and permissions of an admin API caller.
-import { type AccessRole, accessRoles } from '../../integrations/access/settings.ts';
+import { type AccessRole, accessRoles } from '../../model/access.ts';
 import { denied } from './refusal.ts';
 
 export interface Caller {

@@ -2,9 +2,9 @@
 // store the new key before the leader commits the change, so that they can switch immediately. A member that was offline receives the new
 // key when it reconnects.
 import type { ExpectKeyReply } from '../../api/gen/clusteros/v1/ExpectKeyReply.ts';
-import { ticketLifeMaxMs } from '../../election/limits.ts';
 import { isQuorum } from '../../election/quorum.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import { ticketLifeMaxMs } from '../../model/limits.ts';
 import type { Agent } from '../agent.ts';
 import { clusterKeyBytes, ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterKeys, keyIdOf, proofOf } from '../identity/cluster-keys.ts';

@@ -1,8 +1,8 @@
 // Forwards operator commands to the leader. An operator can send a command to any agent. Each command carries a client ID and a sequence
 // number, so it takes effect only once, even if it is retried with a new leader.
 import { randomUUID } from 'node:crypto';
-import { type OperatorCommand, operatorCommandFrom } from '../../election/command.ts';
 import type { MemberRecord } from '../../membership/member.ts';
+import { type OperatorCommand, operatorCommandFrom } from '../../model/state/command.ts';
 import type { Agent } from '../agent.ts';
 import {
   decisionRetryMs,

@@ -1,7 +1,7 @@
 // Streams the cluster state and events to watching clients.
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { Event } from '../../api/gen/clusteros/v1/Event.ts';
-import type { HistoryEntry } from '../../election/cluster-state.ts';
+import type { HistoryEntry } from '../../model/state/cluster-state.ts';
 import type { Agent } from '../agent.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
 import type { Handler } from './handler.ts';

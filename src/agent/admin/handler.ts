@@ -2,7 +2,7 @@
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { AdminServiceHandlers } from '../../api/gen/clusteros/v1/AdminService.ts';
 import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import type { Agent } from '../agent.ts';
 import type { Finding } from '../doctor/finding.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';

@@ -1,8 +1,8 @@
 // Adds events to the cluster history, so that they survive restarts. Only the leader records events, to avoid duplicates. Operator commands
 // are not recorded here, because they are added to the history when they are applied (election/history.ts).
 import { randomUUID } from 'node:crypto';
-import type { RecordedEvent } from '../../election/command.ts';
-import { recordedEventsMax } from '../../election/limits.ts';
+import { recordedEventsMax } from '../../model/limits.ts';
+import type { RecordedEvent } from '../../model/state/command.ts';
 import type { Agent } from '../agent.ts';
 import { historyDelayMs, historyMessageMax } from '../limits.ts';
 import type { EventName } from '../runtime/event-log.ts';

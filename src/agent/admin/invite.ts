@@ -1,13 +1,14 @@
 // Creates invitations, and tells an invited machine what it must check before it joins.
-import { isHere } from '../../integrations/availability/drains.ts';
-import type { ClusterView } from '../../integrations/cluster-view.ts';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host } from '../../integrations/host.ts';
-import { settingsIn as k3sSettingsIn } from '../../integrations/k3s/config/settings.ts';
-import { commandTimeoutMs } from '../../integrations/limits.ts';
+
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
 import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
 import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
-import { settingsIn as userSettingsIn } from '../../integrations/users/settings.ts';
+import { isHere } from '../../model/drains.ts';
+import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
+import { settingsIn as userSettingsIn } from '../../model/users.ts';
+import type { ClusterView } from '../../model/view.ts';
 import { ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterFacts, invitationText } from '../identity/invitation.ts';
 import type { KeyHandlers } from '../peers/key-exchange.ts';

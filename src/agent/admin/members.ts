@@ -2,9 +2,9 @@
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
-import { isApproved } from '../../election/admission.ts';
-import { sharesText } from '../../integrations/shares/shares.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
+import { sharesText } from '../../model/division.ts';
+import { isApproved } from '../../model/state/admission.ts';
 import type { Agent } from '../agent.ts';
 import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
 import { decide, memberNamed, refusalTexts } from './decide.ts';

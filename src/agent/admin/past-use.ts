@@ -1,7 +1,7 @@
 // Combines the accounting and the sizes of the home folders, for `clusterctl usage` and the web page.
 import { z } from 'zod';
 import { finishedShape, hoursShape } from '../../integrations/slurm/accounting/history.ts';
-import { settingsIn } from '../../integrations/users/settings.ts';
+import { settingsIn } from '../../model/users.ts';
 import { peerNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { callService, exclusiveOf } from './services.ts';

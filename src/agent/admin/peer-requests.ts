@@ -1,5 +1,5 @@
 // Handles requests from other members, and requests that this node sends to itself.
-import { operatorCommandFrom } from '../../election/command.ts';
+import { operatorCommandFrom } from '../../model/state/command.ts';
 import type { PeerHandlers } from '../peers/handlers.ts';
 import type { TagStore } from '../storage/tags.ts';
 import { expectKey } from './cluster-key.ts';

@@ -5,12 +5,12 @@ import type { OperationsReply } from '../../api/gen/clusteros/v1/OperationsReply
 import type { StatusReply } from '../../api/gen/clusteros/v1/StatusReply.ts';
 import { standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
-import { reasonsOf } from '../../integrations/availability/drains.ts';
-import { phaseOf, stopHarms, workLeft } from '../../integrations/availability/phases.ts';
-import type { ClusterView } from '../../integrations/cluster-view.ts';
-import { pendingOf } from '../../integrations/upgrade/marks.ts';
-import { upgradeStatus } from '../../integrations/upgrade/rollout.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import { phaseOf, stopHarms, workLeft } from '../../model/availability.ts';
+import { reasonsOf } from '../../model/drains.ts';
+import type { ClusterView } from '../../model/view.ts';
+import { pendingOf } from '../../operations/upgrade/marks.ts';
+import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import type { Agent } from '../agent.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 

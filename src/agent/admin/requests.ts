@@ -9,7 +9,7 @@ import {
 } from '@grpc/grpc-js';
 import { waitingKey } from '../../api/admin-client.ts';
 import { protocolVersion } from '../../api/proto.ts';
-import type { AccessRole } from '../../integrations/access/settings.ts';
+import type { AccessRole } from '../../model/access.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { sendAll } from '../send-all.ts';
 import { drainMember, rebootMember, resumeMember } from './availability.ts';

@@ -1,7 +1,8 @@
-// Commits an administrator's request to run a command on members. src/integrations/console runs it.
-import { runScriptLengthMax } from '../../election/limits.ts';
-import { isHere } from '../../integrations/availability/drains.ts';
-import type { ViewNode } from '../../integrations/cluster-view.ts';
+// Commits an administrator's request to run a command on members. src/controllers/console runs it.
+
+import { isHere } from '../../model/drains.ts';
+import { runScriptLengthMax } from '../../model/limits.ts';
+import type { ViewNode } from '../../model/view.ts';
 import { checked, decide, memberNamed } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { invalid, notFound } from './refusal.ts';

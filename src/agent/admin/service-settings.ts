@@ -1,7 +1,7 @@
 // Shows and changes a service's settings. Validates new settings before they are committed, then waits for the service to apply them.
 import type { SettingsReply } from '../../api/gen/clusteros/v1/SettingsReply.ts';
-import { newerSettings } from '../../integrations/integration.ts';
 import { isReachable } from '../../membership/member.ts';
+import { newerSettings } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
 import { decide, refusalTexts, storeSecret } from './decide.ts';

@@ -1,15 +1,14 @@
-// Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/integrations/upgrade.
+// Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
-import { isHere } from '../../integrations/availability/drains.ts';
-import type { ViewNode } from '../../integrations/cluster-view.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
-import { messageOf } from '../../integrations/service-error.ts';
 import { saveQuestion } from '../../integrations/slurm/controller/saved-state.ts';
 import { controllerNode } from '../../integrations/slurm/plan/candidates.ts';
-import { service } from '../../integrations/upgrade/marks.ts';
-import { changeShape, planFrom, surveyShape } from '../../integrations/upgrade/plan.ts';
-import { upgradeStatus } from '../../integrations/upgrade/rollout.ts';
-import { openWindow } from '../../integrations/upgrade/schedule.ts';
+import { isHere } from '../../model/drains.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { openWindow, service } from '../../model/upgrade.ts';
+import type { ViewNode } from '../../model/view.ts';
+import { changeShape, planFrom, surveyShape } from '../../operations/upgrade/plan.ts';
+import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import { noCaller } from './caller.ts';
 import { decide, memberNamed, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';

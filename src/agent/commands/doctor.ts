@@ -1,7 +1,7 @@
 // `node-agent doctor`: finds the first problem that prevents this machine from working as a member. Works without a running agent.
 import { networkInterfaces } from 'node:os';
 import { openAdminClient } from '../../api/admin-client.ts';
-import { type Host, realHost } from '../../integrations/host.ts';
+import { type Host, realHost } from '../../host/host.ts';
 import { tailscaleLocalApi } from '../../integrations/tailscale/local-api.ts';
 import type { Config } from '../config.ts';
 import { diagnose } from '../doctor/doctor.ts';

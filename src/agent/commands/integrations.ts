@@ -1,15 +1,14 @@
-// Creates the integrations listed in src/integrations/registry.ts, and connects them to the agent.
+// Creates the integrations listed in src/agent/registry.ts, and connects them to the agent.
 
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { askHealth } from '../../api/health.ts';
 import { remotePort } from '../../api/limits.ts';
-import type { Context } from '../../integrations/definition.ts';
-import { realHost } from '../../integrations/host.ts';
-import type { Integration } from '../../integrations/integration.ts';
-import { retryWithBackoff } from '../../integrations/reconciler.ts';
-import { definitions } from '../../integrations/registry.ts';
+import { realHost } from '../../host/host.ts';
+import type { Integration } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { retryWithBackoff } from '../../reconcile/reconciler.ts';
 import { settingsBackup } from '../admin/backup.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { catchUp } from '../admin/leader.ts';
@@ -17,6 +16,7 @@ import { localAdmin } from '../admin/local-admin.ts';
 import { saveRecords } from '../admin/services.ts';
 import type { Config } from '../config.ts';
 import { httpPortOf } from '../http/listener.ts';
+import { definitions } from '../registry.ts';
 import { StateCopies } from '../replication/state-copies.ts';
 import { StateLink } from '../replication/state-link.ts';
 import type { Environment } from '../runtime/environment.ts';

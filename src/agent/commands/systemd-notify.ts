@@ -1,6 +1,6 @@
 // Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so the agent runs
 // systemd-notify(1) instead. The messages then come from a child process, so the unit needs NotifyAccess=all.
-import { runChild } from '../../integrations/child-process.ts';
+import { runChild } from '../../host/child-process.ts';
 import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { realHost } from '../../integrations/host.ts';
+import { realHost } from '../../host/host.ts';
 import { portOf } from '../address.ts';
 import type { Config } from '../config.ts';
 import { peerPort } from '../limits.ts';

@@ -2,8 +2,8 @@
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { StatusReply__Output } from '../../api/gen/clusteros/v1/StatusReply.ts';
-import type { Definition } from '../../integrations/definition.ts';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
+import type { Definition } from '../../reconcile/definition.ts';
 import { hostOf, portOf } from '../address.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';

@@ -2,9 +2,9 @@
 // without a running agent.
 
 import { AdminError } from '../../api/admin-client.ts';
-import { definitions } from '../../integrations/registry.ts';
 import { addressOf } from '../address.ts';
 import { peerPort } from '../limits.ts';
+import { definitions } from '../registry.ts';
 import {
   type AgentInputs,
   agentFinding,

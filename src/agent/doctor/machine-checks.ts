@@ -1,6 +1,6 @@
 // Doctor checks that do not need a running agent: clock, network, tailnet and cluster key.
-import type { Host } from '../../integrations/host.ts';
-import { clockEarliestMs } from '../../integrations/limits.ts';
+import type { Host } from '../../host/host.ts';
+import { clockEarliestMs } from '../../host/limits.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { type Stage, stageOf } from '../../integrations/tailscale/stage.ts';
 import { hostOf } from '../address.ts';

@@ -1,13 +1,14 @@
 // Performs the log and network effects of the election core (Raft). Notifies the membership core and the services when the cluster state
 // changes.
-import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
+
 import { slowSaveMinMs } from '../../election/limits.ts';
 import type { ElectionEffect, Role } from '../../election/messages.ts';
 import { type Configuration, emptyConfiguration } from '../../election/quorum.ts';
 import { formerClustersMax } from '../../membership/limits.ts';
 import type { MemberDescription } from '../../membership/member.ts';
+import { type ClusterState, emptyState } from '../../model/state/cluster-state.ts';
 import { removalNoticeMs } from '../limits.ts';
-import type { ServiceReconciler } from '../reconcile/service-reconciler.ts';
+import type { ServiceReconciler } from '../loops/service-reconciler.ts';
 import { reportDecisions } from '../runtime/change-events.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import type { EventName } from '../runtime/event-log.ts';

@@ -1,11 +1,11 @@
 // Performs the membership core's effects, such as sending messages and saving the member table. Forwards changes to the election core, the
 // services and the event log.
 import type { MemberAdvice } from '../../election/messages.ts';
-import { isLaptop } from '../../integrations/tags.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
+import { isLaptop } from '../../model/tags.ts';
 import { failedTogetherMin, failedTogetherMs, stallReportMs } from '../limits.ts';
-import type { ServiceReconciler } from '../reconcile/service-reconciler.ts';
+import type { ServiceReconciler } from '../loops/service-reconciler.ts';
 import { reportMember } from '../runtime/change-events.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import type { PeerProblems } from '../runtime/peer-problems.ts';

@@ -1,11 +1,11 @@
 // This agent's Prometheus metrics. cluster-metrics.ts adds the cluster-wide ones.
 import { version } from '../../api/version.ts';
-import { isNewer } from '../../integrations/state-copy/manifest.ts';
 import { type Counters, probeTimeBoundsMs } from '../../membership/counters.ts';
 import type { MemberState } from '../../membership/member.ts';
 import type { Rejection } from '../../membership/messages.ts';
 import type { Agent } from '../agent.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
+import { isNewer } from '../replication/manifest.ts';
 import type { StateCopies } from '../replication/state-copies.ts';
 
 /** @param suffix appended to the metric name for histogram samples */

@@ -1,8 +1,8 @@
 // Manages the cluster keys that this node knows. A peer with the current key has full access. A peer with an old key or a ticket can only
 // fetch the current key.
 import { createHmac, hkdfSync } from 'node:crypto';
-import type { ClusterState } from '../../election/cluster-state.ts';
-import { SerialQueue } from '../../integrations/serial.ts';
+import { SerialQueue } from '../../host/serial.ts';
+import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { formerKeysMax, nextKeysMax } from '../limits.ts';
 import { clusterKeyBytes } from './cluster-key.ts';
 import { resealed, type Sealer, sealerFrom } from './sealing.ts';

@@ -7,7 +7,8 @@ import type {
   MemberRecord__Output,
   MemberRecord as WireRecord,
 } from '../../api/gen/clusteros/v1/MemberRecord.ts';
-import { type Entry, payloadFrom } from '../../election/command.ts';
+import type { Entry } from '../../election/entry.ts';
+import { payloadFrom } from '../../election/entry.ts';
 import { isAddress } from '../../membership/claim-codec.ts';
 import { claimBytesMax } from '../../membership/limits.ts';
 import { type Accusation, type CarriedRecord, evidences } from '../../membership/member.ts';

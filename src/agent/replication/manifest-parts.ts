@@ -1,10 +1,10 @@
 // Splits the manifest of a service's state into parts that fit within gRPC's size limit, and validates manifests from peers.
 import type { ManifestPart, ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';
 import type { StateFile as WireFile } from '../../api/gen/clusteros/v1/StateFile.ts';
-import { copyFilesMax } from '../../integrations/limits.ts';
-import { checkManifest, type Manifest, type StateFile } from '../../integrations/state-copy/manifest.ts';
-import { inPieces } from '../../integrations/state-copy/time-slices.ts';
 import { manifestEntriesPerMessage } from '../limits.ts';
+import { copyFilesMax } from './limits.ts';
+import { checkManifest, type Manifest, type StateFile } from './manifest.ts';
+import { inPieces } from './time-slices.ts';
 
 /** Yields at least one part. @param base the peer's manifest; if set, the parts list only the changes since `base` */
 export async function* partsOf(

@@ -1,17 +1,18 @@
 // Replicates the state folder of one exclusive role. The standbys fetch each new version from the node that holds the role. A node that
 // takes over the role installs the newest copy.
 import type { ManifestPart } from '../../api/gen/clusteros/v1/ManifestPart.ts';
-import type { Copies } from '../../integrations/copies.ts';
-import { SerialQueue } from '../../integrations/serial.ts';
-import { realDisk } from '../../integrations/state-copy/disk.ts';
-import { type CopyName, isNewer, type Manifest } from '../../integrations/state-copy/manifest.ts';
-import { recoverPlacement } from '../../integrations/state-copy/placement.ts';
-import { type FolderRules, StateSource } from '../../integrations/state-copy/source.ts';
-import { CopyStore } from '../../integrations/state-copy/store.ts';
+import { SerialQueue } from '../../host/serial.ts';
+import type { Copies, CopyName, FolderRules } from '../../reconcile/copies.ts';
 import { releaseAckMs, stateLongPollMs, stateRetryMaxMs, stateRetryMs, stateSilenceMs } from '../limits.ts';
 import type { PeerAddress } from '../peers/calls.ts';
+import { realDisk } from './disk.ts';
+import type { Manifest } from './manifest.ts';
+import { isNewer } from './manifest.ts';
 import { partsOf } from './manifest-parts.ts';
+import { recoverPlacement } from './placement.ts';
+import { StateSource } from './source.ts';
 import type { StateLink } from './state-link.ts';
+import { CopyStore } from './store.ts';
 
 export interface StateCopiesOptions {
   readonly service: string;

@@ -2,9 +2,9 @@
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { ContentPiece__Output } from '../../api/gen/clusteros/v1/ContentPiece.ts';
 import type { ManifestPart__Output } from '../../api/gen/clusteros/v1/ManifestPart.ts';
-import type { Manifest, StateFile } from '../../integrations/state-copy/manifest.ts';
 import { contentSilenceMs, contentsPerCallMax, stateSilenceMs } from '../limits.ts';
 import type { PeerClient } from '../peers/client.ts';
+import type { Manifest, StateFile } from './manifest.ts';
 import { manifestFrom } from './manifest-parts.ts';
 
 /** A connection to one peer. Only one call can be in progress at a time. Each call rejects if the peer cannot be reached. */

@@ -1,7 +1,8 @@
 // Reports an event when a member, the leader, the cluster state or an operation changes. Each event has a human-readable message and
 // machine-readable fields.
-import type { ClusterState, Operation, SavedRecord } from '../../election/cluster-state.ts';
+
 import { accusersOf, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
+import type { ClusterState, Operation, SavedRecord } from '../../model/state/cluster-state.ts';
 import { nameOf, secretIdOf } from './cluster-view.ts';
 import { type EventLog, isEventName } from './event-log.ts';
 

@@ -1,10 +1,10 @@
 // Combines the members and the cluster state into the view that integrations use.
 import { createHash } from 'node:crypto';
-import type { ClusterState } from '../../election/cluster-state.ts';
-import { evacuates, reasonsOf } from '../../election/drains.ts';
 import { type Configuration, isVoter } from '../../election/quorum.ts';
-import type { ClusterView, RoleLeaseView, ViewNode } from '../../integrations/cluster-view.ts';
 import type { MemberRecord } from '../../membership/member.ts';
+import type { ClusterState } from '../../model/state/cluster-state.ts';
+import { evacuates, reasonsOf } from '../../model/state/drains.ts';
+import type { ClusterView, RoleLeaseView, ViewNode } from '../../model/view.ts';
 import { hostOf } from '../address.ts';
 import { nonceOf } from '../identity/sealing.ts';
 import type { AgentContext } from './context.ts';

@@ -1,10 +1,11 @@
 // Holds this node's view of the leader, the voters and the cluster state, and submits requests to change them.
-import { type ClusterState, emptyState } from '../../election/cluster-state.ts';
-import type { Command } from '../../election/command.ts';
+
 import type { Election } from '../../election/election.ts';
 import type { ElectionInput, Role } from '../../election/messages.ts';
 import { type Configuration, emptyConfiguration } from '../../election/quorum.ts';
-import type { Session } from '../../election/sessions.ts';
+import { type ClusterState, emptyState } from '../../model/state/cluster-state.ts';
+import type { Command } from '../../model/state/command.ts';
+import type { Session } from '../../model/state/sessions.ts';
 import { readTimeoutMs } from '../limits.ts';
 import type { Environment } from './environment.ts';
 import type { WorkQueue } from './work-queue.ts';

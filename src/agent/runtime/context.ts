@@ -1,9 +1,9 @@
 // Agent options, and the context shared by the agent's components.
 import type { FoundingPolicy } from '../../election/bootstrap.ts';
 import type { ElectionInput } from '../../election/messages.ts';
-import type { Integration } from '../../integrations/integration.ts';
 import type { Membership } from '../../membership/membership.ts';
 import type { MembershipInput } from '../../membership/messages.ts';
+import type { Integration } from '../../reconcile/controller.ts';
 import type { Sealer } from '../identity/sealing.ts';
 import type { Tags } from '../storage/tags.ts';
 import type { Changes } from './changes.ts';

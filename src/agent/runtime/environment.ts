@@ -1,7 +1,7 @@
 // Interfaces between the agent and the outside world: time, random numbers, peers and disks. The simulator has its own implementations.
 import type { LogStore } from '../../election/log-store.ts';
 import type { ElectionMessage } from '../../election/messages.ts';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import type { SignedClaim } from '../../membership/member.ts';
 import type { MembershipMessage } from '../../membership/messages.ts';
 import type { TcpProbeOutcome } from '../../membership/prober.ts';

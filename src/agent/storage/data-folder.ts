@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { chmod, glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type LogStore, openLogStore } from '../../election/log-store.ts';
-import { keepNewFilesPrivate } from '../../integrations/child-process.ts';
+import { keepNewFilesPrivate } from '../../host/child-process.ts';
 import { openTableStore, type TableStore } from '../../membership/table-store.ts';
 import { exitCode, StartError } from '../start-error.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
-import { SerialQueue } from '../../integrations/serial.ts';
+import { SerialQueue } from '../../host/serial.ts';
 import { tagProblem } from '../../membership/claim-codec.ts';
 import { readJson, writeDurably } from './durable-file.ts';
 

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
 import { isTailnetAddress } from '../../api/tailnet-range.ts';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import { enrolmentVerdict, machineIdentity, readEnrolment } from '../../integrations/tailscale/enrolment.ts';
 import { tailscaleLocalApi } from '../../integrations/tailscale/local-api.ts';
 import { hostOf, portOf } from '../address.ts';

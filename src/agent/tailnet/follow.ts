@@ -1,6 +1,6 @@
 // Adapts an agent to changes in its tailnet. The agent listens on the machine's tailnet address, dials the cluster's other devices, and
 // publishes its own device ID.
-import { SerialQueue } from '../../integrations/serial.ts';
+import { SerialQueue } from '../../host/serial.ts';
 import { addressOf } from '../address.ts';
 import type { Agent } from '../agent.ts';
 import { withDevice } from '../identity/device.ts';

@@ -1,6 +1,6 @@
 // Lists this machine's disks and everything on them, and finds the disks that hold the running system. Does not open any disk.
 import { z } from 'zod';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import { BootError } from '../exit.ts';
 import { probeTimeoutMs } from '../limits.ts';
 

@@ -1,6 +1,6 @@
 // Derives a host name from the MAC address of the first network card, so that every machine has a unique name and keeps it after a
 // reinstallation. All functions except `physicalCards` are pure.
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 
 export interface Card {
   readonly name: string;

@@ -1,8 +1,8 @@
 // Creates this machine's identity on its first boot, and detects a disk that comes from another machine. In that case, the old identity
 // files are not deleted. They are moved to a subfolder on the same file system, so that an operator can restore them.
 import { z } from 'zod';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host } from '../../integrations/host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
 import { machineIdentity, readEnrolment, writeEnrolment } from '../../integrations/tailscale/enrolment.ts';
 import { type Act, BootError } from '../exit.ts';
 import { firstBootCommandTimeoutMs, sshKeysTimeoutMs, udevSettleS } from '../limits.ts';

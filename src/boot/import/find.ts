@@ -1,6 +1,6 @@
 // Finds the settings partition. Searches only the disk that holds the running root file system. Otherwise, any USB stick that is plugged in
 // could move the machine to another cluster or tailnet, or add an SSH key for root.
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import { below, type Device, inspectDevices } from '../disks/devices.ts';
 import { BootError } from '../exit.ts';
 import { signatureOf } from '../install/content.ts';

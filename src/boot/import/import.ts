@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { appendFile, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import { type Host, syncFolder } from '../../integrations/host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import { type Host, syncFolder } from '../../host/host.ts';
 import type { Act, Problem } from '../exit.ts';
 import { settingsBytesMax } from '../limits.ts';
 import {

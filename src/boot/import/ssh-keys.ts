@@ -1,7 +1,7 @@
 // Parses public SSH keys in the authorized_keys format (sshd(8)). Has no side effects. sshd silently skips invalid lines, so this module
 // reports them.
 
-import { keyTypeOf, keyTypes } from '../../integrations/users/public-key.ts';
+import { keyTypeOf, keyTypes } from '../../model/public-key.ts';
 import type { Problem } from '../exit.ts';
 
 /**

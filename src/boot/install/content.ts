@@ -1,7 +1,7 @@
 // Determines what is on a disk before it is erased. Never writes to the disk.
 import { type FileHandle, open } from 'node:fs/promises';
 import { z } from 'zod';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import type { Device } from '../disks/devices.ts';
 import { probeTimeoutMs } from '../limits.ts';
 import { blankSampleBytes, blankSamples, blankStartBytes, mibBytes } from './limits.ts';

@@ -2,7 +2,7 @@
 import { constants, existsSync, statSync } from 'node:fs';
 import { open, statfs } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import { type Device, inspectDevices, isRootKnown } from '../disks/devices.ts';
 import { BootError } from '../exit.ts';
 import { hostArchitecture } from '../loader/grub.ts';

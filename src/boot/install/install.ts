@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { globSync } from 'node:fs';
 import { lstat, mkdir, open } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host } from '../../integrations/host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
 import { BootError } from '../exit.ts';
 import {
   bootProblems,

@@ -1,6 +1,6 @@
 // Prints the progress of an installation and keeps a log. The log contains no secrets: the installer passes only paths and numbers to the
 // programs it runs, and they never print file contents.
-import type { Host, Outcome } from '../../integrations/host.ts';
+import type { Host, Outcome } from '../../host/host.ts';
 import { BootError } from '../exit.ts';
 import { installCommandTimeoutMs } from './limits.ts';
 

@@ -1,7 +1,7 @@
 // Defines the commands that install GRUB on a disk, and checks the result. Used by cluster-os-install and renew-boot-loader.
 import { readdir } from 'node:fs/promises';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host } from '../../integrations/host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
 
 export type Architecture = 'x64' | 'arm64';
 export const hostArchitecture: Architecture = process.arch === 'arm64' ? 'arm64' : 'x64';

@@ -1,8 +1,8 @@
 // Reads the agent's settings file, /etc/clusteros/node.yaml, and returns the few settings that the boot programs need. Ignores invalid
 // settings because the agent reports them.
 import { dottedSettings, yamlValue } from '../../api/yaml-value.ts';
-import { textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host } from '../../integrations/host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
 
 export const nodeSettingsFile = '/etc/clusteros/node.yaml';
 

@@ -1,6 +1,6 @@
 // Tests whether this machine can reach its tailnet, other members and the control server. tailscaled keeps reporting Running for minutes
 // after the network connection is lost, so these checks open real connections.
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import { type LocalApi, LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { membersIn, nameOf } from '../../integrations/tailscale/schemas.ts';
 import { stageOf } from '../../integrations/tailscale/stage.ts';

@@ -1,7 +1,7 @@
 // Signs this machine in to its tailnet, or does nothing if it is already signed in. Keeps Tailscale settings that an operator has changed.
 import { setTimeout as sleep } from 'node:timers/promises';
 import pRetry from 'p-retry';
-import type { Host } from '../../integrations/host.ts';
+import type { Host } from '../../host/host.ts';
 import {
   AuthKeyError,
   createAuthKey,

@@ -1,7 +1,7 @@
 // Applies wifi.env to this machine. Converts the settings to YAML, validates it with netplan, and then installs and applies it. Does
 // nothing if the settings have already been applied.
-import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
-import type { Host, Outcome } from '../../integrations/host.ts';
+import { textOf, textOrEmpty } from '../../host/file-text.ts';
+import type { Host, Outcome } from '../../host/host.ts';
 import { BootError } from '../exit.ts';
 import { netplanTimeoutMs, systemctlTimeoutMs, wifiCardPollMs, wifiCardWaitMs } from '../limits.ts';
 import { wifiCards, wifiNetplan, wifiNetplanFile } from './netplan.ts';

@@ -1,6 +1,6 @@
 // Tries new WiFi settings on a running machine. Keeps them if the tailnet still works, and otherwise restores the old settings. wifi.env
 // changes only after the trial has succeeded, so `wifi-setup apply` can restore the old settings after a crash or power cut.
-import { textOf, textOrEmpty } from '../../integrations/file-text.ts';
+import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import { BootError, exitCode } from '../exit.ts';
 import { systemctlTimeoutMs, wifiDeadManGraceMs, wifiTrialPollMs, wifiTrialSettleMs } from '../limits.ts';
 import { lostSince, type Reach } from '../tailnet/reachability.ts';

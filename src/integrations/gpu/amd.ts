@@ -1,6 +1,6 @@
 // Reads AMD's cards from sysfs (docs.kernel.org/gpu/amdgpu).
-import type { Host } from '../host.ts';
-import { oneLine } from '../service-error.ts';
+import type { Host } from '../../host/host.ts';
+import { oneLine } from '../../model/service-error.ts';
 import { type Card, measured } from './card.ts';
 import { isApu, type PciGpu, sysfsText } from './pci.ts';
 

@@ -1,8 +1,8 @@
 // The GPUs of this machine. The health check scans them, and SLURM, the page and the upgrade use its latest result.
-import { Backoff } from '../backoff.ts';
-import { textOrEmpty } from '../file-text.ts';
-import type { Host } from '../host.ts';
-import { failureUnconfined } from '../systemd.ts';
+import { Backoff } from '../../host/backoff.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { failureUnconfined } from '../../host/systemd.ts';
 import { amdCards } from './amd.ts';
 import type { Card } from './card.ts';
 import { hangText, isStuck, nvidiaCards } from './nvidia.ts';

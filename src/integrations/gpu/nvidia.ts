@@ -1,7 +1,7 @@
 // Asks NVIDIA's driver about its cards. Only child processes touch the driver, because it blocks its callers when a card has crashed.
-import type { Host } from '../host.ts';
-import { commandTimeoutMs } from '../limits.ts';
-import { oneLine } from '../service-error.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { oneLine } from '../../model/service-error.ts';
 import { type Card, measured } from './card.ts';
 import { generationOf, type PciGpu } from './pci.ts';
 

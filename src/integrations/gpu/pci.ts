@@ -1,6 +1,6 @@
 // Finds the GPUs on the PCI bus, whether or not they have a driver.
-import { textOrEmpty } from '../file-text.ts';
-import type { Host } from '../host.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
 
 export interface PciGpu {
   readonly vendor: string;

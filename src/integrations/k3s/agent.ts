@@ -1,12 +1,13 @@
 // The agent role: runs k3s without the control plane or the datastore. Each node joins with its own token from the coordinator, and then
 // authenticates with its own certificate.
-import type { Assignment, ClusterView } from '../cluster-view.ts';
-import type { Host } from '../host.ts';
-import { Waiting } from '../reconciler.ts';
-import { ServiceError } from '../service-error.ts';
-import { action, type Step } from '../step.ts';
+
+import type { Host } from '../../host/host.ts';
+import { settingsIn } from '../../model/k3s.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import type { Assignment, ClusterView } from '../../model/view.ts';
+import { Waiting } from '../../reconcile/reconciler.ts';
+import { action, type Step } from '../../reconcile/step.ts';
 import { ownStatus } from './api/member-requests.ts';
-import { settingsIn } from './config/settings.ts';
 import { caSecret, files } from './names.ts';
 import { agentConfig, essenceOf, joinLineOf, urlOf } from './node/config-file.ts';
 import { fixedByCoordinator } from './node/failures.ts';

@@ -1,10 +1,11 @@
 // Declares the Kubernetes integration to the agent.
 
-import type { Definition, Warning } from '../definition.ts';
-import type { Host } from '../host.ts';
-import { versionQueryTimeoutMs } from '../limits.ts';
-import { messageOf } from '../service-error.ts';
-import { folders, isImageArchive, service } from './names.ts';
+import type { Host } from '../../host/host.ts';
+import { versionQueryTimeoutMs } from '../../host/limits.ts';
+import { service } from '../../model/k3s.ts';
+import { messageOf } from '../../model/service-error.ts';
+import type { Definition, Warning } from '../../reconcile/definition.ts';
+import { folders, isImageArchive } from './names.ts';
 import { imageSyncWarnings } from './node/power-cut.ts';
 
 export const k3s: Definition = {

@@ -1,9 +1,11 @@
 // The Kubernetes integration: wires up its components and handles requests from other members.
-import type { Context } from '../definition.ts';
-import { fenceIn } from '../fencing.ts';
-import type { Integration } from '../integration.ts';
-import type { ServiceCommands } from '../service-commands.ts';
-import { type Workload, workloadQuestion } from '../workload.ts';
+
+import { service } from '../../model/k3s.ts';
+import { type Workload, workloadQuestion } from '../../model/workload.ts';
+import type { Integration } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { fenceIn } from '../../reconcile/fencing.ts';
+import type { ServiceCommands } from '../../reconcile/service-commands.ts';
 import type { Kube } from './api/kube-client.ts';
 import { hasRole } from './api/member-requests.ts';
 import { idleReason, k3sCapabilities } from './capabilities.ts';
@@ -12,7 +14,7 @@ import { Coordinator } from './coordinator/coordinator.ts';
 import { withdrawK3s } from './datastore/release-role.ts';
 import { k3sHarms, k3sWork } from './leader/availability.ts';
 import { decideK3s, forgetHarm, removalHarm } from './leader/decide.ts';
-import { caSecret, recoverParts, roles, serverToken, service } from './names.ts';
+import { caSecret, recoverParts, roles, serverToken } from './names.ts';
 import { PodShare } from './node/pod-share.ts';
 import { Restarts } from './node/restarts.ts';
 import { NodeRoles } from './node-roles.ts';

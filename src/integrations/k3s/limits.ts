@@ -52,8 +52,6 @@ export const keepEveryMs = 10_000;
 export const keepBusyMs = 1000;
 /** How long an admitted server may take to join before another one is admitted. k3s drops a stalled learner after 5 minutes. */
 export const joinWaitMs = 600_000;
-/** Maximum number of taint rules in the settings. */
-export const taintsMax = 64;
 /** For each minor version, the first patch release in which flannel recreates its interface when tailscaled restarts (k3s#12436). */
 export const flannelFixedIn: Readonly<Record<string, number>> = {
   '1.33': 13,

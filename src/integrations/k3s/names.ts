@@ -1,7 +1,5 @@
 // Names shared across the k3s integration: roles, steps, secrets, labels and k3s files.
-import type { SecretKey } from '../integration.ts';
-
-export const service = 'k3s';
+import type { SecretKey } from '../../reconcile/controller.ts';
 
 /** Join steps, as shown by `clusterctl operations`. */
 export const serverParts = ['admission', 'configure', 'start', 'answering', 'ready'];

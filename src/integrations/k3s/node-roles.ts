@@ -1,17 +1,19 @@
 // The `server` and `agent` roles: runs k3s on this machine in the role that the leader has assigned.
-import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
-import type { Fence } from '../fencing.ts';
-import { textOrEmpty } from '../file-text.ts';
-import type { Host } from '../host.ts';
-import type { RoleGroup } from '../integration.ts';
-import { type Retry, reconcile, Waiting } from '../reconciler.ts';
-import { oneLine, serviceErrorFrom } from '../service-error.ts';
+
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { service } from '../../model/k3s.ts';
+import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import type { Assignment, ClusterView, ServiceReport } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import type { Fence } from '../../reconcile/fencing.ts';
+import { type Retry, reconcile, Waiting } from '../../reconcile/reconciler.ts';
 import { K3sAgent } from './agent.ts';
 import type { Kube } from './api/kube-client.ts';
 import { ownStatus } from './api/member-requests.ts';
 import { absence } from './capabilities.ts';
 import { released, withdrawK3s } from './datastore/release-role.ts';
-import { agentParts, caSecret, files, roles, serverParts, serverToken, service } from './names.ts';
+import { agentParts, caSecret, files, roles, serverParts, serverToken } from './names.ts';
 import { certificateProblem } from './node/certificates.ts';
 import { isOf, type Mark, readMark } from './node/installation-record.ts';
 import type { Means } from './node/local-k3s.ts';

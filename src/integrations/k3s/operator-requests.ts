@@ -1,8 +1,9 @@
 // Runs on a k3s server and handles operator requests for a kubeconfig, etcd snapshots or the state of the datastore. The operator can send
 // these requests through any member.
-import type { ClusterView } from '../cluster-view.ts';
-import type { Host } from '../host.ts';
-import { ServiceError } from '../service-error.ts';
+
+import type { Host } from '../../host/host.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import type { ClusterView } from '../../model/view.ts';
 import { logEndOf } from './datastore/etcd-log.ts';
 import { commandTimeoutMs, credentialLifeMaxMs, snapshotTimeoutMs } from './limits.ts';
 import { folders, roles } from './names.ts';

@@ -1,6 +1,7 @@
 // Status reports for the Kubernetes roles, and the evidence they carry for the leader.
-import type { ServiceReport } from '../cluster-view.ts';
-import { service } from './names.ts';
+
+import { service } from '../../model/k3s.ts';
+import type { ServiceReport } from '../../model/view.ts';
 
 /** Returns a `ready` report for a role assignment, with the overrides in `change` applied. */
 export function reportWith(

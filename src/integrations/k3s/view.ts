@@ -1,10 +1,10 @@
 // Kubernetes-specific queries on the cluster view: role holders, eligible members and running operations. Pure.
-import { isEvacuating, isHere } from '../availability/drains.ts';
-import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../cluster-view.ts';
-import { hasJoined, reportOf } from '../joins.ts';
-import { isLaptop } from '../tags.ts';
-import { type K3sSettings, settingsIn } from './config/settings.ts';
-import { roles, service } from './names.ts';
+import { isEvacuating, isHere } from '../../model/drains.ts';
+import { hasJoined, reportOf } from '../../model/joins.ts';
+import { type K3sSettings, service, settingsIn } from '../../model/k3s.ts';
+import { isLaptop } from '../../model/tags.ts';
+import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../../model/view.ts';
+import { roles } from './names.ts';
 import { compareVersions, skewOf, unsupportedText, versionFrom, versionOf } from './versions.ts';
 
 /** A role assignment, together with the assigned member and that member's report for the role. */

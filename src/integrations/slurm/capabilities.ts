@@ -1,9 +1,9 @@
 // Detects which SLURM roles this machine supports, and which SLURM version is installed.
-import { textOrEmpty } from '../file-text.ts';
-import { entriesOf } from '../getent.ts';
-import type { Host } from '../host.ts';
-import { versionQueryTimeoutMs } from '../limits.ts';
-import { hasSystemd } from '../systemd.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import { entriesOf } from '../../host/getent.ts';
+import type { Host } from '../../host/host.ts';
+import { versionQueryTimeoutMs } from '../../host/limits.ts';
+import { hasSystemd } from '../../host/systemd.ts';
 
 /**
  * `slurm-controller` and `slurm-worker`: the daemon and munge are installed. `slurm-accounting`: slurmdbd and MariaDB are installed.

@@ -1,8 +1,8 @@
 // Runs SLURM's commands and parses their output. If a command fails, throws a ServiceError with the reason and the fix.
 import { randomUUID } from 'node:crypto';
-import type { Host } from '../host.ts';
-import { outputBytesMax } from '../limits.ts';
-import { numbersIn } from '../shares/processors.ts';
+import type { Host } from '../../host/host.ts';
+import { outputBytesMax } from '../../host/limits.ts';
+import { numbersIn } from '../../host/processors.ts';
 import { errorFrom } from './errors.ts';
 import { slurmQueryTimeoutMs } from './limits.ts';
 

@@ -1,5 +1,5 @@
 // Declares the SLURM integration to the agent.
-import type { Definition } from '../definition.ts';
+import type { Definition } from '../../reconcile/definition.ts';
 import { slurmVersion } from './capabilities.ts';
 import { service } from './names.ts';
 

@@ -1,6 +1,6 @@
 // Maps error messages from SLURM and munge to a reason code and a suggested fix. Most patterns are for SLURM 22.05 and munge 0.5.15.
 // Unknown errors are treated as temporary.
-import { oneLine, ServiceError } from '../service-error.ts';
+import { oneLine, ServiceError } from '../../model/service-error.ts';
 import { leaseEndText } from './names.ts';
 
 /** Reason codes of problems that a retry cannot fix. */

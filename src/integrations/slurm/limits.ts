@@ -1,15 +1,5 @@
 // Limits for the SLURM integration, with units and rationale.
 
-/** Default time for which the controller's machine must be unreachable before the role moves, in seconds. A move can lose the last seconds of the queue, whereas waiting only delays commands. Patroni also waits 30 s, and SLURM itself 120 s. */
-export const failoverSecondsDefault = 30;
-/** Shortest failover delay that an operator can set, in seconds. systemd needs this long to restart an agent that has crashed. */
-export const failoverSecondsMin = 5;
-/** Longest failover delay that an operator can set, in seconds. */
-export const failoverSecondsMax = 3600;
-/** Default time for which a silent node keeps its running jobs, in minutes. This outlasts the restart of a router or an access point. */
-export const keepJobsMinutesDefault = 15;
-/** Longest time for which a silent node can keep its running jobs, in minutes. SLURM stores SlurmdTimeout in 16 bits. */
-export const keepJobsMinutesMax = 1000;
 /** The supervisor kills a paused slurmctld if no agent has looked after it for this long. systemd replaces a hung agent within 25 s. */
 export const controllerAbandonedMs = 45_000;
 /** How long slurmctld may run after SIGTERM before it is killed. It writes about ten files, which takes this long if each fsync needs 2 s. */
@@ -52,18 +42,6 @@ export const registrationPollMs = 250;
 export const memoryPerCpuMibDefault = 1024;
 /** The default memory per CPU is rounded down to a multiple of this many MiB. Without rounding, every small change would restart slurmctld. */
 export const memoryPerCpuMibStep = 64;
-/** Maximum memory per CPU that an operator can set, in MiB (1 TiB). */
-export const memoryPerCpuMibMax = 1024 * 1024;
-/** Maximum number of partitions in a cluster. Each partition adds a line to slurm.conf and a queue for users to choose from. */
-export const partitionsMax = 64;
-/** Maximum number of extra lines that an operator can add to slurm.conf. */
-export const extraLinesMax = 64;
-/** Maximum length of an extra slurm.conf line, in characters. */
-export const extraLineLengthMax = 500;
-/** Default number of months to keep accounting records. This is enough for a complete report on the previous year. */
-export const accountingMonthsDefault = 24;
-/** Maximum number of months to keep accounting records (ten years). The database must stay small enough to move with the controller role. */
-export const accountingMonthsMax = 120;
 /** Timeout for creating an empty MariaDB database (measured: 0.3 s). MariaDB writes 126 MB, so a slow disk needs more time. */
 export const databaseMakeTimeoutMs = 60_000;
 /** How long to wait for MariaDB to respond after it starts. This normally takes 0.3 s, but can take longer if MariaDB has to replay its log after a crash. */
@@ -140,3 +118,6 @@ export const jobsListedMax = 300;
 export const fairShareWeight = 1_000_000;
 /** Number of ended jobs that a node remembers. Only those of the last seconds before a crash of slurmctld matter. */
 export const epilogsKept = 512;
+
+/** Interval at which the next holder of an exclusive role checks whether it may start. */
+export const exclusiveRolePollMs = 50;

@@ -1,5 +1,5 @@
 // Names, ports and paths used by the SLURM integration. SLURM's own paths match the Debian packages.
-import type { SecretKey } from '../integration.ts';
+import type { SecretKey } from '../../reconcile/controller.ts';
 
 export const service = 'slurm';
 /** munged accepts keys of 32 to 1024 bytes (munged(8)). There is no downside to a long key. */

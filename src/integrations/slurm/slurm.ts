@@ -1,25 +1,25 @@
 // Assembles the SLURM integration from its components.
 
 import { dirname } from 'node:path';
-import { idleMark } from '../availability/drains.ts';
-import { isForced, rebootsIn } from '../availability/reboots.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../cluster-view.ts';
-import type { Context } from '../definition.ts';
-import { fenceIn } from '../fencing.ts';
-import { textOf } from '../file-text.ts';
+import { textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { SerialQueue } from '../../host/serial.ts';
+import { agentUnit, isRestarting } from '../../host/systemd.ts';
+import { shrinkMark } from '../../model/division.ts';
+import { idleMark } from '../../model/drains.ts';
+import { isForced, rebootsIn } from '../../model/operations.ts';
+import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import type { Assignment, ClusterView, ServiceReport } from '../../model/view.ts';
+import { workloadQuestion } from '../../model/workload.ts';
+import { type Integration, type RoleGroup, resumeQuestion } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { fenceIn } from '../../reconcile/fencing.ts';
+import { Ledger } from '../../reconcile/ledger.ts';
+import { maintain, reconcile } from '../../reconcile/reconciler.ts';
+import { StartLimit } from '../../reconcile/start-limit.ts';
+import type { MaintenanceStep, Step } from '../../reconcile/step.ts';
 import { gpusOf } from '../gpu/inventory.ts';
-import type { Host } from '../host.ts';
-import { type Integration, type RoleGroup, resumeQuestion } from '../integration.ts';
-import { commandTimeoutMs } from '../limits.ts';
-import { maintain, reconcile } from '../reconciler.ts';
-import { SerialQueue } from '../serial.ts';
-import { messageOf, oneLine, serviceErrorFrom } from '../service-error.ts';
-import { Ledger } from '../shares/ledger.ts';
-import { shrinkMark } from '../shares/shares.ts';
-import { StartLimit } from '../start-limit.ts';
-import type { MaintenanceStep, Step } from '../step.ts';
-import { agentUnit, isRestarting } from '../systemd.ts';
-import { workloadQuestion } from '../workload.ts';
 import {
   endAccounting,
   endRecording,

@@ -1,9 +1,9 @@
 // Cleans up a node that was removed from the cluster: stops SLURM's daemons, and replaces the munge key and the configuration with those that
 // the machine had before.
-import { textOrEmpty } from '../file-text.ts';
-import type { Host } from '../host.ts';
-import { restoreOriginal } from '../originals.ts';
-import { waitUntil } from '../wait-until.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { restoreOriginal } from '../../host/originals.ts';
+import { waitUntil } from '../../host/wait-until.ts';
 import { endAccounting } from './accounting/accounting.ts';
 import { forgetContent } from './accounting/database.ts';
 import { drainMark } from './commands.ts';

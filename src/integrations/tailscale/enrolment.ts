@@ -3,7 +3,7 @@
 // identifier. The record contains no keys.
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { Host } from '../host.ts';
+import type { Host } from '../../host/host.ts';
 
 export const enrolmentFile = '/var/lib/clusteros/tailnet.json';
 

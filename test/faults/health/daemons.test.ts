@@ -1,7 +1,7 @@
 // Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { createScript } from '../../../src/integrations/home/entries.ts';
+import { createScript } from '../../../src/controllers/homes/entries.ts';
 import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,

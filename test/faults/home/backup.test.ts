@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { topFolder } from '../../../src/integrations/backup/restic.ts';
+import { topFolder } from '../../../src/integrations/restic/restic.ts';
 import { untilHealthy } from '../../harness/cluster/agent-service.ts';
 import { loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
 import { installPackage } from '../../harness/cluster/installed-package.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { mountOptions } from '../../../src/integrations/home/consistency.ts';
+import { mountOptions } from '../../../src/integrations/gluster/consistency.ts';
 import { clusterctl, done, until } from '../../harness/cluster/agent-service.ts';
 import { shell } from '../../harness/cluster/cluster.ts';
 import { control, startMembers, untilBooted } from '../../harness/cluster/systemd-cluster.ts';

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { realHost } from '../../../src/integrations/host.ts';
+import { realHost } from '../../../src/host/host.ts';
 import { removeDamagedPrograms } from '../../../src/integrations/k3s/node/power-cut.ts';
 import { buildRelease, isReleaseBuilt } from '../../harness/k3s/release.ts';
 import { testUnless } from '../../harness/test-unless.ts';

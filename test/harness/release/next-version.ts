@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clusterVersionMax } from '../../../src/election/cluster-state.ts';
+import { clusterVersionMax } from '../../../src/model/state/cluster-state.ts';
 
 const root = join(import.meta.dirname, '../../..');
 export const nextClusterVersion = clusterVersionMax + 1;
@@ -11,14 +11,14 @@ type Edit = readonly [file: string, after: string, added: string];
 
 /** A new log command, which the leader proposes without looking at the version, and a new field in the member record. */
 const edits: readonly Edit[] = [
-  ['election/cluster-state.ts', 'export const clusterVersionMax =', '1 +'],
-  ['election/command.ts', 'const commands = {', "'set-banner': z.object({ banner: text }),"],
+  ['model/state/cluster-state.ts', 'export const clusterVersionMax =', '1 +'],
+  ['model/state/command.ts', 'const commands = {', "'set-banner': z.object({ banner: text }),"],
   [
-    'election/apply-command.ts',
+    'model/state/apply-command.ts',
     'switch (command.kind) {',
     "case 'set-banner': return { banner: command.banner };",
   ],
-  ['election/versions.ts', 'switch (command.kind) {', `case 'set-banner': return ${nextClusterVersion};`],
+  ['model/state/versions.ts', 'switch (command.kind) {', `case 'set-banner': return ${nextClusterVersion};`],
   [
     'agent/commands/start.ts',
     'recordHistory(agent);',
@@ -32,7 +32,7 @@ const edits: readonly Edit[] = [
 export const newReportState: readonly Edit[] = [
   ['membership/claim-codec.ts', 'const reportStates = [', "'warming',"],
   [
-    'agent/reconcile/service-reconciler.ts',
+    'agent/loops/service-reconciler.ts',
     'this.#reports.set(group, reports);',
     "this.#reports.set('oven', [{ service: 'oven', role: 'oven', token: 0, state: 'warming', step: '', reason: '', detail: '' }]);",
   ],

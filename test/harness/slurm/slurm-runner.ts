@@ -1,12 +1,12 @@
 // Runs one pass of the SLURM integration. Reads the cluster view as JSON from standard input. Prints a line of JSON for each progress
 // report, and a last line with the final reports. Only run this program on lab hosts, because it changes the machine.
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import type { ClusterView } from '../../../src/integrations/cluster-view.ts';
-import type { Copies } from '../../../src/integrations/copies.ts';
-import { realHost } from '../../../src/integrations/host.ts';
-import { retryWithBackoff } from '../../../src/integrations/reconciler.ts';
+import { realHost } from '../../../src/host/host.ts';
 import { files } from '../../../src/integrations/slurm/names.ts';
 import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
+import type { Copies } from '../../../src/reconcile/copies.ts';
+import { retryWithBackoff } from '../../../src/reconcile/reconciler.ts';
 import { inOnePass } from '../../unit/integrations/one-pass.ts';
 
 const { secrets, ...view } = JSON.parse(readFileSync(0, 'utf8')) as Omit<

@@ -1,6 +1,6 @@
 // Checks the recorded history of a cluster: no acknowledged write may be lost, duplicated or changed, and no node may return to an earlier
 // state.
-import type { Entry } from '../../../src/election/command.ts';
+import type { Entry } from '../../../src/election/entry.ts';
 import {
   type DiskLog,
   type History,

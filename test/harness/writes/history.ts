@@ -1,5 +1,5 @@
 // The recorded history of a trial: the clients' writes and their outcomes, the logs on the nodes' disks, and the reported leaders.
-import type { Payload } from '../../../src/election/command.ts';
+import type { Payload } from '../../../src/election/entry.ts';
 import type { Saved } from '../../../src/election/replica.ts';
 
 /** A write to a register. Only one client writes to each register, so the order of the writes is known. */

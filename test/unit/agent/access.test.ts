@@ -8,7 +8,7 @@ import type { AdminContext } from '../../../src/agent/admin/handler.ts';
 import { denied } from '../../../src/agent/admin/refusal.ts';
 import { adminHandlers, requests } from '../../../src/agent/admin/requests.ts';
 import { v1 } from '../../../src/api/proto.ts';
-import { accessRoles } from '../../../src/integrations/access/settings.ts';
+import { accessRoles } from '../../../src/model/access.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 
 const { service } = v1.AdminService;

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { Executor } from '../../../src/agent/reconcile/executor.ts';
-import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
-import type { RoleGroup } from '../../../src/integrations/integration.ts';
+import { Executor } from '../../../src/agent/loops/executor.ts';
+import type { ServiceReport } from '../../../src/model/view.ts';
+import type { RoleGroup } from '../../../src/reconcile/controller.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { clusterView, viewNode } from '../integrations/views.ts';
 

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { type ClusterKeys, keyIdOf } from '../../../src/agent/identity/cluster-keys.ts';
 import { nonceOf, sealerFrom } from '../../../src/agent/identity/sealing.ts';
 import { type KeyCheck, KeyRefusal } from '../../../src/agent/peers/key-exchange.ts';
-import type { ClusterState } from '../../../src/election/cluster-state.ts';
+import type { ClusterState } from '../../../src/model/state/cluster-state.ts';
 import { identityOf, keysFrom, openLoopback } from './loopback.ts';
 
 const refuseAll: KeyCheck = () => Promise.reject(new KeyRefusal('no key for you'));

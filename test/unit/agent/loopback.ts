@@ -6,7 +6,7 @@ import { type Identity, identityFrom, recordSignerOf } from '../../../src/agent/
 import { KnownMembers, type MemberDirectory, type PeerGate } from '../../../src/agent/peers/known-members.ts';
 import { GrpcPeerTransport, type PeerTransportOptions } from '../../../src/agent/peers/transport.ts';
 import type { TransportEvent } from '../../../src/agent/runtime/environment.ts';
-import type { ClusterState } from '../../../src/election/cluster-state.ts';
+import type { ClusterState } from '../../../src/model/state/cluster-state.ts';
 import { freePort } from '../../harness/free-port.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 

@@ -9,7 +9,7 @@ import type { AdminContext } from '../../../src/agent/admin/handler.ts';
 import { RemoteAccess } from '../../../src/agent/http/remote-access.ts';
 import { callsPerConnectionMax, messageBytesMax, requestArrivalMs } from '../../../src/agent/limits.ts';
 import { remotePort } from '../../../src/api/limits.ts';
-import { realHost } from '../../../src/integrations/host.ts';
+import { realHost } from '../../../src/host/host.ts';
 import { isRoot } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AdminContext } from '../../../src/agent/admin/handler.ts';
 import { checkReports } from '../../../src/agent/admin/reports.ts';
-import { ObservedGeneration } from '../../../src/agent/reconcile/observed-generation.ts';
+import { ObservedGeneration } from '../../../src/agent/loops/observed-generation.ts';
 import type { AgentContext } from '../../../src/agent/runtime/context.ts';
-import type { RoleGroup } from '../../../src/integrations/integration.ts';
+import type { RoleGroup } from '../../../src/reconcile/controller.ts';
 
 test("a member's generation is that of its slowest role, not counting housekeeping", () => {
   const group = (name: string): RoleGroup => ({ name, pass: async () => [] });

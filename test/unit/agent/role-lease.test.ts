@@ -1,9 +1,10 @@
 // Tests when the lease for exclusive roles expires.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openRoleLease } from '../../../src/agent/reconcile/role-lease.ts';
+import { roleLeaseAloneMs } from '../../../src/agent/limits.ts';
+import { openRoleLease } from '../../../src/agent/loops/role-lease.ts';
 import { heartbeatMs } from '../../../src/election/limits.ts';
-import { roleLeaseAloneMs, roleLeaseMs } from '../../../src/integrations/limits.ts';
+import { roleLeaseMs } from '../../../src/reconcile/limits.ts';
 import { Timeline } from '../../simulation/timeline.ts';
 
 function setUp() {

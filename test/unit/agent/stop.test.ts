@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stopTimeoutMs } from '../../../src/agent/limits.ts';
-import type { Integration } from '../../../src/integrations/integration.ts';
+import type { Integration } from '../../../src/reconcile/controller.ts';
 import { World } from '../../simulation/world.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 

@@ -1,7 +1,7 @@
 // Contract of `Host`: the tests that the real host and the in-memory fake must both pass.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Host } from '../../../src/integrations/host.ts';
+import type { Host } from '../../../src/host/host.ts';
 
 export interface HostFixture {
   readonly host: Host;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Kube, KubePod } from '../../../src/integrations/k3s/api/kube-client.ts';
-import { ServiceError } from '../../../src/integrations/service-error.ts';
+import { ServiceError } from '../../../src/model/service-error.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 export type PodKind = 'replica' | 'bare' | 'daemon' | 'static' | 'ended';

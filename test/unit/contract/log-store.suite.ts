@@ -1,13 +1,13 @@
 // Contract of `LogStore`: the tests that LevelDB and the simulator's fake must both pass.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emptyState } from '../../../src/election/cluster-state.ts';
-import type { Entry } from '../../../src/election/command.ts';
+import type { Entry } from '../../../src/election/entry.ts';
 import type { LogStore } from '../../../src/election/log-store.ts';
 import type { Save } from '../../../src/election/messages.ts';
 import { noBase } from '../../../src/election/raft-log.ts';
 import { nothingSaved } from '../../../src/election/replica.ts';
 import { snapshotText } from '../../../src/election/snapshot.ts';
+import { emptyState } from '../../../src/model/state/cluster-state.ts';
 
 export interface LogStoreFixture {
   /** Opens the store. Opening it again after `close` simulates a restart. */

@@ -1,8 +1,8 @@
 // Tests that a leader admits new machines even if it could not admit them at first.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Entry, Payload } from '../../../src/election/command.ts';
 import { Election } from '../../../src/election/election.ts';
+import type { Entry, Payload } from '../../../src/election/entry.ts';
 import { transferTimeoutMs } from '../../../src/election/limits.ts';
 import { nothingSaved } from '../../../src/election/replica.ts';
 import { member } from './member-advice.ts';

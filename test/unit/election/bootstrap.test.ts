@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Discovery, type FoundingPolicy } from '../../../src/election/bootstrap.ts';
-import type { Entry, Payload } from '../../../src/election/command.ts';
 import { Election } from '../../../src/election/election.ts';
+import type { Entry, Payload } from '../../../src/election/entry.ts';
 import { discoveryWindowMs, leaderlessBeforeYieldMs } from '../../../src/election/limits.ts';
 import type { ElectionEffect, MemberAdvice } from '../../../src/election/messages.ts';
 import { nothingSaved } from '../../../src/election/replica.ts';

@@ -1,9 +1,9 @@
 // Tests the command that discards all data of a service.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
-import { type Command, operatorCommandFrom } from '../../../src/election/command.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
+import { type Command, operatorCommandFrom } from '../../../src/model/state/command.ts';
 
 const after = (state: ClusterState, commands: readonly Command[], from = 1): ClusterState =>
   commands.reduce((each, command, i) => {

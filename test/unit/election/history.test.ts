@@ -1,10 +1,10 @@
 // Tests the history of the cluster, which the replicated state contains.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
-import type { Command, RecordedEvent } from '../../../src/election/command.ts';
-import { historyMax } from '../../../src/election/limits.ts';
+import { historyMax } from '../../../src/model/limits.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
+import type { Command, RecordedEvent } from '../../../src/model/state/command.ts';
 
 const nodes = { a: { id: 'a', name: 'atlas', admittedAt: 1 }, b: { id: 'b', name: 'borea', admittedAt: 2 } };
 const start: ClusterState = { ...emptyState, clusterVersion: 2, nodes };

@@ -1,11 +1,11 @@
 // Tests which machines the leader admits, and when it raises the cluster version.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emptyState } from '../../../src/election/cluster-state.ts';
-import type { Command } from '../../../src/election/command.ts';
 import { LeaderTasks } from '../../../src/election/leader-tasks.ts';
 import type { MemberAdvice } from '../../../src/election/messages.ts';
 import type { Raft } from '../../../src/election/raft.ts';
+import { emptyState } from '../../../src/model/state/cluster-state.ts';
+import type { Command } from '../../../src/model/state/command.ts';
 import { member } from './member-advice.ts';
 
 const ids = ['a', 'b', 'c'];

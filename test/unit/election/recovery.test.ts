@@ -2,13 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
-import type { Command, Entry } from '../../../src/election/command.ts';
-import { recoveryIndexGap, sessionsMax } from '../../../src/election/limits.ts';
+import type { Entry } from '../../../src/election/entry.ts';
+import { recoveryIndexGap } from '../../../src/election/limits.ts';
 import { planRecovery } from '../../../src/election/recovery.ts';
 import { nothingSaved } from '../../../src/election/replica.ts';
 import { snapshotContent, snapshotText } from '../../../src/election/snapshot.ts';
+import { sessionsMax } from '../../../src/model/limits.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
+import type { Command } from '../../../src/model/state/command.ts';
 
 const founding: Command[] = [
   { kind: 'found', clusterId: 'c'.repeat(32), clusterName: 'lab', founder: 'a' },

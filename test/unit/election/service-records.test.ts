@@ -1,11 +1,11 @@
 // Tests how the cluster state keeps the records of services, with SLURM's recovered jobs as the example.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
-import { operatorCommandFrom, type ServiceRecord } from '../../../src/election/command.ts';
-import { serviceRecordsMax } from '../../../src/election/limits.ts';
 import { recordOf, recoveredJobsIn } from '../../../src/integrations/slurm/unsaved-jobs/job-records.ts';
+import { serviceRecordsMax } from '../../../src/model/limits.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
+import { operatorCommandFrom, type ServiceRecord } from '../../../src/model/state/command.ts';
 
 const job = (formerId: number, id = formerId + 10_000) =>
   recordOf({ formerId, id, user: 'ann', name: 'x', note: '' });

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupFrom, backupText, restoreOf } from '../../../src/agent/admin/backup.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState } from '../../../src/election/cluster-state.ts';
-import { type Command, operatorCommandFrom } from '../../../src/election/command.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
+import { type Command, operatorCommandFrom } from '../../../src/model/state/command.ts';
 
 const configure = (from: number, settings: Record<string, unknown>): Command => ({
   kind: 'configure',

@@ -1,7 +1,7 @@
 // Tests that the history checker finds every kind of violation, and none in a correct history.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Entry } from '../../../src/election/command.ts';
+import type { Entry } from '../../../src/election/entry.ts';
 import { noBase } from '../../../src/election/raft-log.ts';
 import type { DiskLog, History, Operation, Outcome } from '../../harness/writes/history.ts';
 import { violationsOf } from '../../harness/writes/history-checker.ts';

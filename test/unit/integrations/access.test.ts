@@ -1,9 +1,9 @@
 // Tests which role the settings give to a person or device on the tailnet.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { accessIntegration } from '../../../src/integrations/access/access.ts';
-import { type AccessEntry, grantFor, settingsFrom } from '../../../src/integrations/access/settings.ts';
-import { realHost } from '../../../src/integrations/host.ts';
+import { accessIntegration } from '../../../src/controllers/access/access.ts';
+import { realHost } from '../../../src/host/host.ts';
+import { type AccessEntry, grantFor, settingsFrom } from '../../../src/model/access.ts';
 import { clusterView } from './views.ts';
 
 const entries: AccessEntry[] = [

@@ -2,8 +2,8 @@
 // slurmctld runs even if accounting fails.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defaultSettings } from '../../../src/integrations/slurm/config/settings.ts';
 import { accountsBytesMax, accountsWriteMs } from '../../../src/integrations/slurm/limits.ts';
+import { defaultSettings } from '../../../src/model/slurm.ts';
 import { accountsOf, giveAccounting, record, unregisteredFile } from './memory-accounting.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './slurm-bench.ts';
 

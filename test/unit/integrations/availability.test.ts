@@ -1,8 +1,8 @@
 // Drains and reboots, from the leader's decisions to the cluster state. test/faults/health runs them on real machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rebootTimeoutMs } from '../../../src/integrations/availability/reboots.ts';
-import { reservePercent } from '../../../src/integrations/home/space.ts';
+import { reservePercent } from '../../../src/integrations/gluster/space.ts';
+import { rebootTimeoutMs } from '../../../src/operations/reboot/reboot.ts';
 import { Cluster } from './deciding-cluster.ts';
 
 const failing = (...evidence: string[]) => ({ state: 'failing', evidence }) as const;

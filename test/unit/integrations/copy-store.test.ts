@@ -16,10 +16,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { realDisk } from '../../../src/integrations/state-copy/disk.ts';
-import { checkManifest, isNewer, type Manifest } from '../../../src/integrations/state-copy/manifest.ts';
-import { recoverPlacement } from '../../../src/integrations/state-copy/placement.ts';
-import { CopyStore } from '../../../src/integrations/state-copy/store.ts';
+import { realDisk } from '../../../src/agent/replication/disk.ts';
+import { checkManifest, isNewer, type Manifest } from '../../../src/agent/replication/manifest.ts';
+import { recoverPlacement } from '../../../src/agent/replication/placement.ts';
+import { CopyStore } from '../../../src/agent/replication/store.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { undoAfter } from '../../harness/undo-after.ts';
 import { waitFor } from '../../harness/wait-for.ts';

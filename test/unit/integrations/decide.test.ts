@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { ServiceReport, ViewNode } from '../../../src/integrations/cluster-view.ts';
-import { settingsOf } from '../../../src/integrations/slurm/config/settings.ts';
 import { accountingFromStart } from '../../../src/integrations/slurm/config/settings-check.ts';
 import { partsOf } from '../../../src/integrations/slurm/names.ts';
 import { decideSlurm } from '../../../src/integrations/slurm/plan/decide.ts';
+import { settingsOf } from '../../../src/model/slurm.ts';
+import type { ServiceReport, ViewNode } from '../../../src/model/view.ts';
 import { applied, emptyLog as empty, type LogState as Log } from './k3s/log-state.ts';
 import { clusterView, viewNode } from './views.ts';
 

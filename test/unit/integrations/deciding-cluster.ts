@@ -1,16 +1,18 @@
 // Applies the leader's decisions about drains, reboots and upgrades to a real cluster state.
 import assert from 'node:assert/strict';
-import { applyCommand } from '../../../src/election/apply-command.ts';
-import { type ClusterState, emptyState, isClusterState } from '../../../src/election/cluster-state.ts';
-import { type Command, payloadFrom } from '../../../src/election/command.ts';
-import { evacuates, reasonsOf } from '../../../src/election/drains.ts';
-import { decideHealth } from '../../../src/integrations/availability/checks.ts';
-import { decidePhases, stopHarms } from '../../../src/integrations/availability/phases.ts';
-import { decideReboots, rebootOperation, stepOf } from '../../../src/integrations/availability/reboots.ts';
-import type { ServiceReport, ViewNode } from '../../../src/integrations/cluster-view.ts';
-import { homeHarms } from '../../../src/integrations/home/placement.ts';
+import { payloadFrom } from '../../../src/election/entry.ts';
+import { homeHarms } from '../../../src/integrations/gluster/placement.ts';
 import { slurmDrains, slurmWork } from '../../../src/integrations/slurm/plan/availability.ts';
-import { decideUpgrade } from '../../../src/integrations/upgrade/rollout.ts';
+import { decidePhases, stopHarms } from '../../../src/model/availability.ts';
+import { decideHealth } from '../../../src/model/checks.ts';
+import { stepOf } from '../../../src/model/operations.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
+import type { Command } from '../../../src/model/state/command.ts';
+import { evacuates, reasonsOf } from '../../../src/model/state/drains.ts';
+import type { ServiceReport, ViewNode } from '../../../src/model/view.ts';
+import { decideReboots, rebootOperation } from '../../../src/operations/reboot/reboot.ts';
+import { decideUpgrade } from '../../../src/operations/upgrade/rollout.ts';
 import { clusterView, viewNode } from './views.ts';
 
 export const services = [

@@ -1,18 +1,18 @@
 // What ClusterOS makes of recorded GPU set-ups: gres.conf, the driver, and the health of each card.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterView } from '../../../src/integrations/cluster-view.ts';
+import { acceptGpus, gpusCheck, gresCheck } from '../../../src/controllers/health/checks/gpus.ts';
 import { memoryFeatures, whyWithheld } from '../../../src/integrations/gpu/card.ts';
 import { chooseDriver } from '../../../src/integrations/gpu/drivers.ts';
 import { gpusOf } from '../../../src/integrations/gpu/inventory.ts';
 import { gpusOnPci } from '../../../src/integrations/gpu/pci.ts';
-import { acceptGpus, gpusCheck, gresCheck } from '../../../src/integrations/health/checks/gpus.ts';
 import {
   comparable,
   gresConfText,
   gresLines,
   gresText,
 } from '../../../src/integrations/slurm/worker/gres.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
 import { cards, failures, machineWith, type RecordedCard } from '../../harness/gpu/recorded.ts';
 import { MemoryHost } from './memory-host.ts';
 

@@ -1,10 +1,10 @@
 // How a member turns the results of its checks into a verdict, and the checks that test/faults/health cannot cause on a real machine.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HealthCheck } from '../../../src/integrations/health/check.ts';
-import { accountingCheck } from '../../../src/integrations/health/checks/accounting.ts';
-import { memoryCheck } from '../../../src/integrations/health/checks/memory.ts';
-import { CheckRunner } from '../../../src/integrations/health/runner.ts';
+import type { HealthCheck } from '../../../src/controllers/health/check.ts';
+import { accountingCheck } from '../../../src/controllers/health/checks/accounting.ts';
+import { memoryCheck } from '../../../src/controllers/health/checks/memory.ts';
+import { CheckRunner } from '../../../src/controllers/health/runner.ts';
 import type { Kube } from '../../../src/integrations/k3s/api/kube-client.ts';
 import { Troubles } from '../../../src/integrations/k3s/coordinator/troubles.ts';
 import { kubeNodeWith } from './k3s/samples.ts';

@@ -2,18 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import type {
-  Assignment,
-  RoleLeaseView,
-  ServiceReport,
-  ViewNode,
-} from '../../../src/integrations/cluster-view.ts';
-import { fenceIn } from '../../../src/integrations/fencing.ts';
-import { Coordinator } from '../../../src/integrations/home/coordinator.ts';
-import { confirmationLifeMs, takeoverMs } from '../../../src/integrations/home/limits.ts';
-import { coordinatorCapability } from '../../../src/integrations/home/names.ts';
-import { decideHome } from '../../../src/integrations/home/placement.ts';
-import { readyReport, Waiting } from '../../../src/integrations/reconciler.ts';
+import { Coordinator } from '../../../src/integrations/gluster/coordinator.ts';
+import { confirmationLifeMs, takeoverMs } from '../../../src/integrations/gluster/limits.ts';
+import { coordinatorCapability } from '../../../src/integrations/gluster/names.ts';
+import { decideHome } from '../../../src/integrations/gluster/placement.ts';
+import type { Assignment, RoleLeaseView, ServiceReport, ViewNode } from '../../../src/model/view.ts';
+import { fenceIn } from '../../../src/reconcile/fencing.ts';
+import { readyReport, Waiting } from '../../../src/reconcile/reconciler.ts';
 import { MemoryHost } from './memory-host.ts';
 import { clusterView, openLease, viewNode } from './views.ts';
 

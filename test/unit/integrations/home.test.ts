@@ -1,13 +1,13 @@
 // Which step the member that manages the GlusterFS volume takes next. test/faults/home/home.test.ts runs the steps with the real GlusterFS.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
-import { peersOn, type Volume } from '../../../src/integrations/home/gluster.ts';
-import { homeIntegration } from '../../../src/integrations/home/home.ts';
-import { desiredIn, planVolume } from '../../../src/integrations/home/storage.ts';
-import type { Host } from '../../../src/integrations/host.ts';
-import type { Retry } from '../../../src/integrations/reconciler.ts';
+import { homeIntegration } from '../../../src/controllers/homes/homes.ts';
+import type { Host } from '../../../src/host/host.ts';
+import { peersOn, type Volume } from '../../../src/integrations/gluster/gluster.ts';
+import { desiredIn, planVolume } from '../../../src/integrations/gluster/storage.ts';
 import type { MemberState } from '../../../src/membership/member.ts';
+import type { ServiceReport } from '../../../src/model/view.ts';
+import type { Retry } from '../../../src/reconcile/reconciler.ts';
 import { clusterView, viewNode } from './views.ts';
 
 const ids = ['a', 'b', 'c'];

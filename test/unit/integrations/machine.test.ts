@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { machine, release } from 'node:os';
 import { test } from 'node:test';
-import { type Outcome, realHost } from '../../../src/integrations/host.ts';
 import {
   gpuQueryTimeoutMs,
   machineCapabilitiesMax,
   machineCapabilityLengthMax,
-  versionQueryTimeoutMs,
-} from '../../../src/integrations/limits.ts';
-import { machineCapabilities } from '../../../src/integrations/machine.ts';
+} from '../../../src/agent/limits.ts';
+import { machineCapabilities } from '../../../src/agent/machine.ts';
+import { type Outcome, realHost } from '../../../src/host/host.ts';
+import { versionQueryTimeoutMs } from '../../../src/host/limits.ts';
 import { slurmCapabilities } from '../../../src/integrations/slurm/capabilities.ts';
 import { MemoryHost, SlurmWorld } from './memory-host.ts';
 

@@ -1,7 +1,8 @@
 // A fake of Copies. A node that follows the holder of a role always has the holder's latest state.
-import type { Copies } from '../../../src/integrations/copies.ts';
-import type { Counterpart } from '../../../src/integrations/counterparts.ts';
-import { type CopyName, isNewer } from '../../../src/integrations/state-copy/manifest.ts';
+
+import { isNewer } from '../../../src/agent/replication/manifest.ts';
+import type { Copies, CopyName } from '../../../src/reconcile/copies.ts';
+import type { Counterpart } from '../../../src/reconcile/counterparts.ts';
 import type { MemoryHost } from './memory-host.ts';
 
 interface Copy extends CopyName {

@@ -1,6 +1,6 @@
 // A fake of Host, which keeps files in memory and runs functions instead of programs. Also contains a small model of munge and SLURM. Uses
 // no timers, random numbers or real processes.
-import type { Host, Outcome, Ownership, RunOptions } from '../../../src/integrations/host.ts';
+import type { Host, Outcome, Ownership, RunOptions } from '../../../src/host/host.ts';
 
 export interface MemoryFile {
   readonly content: Uint8Array;

@@ -1,9 +1,9 @@
 // Tests how ClusterOS parses the node list of slurmctld, and when it drains nodes. slurm.test.ts tests the other changes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ViewNode } from '../../../src/integrations/cluster-view.ts';
 import { nodesFrom } from '../../../src/integrations/slurm/commands.ts';
 import { keepNodes } from '../../../src/integrations/slurm/controller/node-states.ts';
+import type { ViewNode } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
 import { viewNode } from './views.ts';
 

@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { ageReport, isDue, shape } from '../../../src/integrations/backup/settings.ts';
-import { CostlyAnswers } from '../../../src/integrations/costly-answers.ts';
-import { cleanScript } from '../../../src/integrations/logins/scratch.ts';
-import { Alerts } from '../../../src/integrations/notify/alerts.ts';
-import { bodyOf, formatOf } from '../../../src/integrations/notify/webhook.ts';
+import { cleanScript } from '../../../src/controllers/logins/scratch.ts';
+import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
+import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
+import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
+import { ageReport, isDue, shape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
 

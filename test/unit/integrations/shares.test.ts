@@ -1,13 +1,13 @@
 // How a machine is divided, how a share changes hands, and two helpers of the worker.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterView, ViewNode } from '../../../src/integrations/cluster-view.ts';
-import { hostsText } from '../../../src/integrations/host-names.ts';
-import { sharesOf } from '../../../src/integrations/shares/division.ts';
-import { Ledger } from '../../../src/integrations/shares/ledger.ts';
-import { processorsInOrder } from '../../../src/integrations/shares/processors.ts';
-import { StartLimit } from '../../../src/integrations/start-limit.ts';
-import { action } from '../../../src/integrations/step.ts';
+import { hostsText } from '../../../src/host/host-names.ts';
+import { processorsInOrder } from '../../../src/host/processors.ts';
+import { sharesOf } from '../../../src/model/division.ts';
+import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
+import { Ledger } from '../../../src/reconcile/ledger.ts';
+import { StartLimit } from '../../../src/reconcile/start-limit.ts';
+import { action } from '../../../src/reconcile/step.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const nodeWith = (capabilities: string, tags = {}) =>

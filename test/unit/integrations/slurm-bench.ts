@@ -1,4 +1,7 @@
 // A SLURM cluster of fake machines, without ClusterOS agents.
+
+import { machineCapabilities } from '../../../src/agent/machine.ts';
+import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
 import type {
   Assignment,
   ClusterView,
@@ -6,10 +9,8 @@ import type {
   OperationView,
   ServiceReport,
   ViewNode,
-} from '../../../src/integrations/cluster-view.ts';
-import type { Counterparts } from '../../../src/integrations/counterparts.ts';
-import { machineCapabilities } from '../../../src/integrations/machine.ts';
-import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
+} from '../../../src/model/view.ts';
+import type { Counterparts } from '../../../src/reconcile/counterparts.ts';
 import { applied } from './k3s/log-state.ts';
 import { CopyWorld, MemoryCopies } from './memory-copies.ts';
 import { type MemoryHost, SlurmWorld } from './memory-host.ts';

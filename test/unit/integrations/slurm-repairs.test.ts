@@ -1,8 +1,8 @@
 // Tests, on a fake machine, how ClusterOS handles problems that occurred with the real SLURM, and crashes of the agent at bad moments.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
 import { registrationDelayMs } from '../../../src/integrations/slurm/limits.ts';
+import type { ServiceReport } from '../../../src/model/view.ts';
 import { Bench, reportOf, states } from './slurm-bench.ts';
 
 const slurmConf = '/etc/slurm/slurm.conf';

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { featuresOf, memoryPerCpuMib } from '../../../src/integrations/slurm/config/node-resources.ts';
+import { ownKeyIn, slurmConfText } from '../../../src/integrations/slurm/config/slurm-conf.ts';
 import {
   changesBetween,
   defaultSettings,
   type SlurmSettings,
   settingsFrom,
-} from '../../../src/integrations/slurm/config/settings.ts';
-import { ownKeyIn, slurmConfText } from '../../../src/integrations/slurm/config/slurm-conf.ts';
+} from '../../../src/model/slurm.ts';
 import { readyCluster, reportOf, states } from './slurm-bench.ts';
 
 const main = { name: 'main', default: true };

@@ -1,13 +1,13 @@
 // Tests, on fake machines, that SLURM becomes ready in a new cluster, and again after failures.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceReport } from '../../../src/integrations/cluster-view.ts';
-import { reconcile } from '../../../src/integrations/reconciler.ts';
-import { defaultSettings } from '../../../src/integrations/slurm/config/settings.ts';
 import { slurmConfText } from '../../../src/integrations/slurm/config/slurm-conf.ts';
 import { errorFrom, isPermanent } from '../../../src/integrations/slurm/errors.ts';
 import { decideSlurm } from '../../../src/integrations/slurm/plan/decide.ts';
-import { action } from '../../../src/integrations/step.ts';
+import { defaultSettings } from '../../../src/model/slurm.ts';
+import type { ServiceReport } from '../../../src/model/view.ts';
+import { reconcile } from '../../../src/reconcile/reconciler.ts';
+import { action } from '../../../src/reconcile/step.ts';
 import { Bench, fencingFile, type Node, readyCluster, reportOf, states } from './slurm-bench.ts';
 import { openLease } from './views.ts';
 

@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { link, mkdir, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Manifest, StateFile } from '../../../src/integrations/state-copy/manifest.ts';
-import type { FolderRules } from '../../../src/integrations/state-copy/source.ts';
+import type { Manifest, StateFile } from '../../../src/agent/replication/manifest.ts';
+import type { FolderRules } from '../../../src/reconcile/copies.ts';
 
 export const rules: FolderRules = {
   excluded: name => name.endsWith('.new') || name === 'heartbeat',

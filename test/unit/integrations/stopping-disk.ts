@@ -1,6 +1,6 @@
 // A disk that simulates a power cut after a given number of changes. Data that was not synced is lost, and all later changes fail.
 import { existsSync, truncateSync } from 'node:fs';
-import { type Disk, realDisk } from '../../../src/integrations/state-copy/disk.ts';
+import { type Disk, realDisk } from '../../../src/agent/replication/disk.ts';
 
 export class PowerCut extends Error {
   override readonly name = 'PowerCut';

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requests } from '../../../src/agent/admin/requests.ts';
-import { mayRollBack, type Upgrade } from '../../../src/election/upgrade.ts';
-import { redacted } from '../../../src/integrations/console/logs.ts';
-import { runOnce } from '../../../src/integrations/console/run.ts';
-import { realHost } from '../../../src/integrations/host.ts';
-import { changesFrom } from '../../../src/integrations/packages/apt.ts';
-import type { Mark } from '../../../src/integrations/upgrade/marks.ts';
-import { planFrom } from '../../../src/integrations/upgrade/plan.ts';
-import { openWindow } from '../../../src/integrations/upgrade/schedule.ts';
+import { redacted } from '../../../src/controllers/console/logs.ts';
+import { runOnce } from '../../../src/controllers/console/run.ts';
+import { realHost } from '../../../src/host/host.ts';
+import { changesFrom } from '../../../src/integrations/apt/apt.ts';
+import { mayRollBack, type Upgrade } from '../../../src/model/state/upgrade.ts';
+import { openWindow } from '../../../src/model/upgrade.ts';
+import type { Mark } from '../../../src/operations/upgrade/marks.ts';
+import { planFrom } from '../../../src/operations/upgrade/plan.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { Cluster, services } from './deciding-cluster.ts';
 

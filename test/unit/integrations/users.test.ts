@@ -1,10 +1,10 @@
 // Tests the users integration on a fake machine, with fakes of Debian's useradd, usermod and sshd.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterView } from '../../../src/integrations/cluster-view.ts';
-import { groupsMax } from '../../../src/integrations/users/limits.ts';
-import { settingsFrom, type UserSettings } from '../../../src/integrations/users/settings.ts';
-import { usersIntegration } from '../../../src/integrations/users/users.ts';
+import { usersIntegration } from '../../../src/controllers/users/users.ts';
+import { groupsMax } from '../../../src/model/limits.ts';
+import { settingsFrom, type UserSettings } from '../../../src/model/users.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBqz ada@laptop';

@@ -1,5 +1,5 @@
 // Builds cluster views for tests.
-import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/integrations/cluster-view.ts';
+import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/model/view.ts';
 
 /** This node may act in its exclusive roles, and the previous holder has certainly stopped. */
 export const openLease: RoleLeaseView = {

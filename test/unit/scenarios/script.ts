@@ -1,7 +1,7 @@
 // Runs an interaction script with a few `Raft` nodes. Time advances and messages arrive only when a command says so. As in etcd's
 // interaction tests, the script contains the expected output below each command.
 import assert from 'node:assert/strict';
-import type { Entry } from '../../../src/election/command.ts';
+import type { Entry } from '../../../src/election/entry.ts';
 import type { ElectionMessage } from '../../../src/election/messages.ts';
 import { Outbox } from '../../../src/election/outbox.ts';
 import type { Configuration } from '../../../src/election/quorum.ts';

@@ -44,11 +44,11 @@ const rules: Readonly<Record<string, Rule>> = {
 const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store.ts']);
 /** The only files in src/integrations that may use processes, files and sockets. */
 const doors = new Set([
-  'src/integrations/child-process.ts',
-  'src/integrations/host.ts',
-  'src/integrations/safe-paths.ts',
+  'src/host/child-process.ts',
+  'src/host/host.ts',
+  'src/host/safe-paths.ts',
   'src/integrations/k3s/api/kube-client.ts',
-  'src/integrations/state-copy/disk.ts',
+  'src/agent/replication/disk.ts',
   'src/integrations/tailscale/local-api.ts',
   'src/integrations/tailscale/auth-key.ts',
 ]);
@@ -125,7 +125,7 @@ test('the agent starts processes in one place, and changes their UID only with s
   assert.deepEqual(
     ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
     // `node-agent wifi` opens no database.
-    ['src/agent/commands/wifi.ts', 'src/integrations/child-process.ts'],
+    ['src/agent/commands/wifi.ts', 'src/host/child-process.ts'],
     "use runChild: any other child inherits the descriptors of the agent's databases",
   );
   assert.deepEqual(

@@ -1,18 +1,18 @@
 // Lists the settings of the services for docs/reference.md, from the zod shapes that validate them.
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import { shape as access } from '../../../src/integrations/access/settings.ts';
-import { shape as backup } from '../../../src/integrations/backup/settings.ts';
-import { shape as firewall } from '../../../src/integrations/firewall/settings.ts';
-import { shape as home } from '../../../src/integrations/home/settings.ts';
-import { fixedKeys, shape as k3s } from '../../../src/integrations/k3s/config/settings.ts';
-import { shape as notify } from '../../../src/integrations/notify/notify.ts';
-import { shape as packages } from '../../../src/integrations/packages/settings.ts';
-import { definitions } from '../../../src/integrations/registry.ts';
-import { shape as shares } from '../../../src/integrations/shares/settings.ts';
-import { shape as slurm } from '../../../src/integrations/slurm/config/settings.ts';
-import { shape as upgrade } from '../../../src/integrations/upgrade/schedule.ts';
-import { shape as users } from '../../../src/integrations/users/settings.ts';
+import { definitions } from '../../../src/agent/registry.ts';
+import { shape as access } from '../../../src/model/access.ts';
+import { shape as backup } from '../../../src/model/backup.ts';
+import { shape as firewall } from '../../../src/model/firewall.ts';
+import { shape as home } from '../../../src/model/home.ts';
+import { fixedKeys, shape as k3s } from '../../../src/model/k3s.ts';
+import { shape as notify } from '../../../src/model/notify.ts';
+import { shape as packages } from '../../../src/model/packages.ts';
+import { shape as shares } from '../../../src/model/shares.ts';
+import { shape as slurm } from '../../../src/model/slurm.ts';
+import { shape as upgrade } from '../../../src/model/upgrade.ts';
+import { shape as users } from '../../../src/model/users.ts';
 
 /** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
 function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {

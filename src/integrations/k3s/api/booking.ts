@@ -1,6 +1,6 @@
 // Adds up what Kubernetes offers and uses on a node. Pure.
 import { z } from 'zod';
-import { type Share, unionOf } from '../../shares/division.ts';
+import { type Share, unionOf } from '../../../model/division.ts';
 
 const amounts = z.record(z.string(), z.string()).default({});
 export const nodeResources = z.object({ status: z.object({ allocatable: amounts }) });

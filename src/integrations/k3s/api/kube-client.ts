@@ -5,7 +5,7 @@ import { type RequestOptions, request } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { messageOf, oneLine, ServiceError } from '../../service-error.ts';
+import { messageOf, oneLine, ServiceError } from '../../../model/service-error.ts';
 import { apiTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { bookingFrom, nodeResources, podResources } from './booking.ts';

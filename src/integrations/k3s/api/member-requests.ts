@@ -2,9 +2,9 @@
 // and for its own status. Join tokens are sent only in the responses, and never appear in logs, gossip or command arguments. Responses are
 // JSON; an invalid response is treated as no response.
 import { z } from 'zod';
-import type { ClusterView } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { shareShape } from '../../shares/ledger.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { shareShape } from '../../../reconcile/ledger.ts';
 import { coordinatorOf, isHere, nodeOf } from '../view.ts';
 
 const admission = z.discriminatedUnion('kind', [

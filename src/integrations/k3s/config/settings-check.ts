@@ -1,18 +1,20 @@
 // Checks new Kubernetes settings against the cluster, and lists their effects.
-import type { ClusterView } from '../../cluster-view.ts';
-import type { SettingsChecker } from '../../integration.ts';
-import { readable } from '../../settings-file.ts';
-import { caSecret, service } from '../names.ts';
-import { compareVersions, versionFrom, versionOf } from '../versions.ts';
+
 import {
   defaultSettings,
   fixedKeys,
   type K3sSettings,
   overlaps,
+  service,
   settingsFrom,
   settingsIn,
   withoutUsualDns,
-} from './settings.ts';
+} from '../../../model/k3s.ts';
+import { readable } from '../../../model/schema.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import type { SettingsChecker } from '../../../reconcile/controller.ts';
+import { caSecret } from '../names.ts';
+import { compareVersions, versionFrom, versionOf } from '../versions.ts';
 
 export const settingsChecker: SettingsChecker = {
   inForce: decided => {

@@ -1,8 +1,9 @@
 // Admits a member to Kubernetes once any previous node with the same name has been fully removed.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { Waiting } from '../../reconciler.ts';
-import { ServiceError } from '../../service-error.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
 import type { Admission } from '../api/member-requests.ts';
 import { joinTokenLifeMs, joinTokenReuseMs, joinWaitMs, k3sCommandTimeoutMs } from '../limits.ts';

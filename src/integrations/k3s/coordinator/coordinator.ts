@@ -1,18 +1,20 @@
 // The coordinator role: one server at a time keeps the Kubernetes nodes in sync with the cluster membership. It admits, cordons, drains and
 // removes nodes, and reports to the leader which members have left Kubernetes.
-import type { ClusterView, OperationView, ServiceReport } from '../../cluster-view.ts';
-import { beginsInMs } from '../../exclusive-role.ts';
-import type { Fence } from '../../fencing.ts';
-import type { Host } from '../../host.ts';
-import type { RoleGroup } from '../../integration.ts';
-import { hasJoined } from '../../joins.ts';
-import { Waiting } from '../../reconciler.ts';
-import { oneLine, ServiceError, serviceErrorFrom } from '../../service-error.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { hasJoined } from '../../../model/joins.ts';
+import { service } from '../../../model/k3s.ts';
+import { oneLine, ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import type { ClusterView, OperationView, ServiceReport } from '../../../model/view.ts';
+import type { RoleGroup } from '../../../reconcile/controller.ts';
+import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
+import type { Fence } from '../../../reconcile/fencing.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import type { EtcdMember, Kube, KubeNode, KubePod } from '../api/kube-client.ts';
 import type { Admission, NodeStatus } from '../api/member-requests.ts';
 import { hasNeverJoined } from '../leader/failed-joins.ts';
 import { evidenceMax, keepBusyMs, keepEveryMs, lostWaitMs, podsShownMax } from '../limits.ts';
-import { roles, service } from '../names.ts';
+import { roles } from '../names.ts';
 import { evidence, reportWith } from '../reports.ts';
 import { holdersOf, isAway, leaveOf, nodeOf, operationsUnderWay, ownRole } from '../view.ts';
 import { Admissions } from './admission.ts';

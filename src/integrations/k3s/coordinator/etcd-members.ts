@@ -1,6 +1,6 @@
 // Removes nodes from etcd and from Kubernetes. Finds etcd members without a Kubernetes Node, which k3s itself cannot remove.
-import type { ClusterView } from '../../cluster-view.ts';
-import { Waiting } from '../../reconciler.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import type { EtcdMember, Kube, KubeNode } from '../api/kube-client.ts';
 import { leaseLateMs } from '../limits.ts';
 import { etcdAnnotations, roles } from '../names.ts';

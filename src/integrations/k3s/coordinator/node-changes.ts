@@ -1,10 +1,11 @@
 // Plans the changes to a member's Kubernetes node: cordons, labels and taints. Preserves changes made outside ClusterOS. Also describes
 // which pods block a drain. All functions are pure.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import { hasJoined } from '../../joins.ts';
-import { oneLine } from '../../service-error.ts';
+
+import { hasJoined } from '../../../model/joins.ts';
+import { service, settingsIn } from '../../../model/k3s.ts';
+import { oneLine } from '../../../model/service-error.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
-import { settingsIn } from '../config/settings.ts';
 import { heldPodsShownMax, leaseGoneMs } from '../limits.ts';
 import {
   drainAnnotation,
@@ -12,7 +13,6 @@ import {
   podGpusLabel,
   podGpusMark,
   roles,
-  service,
   tagPrefix,
   taintsAnnotation,
   zoneLabel,

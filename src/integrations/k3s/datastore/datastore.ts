@@ -1,8 +1,8 @@
 // Moves a server's datastore aside, or resets the datastore so that this server is its only member. Never deletes a datastore: old ones are
 // renamed and kept in the same folder.
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { copyTimeoutMs, resetTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { errorFrom } from '../node/failures.ts';

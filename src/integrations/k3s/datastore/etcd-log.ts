@@ -1,5 +1,5 @@
 // Reads etcd's write-ahead log while etcd is stopped. Used to find the newest datastore and to keep a cluster reset from dropping entries.
-import type { Host } from '../../host.ts';
+import type { Host } from '../../../host/host.ts';
 import { folders } from '../names.ts';
 
 /**

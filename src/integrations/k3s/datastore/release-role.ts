@@ -1,8 +1,9 @@
 // Releases a Kubernetes role on this machine: stops k3s and its containers, and moves any datastore aside without deleting it.
-import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError, serviceErrorFrom } from '../../service-error.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import type { ClusterView, ServiceReport } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 import { configMark } from '../node/config-file.ts';
 import { type Mark, readMark } from '../node/installation-record.ts';

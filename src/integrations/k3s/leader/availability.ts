@@ -1,8 +1,10 @@
 // Kubernetes' part in the availability of a member (../../availability/README.md). Pure.
-import { isEvacuating, quorumHarms, workOf } from '../../availability/drains.ts';
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Harm, Work } from '../../integration.ts';
-import { roles, service } from '../names.ts';
+
+import type { Harm, Work } from '../../../model/drains.ts';
+import { isEvacuating, quorumHarms, workOf } from '../../../model/drains.ts';
+import { service } from '../../../model/k3s.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
+import { roles } from '../names.ts';
 import { coordinatorOf, holdersOf, readyServers } from '../view.ts';
 
 export function k3sWork(view: ClusterView, node: ViewNode): readonly Work[] {

@@ -1,9 +1,10 @@
 // Makes the leader's decisions about Kubernetes: creates the server token, chooses the coordinator, adds servers one at a time, assigns
 // agents, and revokes roles. Pure and level-triggered: the decisions depend only on the current state, so a new leader makes the same
 // decisions.
-import { isEvacuating } from '../../availability/drains.ts';
-import type { Assignment, ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
-import { joinsOf, reportOf } from '../../joins.ts';
+import { isEvacuating } from '../../../model/drains.ts';
+import { joinsOf, reportOf } from '../../../model/joins.ts';
+import { service } from '../../../model/k3s.ts';
+import type { Assignment, ClusterView, Decision, OperationView, ViewNode } from '../../../model/view.ts';
 import { coordinatorAwayMs } from '../limits.ts';
 import {
   agentParts,
@@ -13,7 +14,6 @@ import {
   roles,
   serverParts,
   serverToken,
-  service,
 } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
 import { evidence } from '../reports.ts';

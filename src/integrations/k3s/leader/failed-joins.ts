@@ -1,7 +1,9 @@
 // Finds servers that have never joined, and decides which of them to replace. Pure.
-import type { ClusterView } from '../../cluster-view.ts';
-import { hasJoined } from '../../joins.ts';
-import { roles, service } from '../names.ts';
+
+import { hasJoined } from '../../../model/joins.ts';
+import { service } from '../../../model/k3s.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import { roles } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
 import { evidence } from '../reports.ts';
 import {

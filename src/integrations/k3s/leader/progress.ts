@@ -1,5 +1,5 @@
 // Updates an operation's progress whenever a step ends or the reason for waiting changes. Pure.
-import type { Decision, OperationView } from '../../cluster-view.ts';
+import type { Decision, OperationView } from '../../../model/view.ts';
 
 /**
  * Returns the decision that updates an operation's steps, or an empty list if nothing has changed.

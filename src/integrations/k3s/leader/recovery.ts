@@ -1,8 +1,10 @@
 // Makes the leader's decisions during a recovery. A recovery resets one server's datastore or restores it from a snapshot. The leader first
 // revokes the roles of all other servers, because former etcd members would otherwise rejoin with stale data (k3s#7841). Unreachable
 // servers also lose their roles, and must join from scratch when they come back. All functions are pure.
-import type { ClusterView, Decision, OperationView, ViewNode } from '../../cluster-view.ts';
-import { roles, service } from '../names.ts';
+
+import { service } from '../../../model/k3s.ts';
+import type { ClusterView, Decision, OperationView, ViewNode } from '../../../model/view.ts';
+import { roles } from '../names.ts';
 import { evidence } from '../reports.ts';
 import { coordinatorOf, holdersOf, isAway, operationsUnderWay } from '../view.ts';
 import { advanced } from './progress.ts';

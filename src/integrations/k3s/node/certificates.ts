@@ -1,8 +1,8 @@
 // Warns before the k3s certificates on this machine expire. k3s renews them only at startup, and only within 120 days of expiry
 // (docs.k3s.io, cli/certificate). Without a restart, k3s stops working after a year.
 import { X509Certificate } from 'node:crypto';
-import type { Host } from '../../host.ts';
-import { oneLine } from '../../service-error.ts';
+import type { Host } from '../../../host/host.ts';
+import { oneLine } from '../../../model/service-error.ts';
 import { certificateWarningMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { type Kind, unitOf } from './service-unit.ts';

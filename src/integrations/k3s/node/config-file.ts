@@ -1,10 +1,10 @@
 // Renders a machine's k3s configuration file, 10-clusteros.yaml. Settings that must be the same on all servers (docs.k3s.io, cli/server)
 // come from the cluster state. k3s reads this file first, and then any files that the operator has added to the same folder. Pure.
 import { stringify } from 'yaml';
-import type { ViewNode } from '../../cluster-view.ts';
-import type { Share } from '../../shares/division.ts';
-import { hasTags, numberOf } from '../../tags.ts';
-import type { K3sSettings, TaintRule } from '../config/settings.ts';
+import type { Share } from '../../../model/division.ts';
+import type { K3sSettings, TaintRule } from '../../../model/k3s.ts';
+import { hasTags, numberOf } from '../../../model/tags.ts';
+import type { ViewNode } from '../../../model/view.ts';
 import { apiPort, files, folders, memberLabel, podGpusMark, tagPrefix, zoneLabel } from '../names.ts';
 
 export const configMark =

@@ -1,7 +1,7 @@
 // Determines from the k3s log why k3s fails to start, whether a retry can help, and how to fix the problem. The tests use messages recorded
 // from real k3s runs (test/harness/k3s/recorded.ts). The patterns are loose, because messages differ between versions. Unrecognised messages are
 // treated as temporary failures.
-import { oneLine, ServiceError } from '../../service-error.ts';
+import { oneLine, ServiceError } from '../../../model/service-error.ts';
 import { fatalLines } from '../limits.ts';
 
 export interface Failure {

@@ -1,8 +1,9 @@
 // Detects that flannel has lost its interface. Some k3s versions lose the interface permanently when tailscaled restarts (k3s#12436). Only
 // restarting k3s recreates the interface.
-import type { ClusterView } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { settingsIn } from '../config/settings.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { settingsIn } from '../../../model/k3s.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { flannelStaggerMs, startDeadlineMs } from '../limits.ts';
 import { roles } from '../names.ts';
 import { losesFlannel, versionOf } from '../versions.ts';

@@ -1,9 +1,9 @@
 // Records the cluster, the role and the settings with which k3s was last started on this machine. A k3s installation without this record
 // was set up outside ClusterOS, so the agent never changes it.
 import { z } from 'zod';
-import type { ClusterView } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 
 const shape = z.object({

@@ -1,10 +1,11 @@
 // Code shared by the server and agent roles: inspects k3s on this machine, starts and stops it, and asks the coordinator to admit the node.
-import type { ClusterView } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { Waiting } from '../../reconciler.ts';
-import { ServiceError } from '../../service-error.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import { askForAdmission } from '../api/member-requests.ts';
 import { files, folders } from '../names.ts';
 import { nodeOf } from '../view.ts';

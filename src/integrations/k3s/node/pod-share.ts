@@ -1,13 +1,14 @@
 // Keeps pods within their share of this machine (../../shares/README.md).
-import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { textOf, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { messageOf, oneLine } from '../../service-error.ts';
-import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../shares/division.ts';
-import { Ledger } from '../../shares/ledger.ts';
-import { numbersIn, processorsInOrder } from '../../shares/processors.ts';
-import { systemctl } from '../../systemd.ts';
+
+import { textOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { numbersIn, processorsInOrder } from '../../../host/processors.ts';
+import { systemctl } from '../../../host/systemd.ts';
+import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../../model/division.ts';
+import { messageOf, oneLine } from '../../../model/service-error.ts';
+import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { Ledger } from '../../../reconcile/ledger.ts';
 import { ownBooking } from '../api/member-requests.ts';
 import { files, podGpusMark } from '../names.ts';
 import { nodeOf } from '../view.ts';

@@ -1,10 +1,11 @@
 // Protects k3s against power cuts. etcd is the only k3s component that syncs its files to disk. After a power cut, other files that were
 // written in the last 30 seconds may be empty. k3s mistakes an empty certificate for a valid one, and then fails on every start (k3s,
 // pkg/daemons/control/deps).
-import type { Warning } from '../../definition.ts';
-import { confMark, textOf } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { oneLine, ServiceError } from '../../service-error.ts';
+
+import { confMark, textOf } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { oneLine, ServiceError } from '../../../model/service-error.ts';
+import type { Warning } from '../../../reconcile/definition.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 

@@ -1,8 +1,8 @@
 // Decides when to restart k3s, based on its log and previous attempts. If a restart can help, k3s is restarted with exponential backoff.
 // Otherwise, k3s stays stopped until something changes. The state is kept only in memory, so a restarted ClusterOS agent always makes one
 // attempt to start k3s.
-import { type ServiceError, serviceErrorFrom } from '../../service-error.ts';
-import { action, failure, type Step } from '../../step.ts';
+import { type ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
+import { action, failure, type Step } from '../../../reconcile/step.ts';
 import { healthyAfterMs, restartFirstMs, restartMaxMs, settleMs, startDeadlineMs } from '../limits.ts';
 import { errorFrom, failureIn, isPermanent } from './failures.ts';
 

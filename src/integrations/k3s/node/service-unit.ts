@@ -2,13 +2,13 @@
 // background process that outlives the ClusterOS agent. The agent does not wait for the unit to start, because the wait would never end if
 // k3s had a bad token (k3s, install.sh: Type=notify, TimeoutStartSec=0). The agent, not systemd, decides whether to restart k3s after an
 // exit, because a restart does not fix every failure.
-import { logEnd, textOf, textOrEmpty } from '../../file-text.ts';
-import type { Host, Outcome } from '../../host.ts';
-import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../limits.ts';
-import { evictUsers } from '../../port-holders.ts';
-import { ServiceError } from '../../service-error.ts';
-import { hasSystemd } from '../../systemd.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { logEnd, textOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host, Outcome } from '../../../host/host.ts';
+import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
+import { evictUsers } from '../../../host/port-holders.ts';
+import { hasSystemd } from '../../../host/systemd.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
 import { apiPort, etcdPorts, folders, kubeletPort, localPorts } from '../names.ts';
 import { enableImageSync, removeDamagedPrograms, removeEmptied } from './power-cut.ts';

@@ -12,9 +12,9 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import { stringify } from 'yaml';
-import { textOf } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
+import { textOf } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { credentialBackdateMs, credentialLifeMaxMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 

@@ -1,7 +1,8 @@
 // Deploys NVIDIA's device plugin on the members whose GPUs belong to pods (github.com/NVIDIA/k8s-device-plugin).
-import type { ClusterView } from '../../cluster-view.ts';
-import { confMark, keepFiles } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+
+import { confMark, keepFiles } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { files, podGpusLabel, podGpusMark } from '../names.ts';
 
 const manifest = `${confMark}

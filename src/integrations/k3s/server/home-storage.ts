@@ -1,11 +1,11 @@
 // Exposes the shared home folders to pods as the `home` StorageClass. k3s manages the settings of its built-in local-path provisioner, so
 // the StorageClass uses a second instance of the provisioner (github.com/rancher/local-path-provisioner, sharedFileSystemPath).
-import type { ClusterView } from '../../cluster-view.ts';
-import { confMark, textOf, textOrEmpty } from '../../file-text.ts';
-import { isMounted } from '../../home/mount.ts';
-import { volumesFolder } from '../../home/names.ts';
-import { settingsIn } from '../../home/settings.ts';
-import type { Host } from '../../host.ts';
+
+import { confMark, textOf, textOrEmpty } from '../../../host/file-text.ts';
+import { isMounted } from '../../../host/home-mount.ts';
+import type { Host } from '../../../host/host.ts';
+import { settingsIn, volumesFolder } from '../../../model/home.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
 

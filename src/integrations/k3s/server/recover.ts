@@ -1,10 +1,11 @@
 // Runs a recovery on the chosen server: checks that recovery is possible, stops k3s, waits until all other servers have stopped, and resets
 // the datastore. Old datastores are never deleted.
-import type { ClusterView, OperationView, ServiceReport } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { Waiting } from '../../reconciler.ts';
-import { ServiceError } from '../../service-error.ts';
-import { settingsIn } from '../config/settings.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { settingsIn } from '../../../model/k3s.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView, OperationView, ServiceReport } from '../../../model/view.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import { resetDatastore } from '../datastore/datastore.ts';
 import { stillServing } from '../leader/recovery.ts';
 import { copyTimeoutMs } from '../limits.ts';

@@ -1,8 +1,8 @@
 // Reads and writes the files that a k3s server needs before it starts: its settings and the cluster's tokens.
 import { createHash } from 'node:crypto';
-import type { ClusterView } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { formerTokensMax } from '../limits.ts';
 import { caSecret, files, serverToken } from '../names.ts';
 import { essenceOf } from '../node/config-file.ts';

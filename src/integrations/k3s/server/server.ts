@@ -1,18 +1,19 @@
 // The server role: runs k3s with the API and an etcd member. The leader chooses the first server, which creates the cluster. All
 // other servers join it, one at a time.
-import type { Assignment, ClusterView } from '../../cluster-view.ts';
-import { textOf, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { hasJoined } from '../../joins.ts';
-import { Waiting } from '../../reconciler.ts';
-import { ServiceError } from '../../service-error.ts';
-import { action, type Step } from '../../step.ts';
+
+import { textOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { hasJoined } from '../../../model/joins.ts';
+import { service, settingsIn } from '../../../model/k3s.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { Assignment, ClusterView } from '../../../model/view.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
+import { action, type Step } from '../../../reconcile/step.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
 import { isRoleConfirmed } from '../api/member-requests.ts';
-import { settingsIn } from '../config/settings.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
 import { k3sHarms } from '../leader/availability.ts';
-import { apiPort, caSecret, files, folders, roles, serverToken, service } from '../names.ts';
+import { apiPort, caSecret, files, folders, roles, serverToken } from '../names.ts';
 import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';

@@ -2,16 +2,16 @@
 // waits for slurmdbd or the database, because it keeps unsent records in its own state. When the role moves, the next controller loads the
 // latest database dump.
 import { basename } from 'node:path';
-import type { Assignment, ClusterView } from '../../cluster-view.ts';
-import { confMark, isGenerated, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { keepOriginal } from '../../originals.ts';
-import type { SerialQueue } from '../../serial.ts';
-import { messageOf, ServiceError } from '../../service-error.ts';
-import { action, failure, type Step, waiting } from '../../step.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { confMark, isGenerated, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { keepOriginal } from '../../../host/originals.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { messageOf, ServiceError } from '../../../model/service-error.ts';
+import type { Accounting } from '../../../model/slurm.ts';
+import type { Assignment, ClusterView } from '../../../model/view.ts';
+import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { settingsIn } from '../config/node-resources.ts';
-import type { Accounting } from '../config/settings.ts';
 import {
   asUser,
   awaitAnswer,

@@ -1,10 +1,10 @@
 // Runs the database for slurmdbd: a separate MariaDB instance on the controller's machine. Clients connect only through a Unix socket and
 // are authenticated by UID, so no password is needed. No MariaDB program runs as root: the accounts mysql and slurm control the socket
 // and the dump, and a server or a dump can make the client read files and run commands.
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
-import { ServiceError } from '../../service-error.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { outputOf } from '../commands.ts';
 import { asUser, awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';

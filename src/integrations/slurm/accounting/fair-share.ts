@@ -1,12 +1,13 @@
 // Gives each user an association in the accounting, with the shares and limits of `clusterctl user set` (sacctmgr(1)). SLURM then computes
 // the priorities (slurm.schedmd.com/fair_tree.html).
 
-import type { ClusterView } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import { entriesOf } from '../../getent.ts';
-import type { Host } from '../../host.ts';
-import { firstUserId, isSystemId } from '../../limits.ts';
-import { settingsIn, type User } from '../../users/settings.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import { entriesOf } from '../../../host/getent.ts';
+import type { Host } from '../../../host/host.ts';
+import { firstUserId } from '../../../host/limits.ts';
+import { isSystemId } from '../../../model/limits.ts';
+import { settingsIn, type User } from '../../../model/users.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { outputOf, squeue } from '../commands.ts';
 import { pidOf, slurmctld } from '../daemons/daemons.ts';
 import { isServing } from '../plan/candidates.ts';

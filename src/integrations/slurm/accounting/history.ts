@@ -1,9 +1,9 @@
 // Answers questions about past jobs from the accounting. The sums are made in a pipe, because a month can have millions of jobs.
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import { CostlyAnswers } from '../../costly-answers.ts';
-import type { Host } from '../../host.ts';
-import { oneLine } from '../../service-error.ts';
+import { CostlyAnswers } from '../../../host/costly-answers.ts';
+import type { Host } from '../../../host/host.ts';
+import { oneLine } from '../../../model/service-error.ts';
 import { errorFrom } from '../errors.ts';
 import { jobNameLengthMax } from '../limits.ts';
 import { sendsRecords } from './registration.ts';

@@ -1,10 +1,10 @@
 // Checks that slurmctld has registered its cluster with slurmdbd. Without the registration, slurmdbd drops every job without an error.
-import { Backoff } from '../../backoff.ts';
-import type { ClusterView } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
-import { action, failure, type Step, waiting } from '../../step.ts';
+import { Backoff } from '../../../host/backoff.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { outputOf } from '../commands.ts';
 import { pidOf, slurmctld, slurmdbd, stopDaemon } from '../daemons/daemons.ts';
 import { controllerStopTimeoutMs } from '../limits.ts';

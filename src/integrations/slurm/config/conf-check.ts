@@ -1,8 +1,8 @@
 // Checks a configuration before a daemon uses it. scontrol checks the syntax, and slurmd checks for conflicting settings. Other errors,
 // such as a missing plugin, appear only when a daemon starts.
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
-import { oneLine, ServiceError } from '../../service-error.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import { oneLine, ServiceError } from '../../../model/service-error.ts';
 import { confCheckTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 

@@ -1,6 +1,6 @@
 // Writes files that ClusterOS generates, and recognises them later. Files that an operator has written are never changed.
-import { textOf } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+import { textOf } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
 
 export interface GeneratedFile {
   readonly path: string;

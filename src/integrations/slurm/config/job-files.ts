@@ -1,7 +1,7 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
-import { confMark } from '../../file-text.ts';
-import { clientPattern, files as homeFiles } from '../../home/names.ts';
-import { cacheVariables, jobsFolder, scratchFolder } from '../../logins/scratch.ts';
+import { confMark } from '../../../host/file-text.ts';
+import { cacheVariables, jobsFolder, scratchFolder } from '../../../model/scratch.ts';
+import { clientPattern, files as homeFiles } from '../../gluster/names.ts';
 import { epilogsKept } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';

@@ -1,9 +1,10 @@
 // Writes SLURM's configuration on each node, for slurmd, job steps and SLURM's commands. When another node becomes the controller,
 // slurm.conf changes, and slurmd must reread it. SLURM's commands read the file every time they run.
-import type { ClusterView } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { loginCapability } from '../../shares/division.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { loginCapability } from '../../../model/division.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';

@@ -1,11 +1,12 @@
 // Computes the resources that SLURM registers for a machine: memory for jobs, and features that jobs and partitions can require. Pure.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import { withoutUnknown } from '../../settings-file.ts';
-import { sharesOf } from '../../shares/division.ts';
-import { hasTags } from '../../tags.ts';
+
+import { sharesOf } from '../../../model/division.ts';
+import { withoutUnknown } from '../../../model/schema.ts';
+import { type Partition, type SlurmSettings, settingsFrom, settingsOf, shape } from '../../../model/slurm.ts';
+import { hasTags } from '../../../model/tags.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { memoryPerCpuMibDefault, memoryPerCpuMibStep } from '../limits.ts';
 import { service } from '../names.ts';
-import { type Partition, type SlurmSettings, settingsFrom, settingsOf, shape } from './settings.ts';
 
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): SlurmSettings {
   return settingsOf(settings[service]);

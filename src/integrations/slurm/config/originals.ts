@@ -1,8 +1,8 @@
 // Keeps the SLURM setup that a machine had before it joined.
-import { textOf } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { hasOriginal, keepOriginal } from '../../originals.ts';
-import { SerialQueue } from '../../serial.ts';
+import { textOf } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { hasOriginal, keepOriginal } from '../../../host/originals.ts';
+import { SerialQueue } from '../../../host/serial.ts';
 import { files } from '../names.ts';
 import { isOurs } from './generated-files.ts';
 

@@ -1,15 +1,16 @@
 // Checks new SLURM settings before they are committed: whether SLURM accepts them, what they change, and which jobs they would terminate.
-import type { ClusterView, Decision } from '../../cluster-view.ts';
-import { counted } from '../../counted.ts';
-import type { Host } from '../../host.ts';
-import type { SettingsChecker } from '../../integration.ts';
-import { readable } from '../../settings-file.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { counted } from '../../../model/counted.ts';
+import { readable } from '../../../model/schema.ts';
+import { changesBetween, defaultSettings, type SlurmSettings, settingsFrom } from '../../../model/slurm.ts';
+import type { ClusterView, Decision } from '../../../model/view.ts';
+import type { SettingsChecker } from '../../../reconcile/controller.ts';
 import { squeue } from '../commands.ts';
 import { service } from '../names.ts';
 import { controllerAssignment, controllerCandidates } from '../plan/candidates.ts';
 import { faultIn } from './conf-check.ts';
 import { settingsIn } from './node-resources.ts';
-import { changesBetween, defaultSettings, type SlurmSettings, settingsFrom } from './settings.ts';
 import { ownKeyIn, slurmConfText } from './slurm-conf.ts';
 
 export const settingsChecker: SettingsChecker = {

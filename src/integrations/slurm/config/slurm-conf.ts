@@ -1,12 +1,12 @@
 // Renders slurm.conf for a cluster of dynamic nodes. Each agent writes this file for its own node, and lists all controllers in it.
 // slurmctld has its own file, which lists only the local machine. ClusterOS avoids `scontrol reconfigure` because it breaks dynamic
 // nodes (in SLURM 22.05, they lose their port setting).
-import { confMark } from '../../file-text.ts';
-import { scratchFolder } from '../../logins/scratch.ts';
+import { confMark } from '../../../host/file-text.ts';
+import { scratchFolder } from '../../../model/scratch.ts';
+import { type Partition, plainSettings, type SlurmSettings } from '../../../model/slurm.ts';
 import { fairShareWeight, messageTimeoutS, nodeConnectTimeoutS, slurmNodesMax } from '../limits.ts';
 import { accountingPort, controllerPort, files, folders, gresTypes, workerPort } from '../names.ts';
 import { partitionFeature, selectsByTags } from './node-resources.ts';
-import { type Partition, plainSettings, type SlurmSettings } from './settings.ts';
 
 export interface SlurmConf {
   /** Name of the cluster. SLURM allows up to 40 characters: lower-case letters, digits, `-` and `_` (slurm.conf(5)). */

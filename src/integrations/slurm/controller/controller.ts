@@ -1,29 +1,35 @@
 // The controller role: runs slurmctld on the single machine that holds the role, using the previous controller's state. Starts slurmctld
 // only when the previous slurmctld is certain to have exited, and only while this node's role lease is valid.
 import { basename } from 'node:path';
-import type { Assignment, ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Copies } from '../../copies.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { beginsInMs } from '../../exclusive-role.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { hasJoined, reportOf } from '../../joins.ts';
-import { exclusiveRolePollMs, roleLeaseMarginMs, roleLeaseMs } from '../../limits.ts';
-import type { SerialQueue } from '../../serial.ts';
-import { ServiceError } from '../../service-error.ts';
-import { action, failure, type Step, waiting } from '../../step.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { hasJoined, reportOf } from '../../../model/joins.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import { plainSettings } from '../../../model/slurm.ts';
+import type { Assignment, ClusterView, ViewNode } from '../../../model/view.ts';
+import type { Copies } from '../../../reconcile/copies.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
+import { roleLeaseMarginMs, roleLeaseMs } from '../../../reconcile/limits.ts';
+import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { canKeepAccounts } from '../accounting/accounting.ts';
 import { hasLimits } from '../accounting/fair-share.ts';
 import { squeue } from '../commands.ts';
 import { faultIn } from '../config/conf-check.ts';
 import { operatorLines } from '../config/node-conf.ts';
 import { failoverMs, memoryPerCpuMib, settingsIn, unreadableSettings } from '../config/node-resources.ts';
-import { plainSettings } from '../config/settings.ts';
 import { slurmConfText } from '../config/slurm-conf.ts';
 import { killDaemon, pidOf, slurmctld, startLimitOf } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';
-import { silentCopyTimeoutMs, takeOverTimeoutMs, workerKeyPollMs, workerKeyTimeoutMs } from '../limits.ts';
+import {
+  exclusiveRolePollMs,
+  silentCopyTimeoutMs,
+  takeOverTimeoutMs,
+  workerKeyPollMs,
+  workerKeyTimeoutMs,
+} from '../limits.ts';
 import { hasKey, missingMungeStep, noKeyText, restartMunged, runsWithKey } from '../machine/munge.ts';
 import { files, folders, mungeKey, service } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';

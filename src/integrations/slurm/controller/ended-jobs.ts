@@ -2,10 +2,11 @@
 // jobs cannot use their CPUs. slurmctld checks a node's jobs when the node registers. slurmctld first asks nodes to register three seconds
 // after startup, which is too early to find these jobs. After that, it repeats the request only once every 20 pings (100 minutes;
 // see ping_nodes.c). That check covers only batch jobs: the allocation of an srun or salloc would stay until InactiveLimit.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { outputOf, scontrol, squeue } from '../commands.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { registrationDelayMs } from '../limits.ts';

@@ -1,11 +1,12 @@
 // Lets the previous controller save its queue after the role has moved. Its own lease may have run out by then, because of a network gap or
 // a slow disk, and killing it would lose the last seconds of its queue. As long as the new holder has not taken over, nobody serves, so the
 // new holder can lend out its own lease. It then waits until the loan has expired or the previous controller has released the role.
-import type { Assignment, ClusterView } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { beginsInMs } from '../../exclusive-role.ts';
-import type { Host } from '../../host.ts';
-import { roleLeaseMarginMs } from '../../limits.ts';
+
+import type { Host } from '../../../host/host.ts';
+import type { Assignment, ClusterView } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
+import { roleLeaseMarginMs } from '../../../reconcile/limits.ts';
 import { controllerAssignment, controllerNode } from '../plan/candidates.ts';
 import type { ControllerLease } from './lease.ts';
 

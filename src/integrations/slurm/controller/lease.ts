@@ -1,9 +1,9 @@
 // Runs slurmctld under a small supervisor, which pauses slurmctld whenever the controller's lease has run out. Without the supervisor, if an
 // agent crashed or hung, slurmctld would keep running while another node took over, and the two would assign duplicate job IDs. A pause
 // loses nothing: clients wait, and slurmctld continues when the lease is renewed (docs/decisions/0007).
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { SerialQueue } from '../../serial.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { SerialQueue } from '../../../host/serial.ts';
 import { controllerAbandonedMs } from '../limits.ts';
 import { files, leaseEndText } from '../names.ts';
 

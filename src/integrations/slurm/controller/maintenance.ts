@@ -1,7 +1,7 @@
 // Lists the steps that the active controller runs in every pass, once slurmctld is responding.
-import type { ServiceRecord } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import type { MaintenanceStep } from '../../step.ts';
+import type { ServiceRecord } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import type { MaintenanceStep } from '../../../reconcile/step.ts';
 import { keepNodeConf } from '../config/node-conf.ts';
 import { slurmctld, slurmdbd } from '../daemons/daemons.ts';
 import { reopenRotatedLog } from '../daemons/folders.ts';

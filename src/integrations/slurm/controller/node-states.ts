@@ -1,8 +1,9 @@
 // Updates the compute nodes and partitions in slurmctld. The controller drains a node in SLURM if the node's agent is down, or if the
 // member is drained. The controller resumes the node once the reason no longer applies, but never overrides a drain that was
 // set directly in SLURM. When a member is removed, the controller deletes its node.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
+
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import {
   drainMark,
   isDrained,

@@ -1,6 +1,6 @@
 // Saves the queue and the accounting database before an upgrade. Once a newer SLURM has converted them, only such a copy leads back.
-import type { Host } from '../../host.ts';
-import { retryWithBackoff } from '../../reconciler.ts';
+import type { Host } from '../../../host/host.ts';
+import { retryWithBackoff } from '../../../reconcile/reconciler.ts';
 import { dumpContent, mariadbd } from '../accounting/database.ts';
 import { pidOf } from '../daemons/daemons.ts';
 import { databaseCopyTimeoutMs } from '../limits.ts';

@@ -1,7 +1,7 @@
 // Pauses job scheduling after a crash or a failover. The saved queue can list a job as pending even though it is already running. When the
 // job's node registers, slurmctld aborts the job and revokes the job's credential. If the scheduler starts the job on the same node within
 // the same second, slurmd rejects the new credential too, and the job fails with "Job credential revoked" (slurm_cred_handle_reissue).
-import type { Host } from '../../host.ts';
+import type { Host } from '../../../host/host.ts';
 import { scontrol, squeue } from '../commands.ts';
 import { schedulingPauseMs } from '../limits.ts';
 

@@ -1,11 +1,11 @@
 // Starts and stops slurmctld. Never starts slurmctld while it might still be running on another node. If slurmctld rejects the
 // configuration, the agent retries with a fallback configuration.
 import { dirname } from 'node:path';
-import type { Copies } from '../../copies.ts';
-import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { isGenerated, logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { Copies } from '../../../reconcile/copies.ts';
 import { deathOf, killDaemon, pidOf, slurmctld, startDaemon, stopDaemon } from '../daemons/daemons.ts';
 import { ensureLog, protectFolders } from '../daemons/folders.ts';
 import {

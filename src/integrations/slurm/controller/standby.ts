@@ -1,11 +1,12 @@
 // The standby role: keeps a copy of the controller's state, and does not run slurmctld. If this node was the previous controller, it first
 // stops slurmctld and reports that slurmctld has exited.
-import type { Assignment, ClusterView, ServiceReport } from '../../cluster-view.ts';
-import type { Copies } from '../../copies.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import type { Host } from '../../host.ts';
-import type { SerialQueue } from '../../serial.ts';
-import { oneLine, serviceErrorFrom } from '../../service-error.ts';
+
+import type { Host } from '../../../host/host.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
+import type { Assignment, ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { Copies } from '../../../reconcile/copies.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { endAccounting, endRecording, writeLastAccounts } from '../accounting/accounting.ts';
 import { assignmentMark } from '../accounting/database.ts';
 import { folders, service } from '../names.ts';

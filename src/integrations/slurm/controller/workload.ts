@@ -1,6 +1,6 @@
 // Lists the SLURM cluster's jobs and allocated resources, and cancels jobs. Runs on the member with the controller role.
-import type { Host } from '../../host.ts';
-import type { Allocation, Job, Workload } from '../../workload.ts';
+import type { Host } from '../../../host/host.ts';
+import type { Allocation, Job, Workload } from '../../../model/workload.ts';
 import { jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
 

@@ -1,12 +1,12 @@
 // Starts and stops SLURM's daemons. The daemons run in the background and outlive the agent. A daemon is never started if it is already
 // running: a second slurmctld would find the first one by its PID file and kill it.
-import { logEnd, sizeOf, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../limits.ts';
-import { evictUsers } from '../../port-holders.ts';
-import { ServiceError } from '../../service-error.ts';
-import { agentUnit, controlPlane, hasSystemd } from '../../systemd.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../../host/limits.ts';
+import { evictUsers } from '../../../host/port-holders.ts';
+import { agentUnit, controlPlane, hasSystemd } from '../../../host/systemd.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { errorFrom } from '../errors.ts';
 import { logLineLengthMax, logTailLines, stopDaemonTimeoutMs, stopPollMs } from '../limits.ts';
 import { accountingPort, controllerPort, files, workerPort } from '../names.ts';

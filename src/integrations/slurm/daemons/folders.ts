@@ -1,7 +1,7 @@
 // Gives root the folders that SLURM's daemons share. Debian's packages give them to the account slurm, which could then replace the files
 // of slurmd and of the database with links, and so make root write anywhere.
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
 import { outputOf } from '../commands.ts';
 import { folders } from '../names.ts';
 import { type Daemon, pidOf } from './daemons.ts';

@@ -1,10 +1,10 @@
 // Masks the systemd units of Debian's SLURM packages, so that only ClusterOS starts the daemons. Otherwise, systemd would start slurmctld
 // and slurmd at boot as soon as slurm.conf exists. The cluster could then have two running slurmctld processes, one of them with an
 // outdated queue.
-import type { Host } from '../../host.ts';
-import { systemdReloadTimeoutMs } from '../../limits.ts';
-import { ServiceError } from '../../service-error.ts';
-import { hasSystemd } from '../../systemd.ts';
+import type { Host } from '../../../host/host.ts';
+import { systemdReloadTimeoutMs } from '../../../host/limits.ts';
+import { hasSystemd } from '../../../host/systemd.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 
 const units: readonly string[] = ['slurmctld.service', 'slurmd.service', 'munge.service'];
 /** These units are masked only while ClusterOS manages accounting, because a site may run its own slurmdbd. */

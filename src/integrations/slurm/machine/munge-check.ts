@@ -1,11 +1,12 @@
 // Determines why slurmctld and a worker reject each other: either their munge keys or their clocks differ. SLURM reports "Zero Bytes were
 // transmitted" in both cases. To tell them apart, the worker decodes a credential from the controller with unmunge, which reports the exact
 // problem.
-import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
-import type { SerialQueue } from '../../serial.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { munged, stopDaemon } from '../daemons/daemons.ts';
 import { mungeCheckMs } from '../limits.ts';
 import { files } from '../names.ts';

@@ -1,10 +1,10 @@
 // Installs the cluster's munge key and runs munged with it. Both the controller role and the worker role need munged.
 import { createHash } from 'node:crypto';
-import type { Counterpart, Counterparts } from '../../counterparts.ts';
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
-import type { SerialQueue } from '../../serial.ts';
-import { action, failure, type Step } from '../../step.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import type { Counterpart, Counterparts } from '../../../reconcile/counterparts.ts';
+import { action, failure, type Step } from '../../../reconcile/step.ts';
 import { outputOf } from '../commands.ts';
 import { munged, pidOf, startDaemon, startLimitOf, stopDaemon } from '../daemons/daemons.ts';
 import { missingProgram } from '../errors.ts';

@@ -1,9 +1,10 @@
 // Checks that users have the same UID on all machines. SLURM identifies a job's owner by UID, but the same UID can belong to different
 // users on different machines. At most once a minute, each worker compares the owners of queued jobs with its local accounts.
-import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { entriesOf } from '../../getent.ts';
-import type { Host } from '../../host.ts';
+
+import { entriesOf } from '../../../host/getent.ts';
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { squeue } from '../commands.ts';
 import { queueUsersMax, userCheckMs, usersShownMax } from '../limits.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';

@@ -1,15 +1,9 @@
 // SLURM's part in the availability of a member (../../availability/README.md). Pure.
-import {
-  hasOwners,
-  isCurrent,
-  isEvacuating,
-  keepReason,
-  reasonsOf,
-  workOf,
-} from '../../availability/drains.ts';
-import type { ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
-import type { Harm, Work } from '../../integration.ts';
-import { hasJoined } from '../../joins.ts';
+
+import type { Harm, Work } from '../../../model/drains.ts';
+import { hasOwners, isCurrent, isEvacuating, keepReason, reasonsOf, workOf } from '../../../model/drains.ts';
+import { hasJoined } from '../../../model/joins.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { service } from '../names.ts';
 import { controllerAssignment, controllerCandidates, isServing } from './candidates.ts';
 

@@ -1,11 +1,11 @@
 // Runs on the leader. Creates the munge key, chooses the controller and the workers, and creates an operation to track each node's progress
 // as it takes on a role. Pure.
-import { isEvacuating } from '../../availability/drains.ts';
-import type { Assignment, ClusterView, Decision, ViewNode } from '../../cluster-view.ts';
-import { joinsOf, reportOf } from '../../joins.ts';
-import { isLaptop } from '../../tags.ts';
+import { isEvacuating } from '../../../model/drains.ts';
+import { joinsOf, reportOf } from '../../../model/joins.ts';
+import { failoverSecondsDefault } from '../../../model/limits.ts';
+import { isLaptop } from '../../../model/tags.ts';
+import type { Assignment, ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
-import { failoverSecondsDefault } from '../limits.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { slurmDrains } from './availability.ts';
 import { controllerAssignment, controllerCandidates } from './candidates.ts';

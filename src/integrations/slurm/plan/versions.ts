@@ -1,5 +1,5 @@
 // Checks whether the SLURM versions that members report are compatible. Pure.
-import type { ViewNode } from '../../cluster-view.ts';
+import type { ViewNode } from '../../../model/view.ts';
 import { olderSlurmdMonthsMax } from '../limits.ts';
 
 /** The installed version, such as `22.05.8`; undefined when the machine does not report one. */

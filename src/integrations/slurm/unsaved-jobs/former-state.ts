@@ -2,8 +2,8 @@
 // take acknowledged jobs with it. Each takeover therefore notes which job IDs it knew. When the former controller returns, it hands in the
 // files of all later jobs, and the active controller resubmits them like any other lost job (resubmit.ts).
 import { z } from 'zod';
-import { textOf, textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+import { textOf, textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
 import { handedInBytesMax, jobIdMax, takeoversKept } from '../limits.ts';
 import { folders } from '../names.ts';
 import { lostJobs, nextSavedId, unrecordedFile, unrecordedMutex } from './set-aside.ts';

@@ -2,9 +2,9 @@
 // the next job ID and installs job_submit.lua, which records submissions. If the script fails to load, the agent starts slurmctld without
 // it.
 
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { generate, isOurs } from '../config/generated-files.ts';
 import { files } from '../names.ts';
 import { jobSubmitText } from './job-submit.ts';

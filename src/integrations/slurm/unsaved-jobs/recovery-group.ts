@@ -1,7 +1,8 @@
 // The part of job recovery that runs on every member: hands in the jobs of a former controller.
-import type { Counterparts } from '../../counterparts.ts';
-import type { RoleGroup } from '../../integration.ts';
-import { oneLine, serviceErrorFrom } from '../../service-error.ts';
+
+import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
+import type { RoleGroup } from '../../../reconcile/controller.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { service } from '../names.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { handInAnswer, handInJobs } from './former-state.ts';

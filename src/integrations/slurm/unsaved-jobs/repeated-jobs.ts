@@ -1,8 +1,9 @@
 // Finds the jobs that run twice because of a crash or failover. The saved queue can be seconds old, so it may list a job as pending that has
 // started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
-import type { ClusterView, ServiceRecord } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import type { Host } from '../../host.ts';
+
+import type { Host } from '../../../host/host.ts';
+import type { ClusterView, ServiceRecord } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { jobRecords } from '../commands.ts';
 import { launchesMax, repeatWatchMs } from '../limits.ts';
 import { files } from '../names.ts';

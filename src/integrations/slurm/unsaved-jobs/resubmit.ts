@@ -1,11 +1,11 @@
 // Resubmits the lost jobs that set-aside.ts has preserved. Runs on the active controller. Each job is resubmitted once, under its owner's
 // account, and is initially on hold. A crash can interrupt any step, so the agent identifies a resubmitted job by the job's comment field.
 // The agent deletes the lost job's files only after slurmctld has saved the new job.
-import { textOf } from '../../file-text.ts';
-import { entriesOf } from '../../getent.ts';
-import type { Host } from '../../host.ts';
-import { oneLine } from '../../service-error.ts';
-import { runAsUser } from '../../systemd.ts';
+import { textOf } from '../../../host/file-text.ts';
+import { entriesOf } from '../../../host/getent.ts';
+import type { Host } from '../../../host/host.ts';
+import { runAsUser } from '../../../host/systemd.ts';
+import { oneLine } from '../../../model/service-error.ts';
 import { jobRecords, squeue } from '../commands.ts';
 import { errorFrom, missingProgram } from '../errors.ts';
 import { jobNameLengthMax, offerAttemptsMax, offerTimeoutMs } from '../limits.ts';

@@ -2,9 +2,9 @@
 // files when it starts. The files stay in the state folder, so every later controller has them. No files are moved if job_state has an
 // unknown format.
 import { basename } from 'node:path';
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
-import { SerialQueue } from '../../serial.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { SerialQueue } from '../../../host/serial.ts';
 import { jobIdGap, jobIdMax } from '../limits.ts';
 import { folders } from '../names.ts';
 import { formerIdIn, type JobRequest, jobRequestFrom } from './job-request.ts';

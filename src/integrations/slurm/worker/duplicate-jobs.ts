@@ -1,8 +1,8 @@
 // Repairs a compute node that slurmctld has drained with "Duplicate jobid". After a failover, slurmctld might start a job again because it
 // does not know that the job is already running. When slurmd refuses to run the job twice, slurmctld drains the node and holds the job.
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
-import { waitUntil } from '../../wait-until.ts';
+import type { Host } from '../../../host/host.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { ServiceError } from '../../../model/service-error.ts';
 import { scontrol, squeue } from '../commands.ts';
 import { registrationPollMs, stepsEndTimeoutMs } from '../limits.ts';
 

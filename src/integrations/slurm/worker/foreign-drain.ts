@@ -1,12 +1,12 @@
 // Handles a drain that was made in SLURM rather than by ClusterOS. SLURM drains a node after certain faults, and never resumes it. The agent
 // resumes the node once the fault is gone. A drain that a person has made with scontrol stays until a person ends it.
 
-import { passesChecks } from '../../availability/checks.ts';
-import { hasOwners } from '../../availability/drains.ts';
-import { Backoff } from '../../backoff.ts';
-import type { ClusterView, ServiceReport } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { oneLine } from '../../service-error.ts';
+import { Backoff } from '../../../host/backoff.ts';
+import type { Host } from '../../../host/host.ts';
+import { passesChecks } from '../../../model/checks.ts';
+import { hasOwners } from '../../../model/drains.ts';
+import { oneLine } from '../../../model/service-error.ts';
+import type { ClusterView, ServiceReport } from '../../../model/view.ts';
 import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
 import { foreignDrainMark, ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';

@@ -1,11 +1,12 @@
 // Describes this machine's GPUs for `clusterctl gpu list` and the web page.
-import type { ClusterView } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { numbersIn } from '../../../host/processors.ts';
+import { ruleFor } from '../../../model/shares.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { typeOf, whyWithheld } from '../../gpu/card.ts';
 import { gpusOf } from '../../gpu/inventory.ts';
-import type { Host } from '../../host.ts';
-import { numbersIn } from '../../shares/processors.ts';
-import { ruleFor } from '../../shares/settings.ts';
 import { files, folders } from '../names.ts';
 import { ownNode } from '../plan/candidates.ts';
 import { gresLines } from './gres.ts';

@@ -1,7 +1,7 @@
 // Writes and reads gres.conf(5). A dynamic node must register exactly what that file lists. Pure.
-import { confMark } from '../../file-text.ts';
+import { confMark } from '../../../host/file-text.ts';
+import { numbersIn } from '../../../host/processors.ts';
 import { type Card, typeOf } from '../../gpu/card.ts';
-import { numbersIn } from '../../shares/processors.ts';
 
 export interface GresChoice {
   readonly cards: readonly Card[];

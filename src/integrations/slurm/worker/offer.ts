@@ -1,18 +1,20 @@
 // Works out what this node offers to jobs, and compares that with what slurmctld has registered.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import { textOrEmpty } from '../../file-text.ts';
+
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import { createScratch } from '../../../host/scratch.ts';
+import type { Share } from '../../../model/division.ts';
+import { loginCapability } from '../../../model/division.ts';
+import { scratchFolder } from '../../../model/scratch.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import { ruleFor } from '../../../model/shares.ts';
+import { numberOf } from '../../../model/tags.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
+import type { Ledger } from '../../../reconcile/ledger.ts';
+import { Waiting } from '../../../reconcile/reconciler.ts';
 import { type Card, memoryFeatures, whyWithheld } from '../../gpu/card.ts';
 import { gpusOf } from '../../gpu/inventory.ts';
-import type { Host } from '../../host.ts';
-import { commandTimeoutMs } from '../../limits.ts';
-import { createScratch, scratchFolder } from '../../logins/scratch.ts';
-import { Waiting } from '../../reconciler.ts';
-import { ServiceError } from '../../service-error.ts';
-import type { Share } from '../../shares/division.ts';
-import { loginCapability } from '../../shares/division.ts';
-import type { Ledger } from '../../shares/ledger.ts';
-import { ruleFor } from '../../shares/settings.ts';
-import { numberOf } from '../../tags.ts';
 import type { SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines } from '../config/node-conf.ts';

@@ -1,8 +1,8 @@
 // Requeues a node's jobs as soon as the node has rebooted. SLURM would keep them until SlurmdTimeout, and it never notices that a job has
 // lost a node other than its first.
 
-import { textOrEmpty } from '../../file-text.ts';
-import type { Host } from '../../host.ts';
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
 import { drainMark, isDrained, isOurDrain, nodesFrom, scontrol } from '../commands.ts';
 import { files } from '../names.ts';
 

@@ -1,9 +1,10 @@
 // Registers a running slurmd with slurmctld, so that jobs can use the node.
-import type { ClusterView } from '../../cluster-view.ts';
-import type { Host } from '../../host.ts';
-import { ServiceError } from '../../service-error.ts';
-import { action, type Step, waiting } from '../../step.ts';
-import { waitUntil } from '../../wait-until.ts';
+
+import type { Host } from '../../../host/host.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView } from '../../../model/view.ts';
+import { action, type Step, waiting } from '../../../reconcile/step.ts';
 import { commentOf, isDrained, isOurDrain, nodesFrom, type SlurmNode, scontrol } from '../commands.ts';
 import { registerAgain } from '../controller/ended-jobs.ts';
 import { deathOf, pidOf, slurmd, stopDaemon } from '../daemons/daemons.ts';

@@ -1,15 +1,16 @@
 // The worker role: runs slurmd as a dynamic node with the member's name.
-import type { ClusterView, ViewNode } from '../../cluster-view.ts';
-import type { Counterparts } from '../../counterparts.ts';
-import { keepFiles, textOrEmpty } from '../../file-text.ts';
-import { isMounted } from '../../home/mount.ts';
-import { settingsIn as homeSettingsIn } from '../../home/settings.ts';
-import type { Host } from '../../host.ts';
-import { lacksPackages } from '../../packages/settings.ts';
-import type { SerialQueue } from '../../serial.ts';
-import { ServiceError } from '../../service-error.ts';
-import type { Ledger } from '../../shares/ledger.ts';
-import { action, failure, type Step, waiting } from '../../step.ts';
+
+import { keepFiles, textOrEmpty } from '../../../host/file-text.ts';
+import { isMounted } from '../../../host/home-mount.ts';
+import type { Host } from '../../../host/host.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import { settingsIn as homeSettingsIn } from '../../../model/home.ts';
+import { lacksPackages } from '../../../model/packages.ts';
+import { ServiceError } from '../../../model/service-error.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
+import type { Counterparts } from '../../../reconcile/counterparts.ts';
+import type { Ledger } from '../../../reconcile/ledger.ts';
+import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { drainMark, type SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines, nodeConfText } from '../config/node-conf.ts';

@@ -1,15 +1,15 @@
 // A Kubernetes cluster on fake machines, without ClusterOS agents. The test controls the clock, and the nodes run their passes one at a
 // time.
 import assert from 'node:assert/strict';
+import { k3sIntegration } from '../../../../src/integrations/k3s/k3s.ts';
+import { folders } from '../../../../src/integrations/k3s/names.ts';
 import type {
   ClusterView,
   Decision,
   OperationView,
   ServiceReport,
   ViewNode,
-} from '../../../../src/integrations/cluster-view.ts';
-import { k3sIntegration } from '../../../../src/integrations/k3s/k3s.ts';
-import { folders } from '../../../../src/integrations/k3s/names.ts';
+} from '../../../../src/model/view.ts';
 import { MemoryHost } from '../memory-host.ts';
 import { MemoryK3s, type MemoryMachine } from '../memory-k3s.ts';
 import { type InOnePass, inOnePass } from '../one-pass.ts';

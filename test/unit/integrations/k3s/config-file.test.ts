@@ -1,8 +1,8 @@
 // Tests the exact contents of the settings file of k3s, and which changes need a restart.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsFrom } from '../../../../src/integrations/k3s/config/settings.ts';
 import { agentConfig, essenceOf, serverConfig } from '../../../../src/integrations/k3s/node/config-file.ts';
+import { settingsFrom } from '../../../../src/model/k3s.ts';
 import { memberWith } from './samples.ts';
 
 const capabilities = ['k3s-node', 'gpu=nvidia:A100', 'gpus=2'];

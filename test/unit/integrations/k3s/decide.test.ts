@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { Assignment, ServiceReport, ViewNode } from '../../../../src/integrations/cluster-view.ts';
 import { decideK3s, removalHarm } from '../../../../src/integrations/k3s/leader/decide.ts';
 import { hasNeverJoined, mayLose } from '../../../../src/integrations/k3s/leader/failed-joins.ts';
 import { evidence } from '../../../../src/integrations/k3s/reports.ts';
 import { holdersOf } from '../../../../src/integrations/k3s/view.ts';
+import type { Assignment, ServiceReport, ViewNode } from '../../../../src/model/view.ts';
 import { after, applied, emptyLog, type LogState } from './log-state.ts';
 import { memberWith, viewWith } from './samples.ts';
 

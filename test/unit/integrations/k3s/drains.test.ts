@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { fenceIn } from '../../../../src/integrations/fencing.ts';
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
 import { holdUpOf } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
 import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
 import { evidenceMax } from '../../../../src/integrations/k3s/limits.ts';
+import { fenceIn } from '../../../../src/reconcile/fencing.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
 import { leaveWith, podWith as pod } from './samples.ts';

@@ -2,7 +2,6 @@
 // keep a member whose node may still appear, and every member that etcd needs for its majority.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterView, ViewNode } from '../../../../src/integrations/cluster-view.ts';
 import type { EtcdMember, KubeNode } from '../../../../src/integrations/k3s/api/kube-client.ts';
 import {
   holdsWithout,
@@ -10,6 +9,7 @@ import {
   orphansIn,
 } from '../../../../src/integrations/k3s/coordinator/etcd-members.ts';
 import { leaseLateMs, lostWaitMs } from '../../../../src/integrations/k3s/limits.ts';
+import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { kubeNodeWith, leaveWith, memberWith, viewWith } from './samples.ts';
 

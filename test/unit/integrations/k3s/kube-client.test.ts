@@ -13,7 +13,7 @@ import * as x509 from '@peculiar/x509';
 import { stringify } from 'yaml';
 import { type Kube, kubeClient } from '../../../../src/integrations/k3s/api/kube-client.ts';
 import { files } from '../../../../src/integrations/k3s/names.ts';
-import { ServiceError } from '../../../../src/integrations/service-error.ts';
+import { ServiceError } from '../../../../src/model/service-error.ts';
 import { temporaryFolder } from '../../../harness/temporary-folder.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };

@@ -1,9 +1,9 @@
 // Applies decisions and commands to a small cluster state, with the real state machine. The test fails if it refuses one of them.
 import assert from 'node:assert/strict';
-import { applyCommand } from '../../../../src/election/apply-command.ts';
-import { emptyState, type Operation } from '../../../../src/election/cluster-state.ts';
-import type { Command } from '../../../../src/election/command.ts';
-import type { Assignment, Decision, OperationView } from '../../../../src/integrations/cluster-view.ts';
+import { applyCommand } from '../../../../src/model/state/apply-command.ts';
+import { emptyState, type Operation } from '../../../../src/model/state/cluster-state.ts';
+import type { Command } from '../../../../src/model/state/command.ts';
+import type { Assignment, Decision, OperationView } from '../../../../src/model/view.ts';
 
 export interface LogState {
   readonly assignments: readonly Assignment[];

@@ -5,7 +5,7 @@ import type {
   KubePod,
   NodeChange,
 } from '../../../../src/integrations/k3s/api/kube-client.ts';
-import { ServiceError } from '../../../../src/integrations/service-error.ts';
+import { ServiceError } from '../../../../src/model/service-error.ts';
 import type { MemoryK3s, MemoryMachine } from '../memory-k3s.ts';
 import { etcdErrors } from './memory-etcd.ts';
 

@@ -1,9 +1,9 @@
 // Tests the labels and taints that the coordinator sets on a node, and which nodes it removes. It must change only what ClusterOS has set.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ViewNode } from '../../../../src/integrations/cluster-view.ts';
 import { changeDue, isGone } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
 import { leaseGoneMs } from '../../../../src/integrations/k3s/limits.ts';
+import type { ViewNode } from '../../../../src/model/view.ts';
 import { readyBench } from './bench.ts';
 import { memberWith, kubeNodeWith as node, viewWith } from './samples.ts';
 

@@ -1,7 +1,7 @@
 // Tests that Kubernetes becomes ready again after crashes, power cuts, lost datastores and changed settings.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { textOf } from '../../../../src/integrations/file-text.ts';
+import { textOf } from '../../../../src/host/file-text.ts';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
 import { K3sBench, readyBench } from './bench.ts';
 

@@ -1,6 +1,7 @@
 // Sample values for the Kubernetes tests. Each function returns a typical value with the given changes.
-import type { ClusterView, OperationView, ViewNode } from '../../../../src/integrations/cluster-view.ts';
+
 import type { KubeNode, KubePod } from '../../../../src/integrations/k3s/api/kube-client.ts';
+import type { ClusterView, OperationView, ViewNode } from '../../../../src/model/view.ts';
 import { clusterView, viewNode } from '../views.ts';
 
 /** At cluster version 2, which Kubernetes needs. */

@@ -1,12 +1,8 @@
 // Tests the Kubernetes settings that an operator can change: their defaults, their effects, and the errors for invalid values.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  defaultSettings,
-  settingsFrom,
-  settingsIn,
-} from '../../../../src/integrations/k3s/config/settings.ts';
 import { settingsChecker } from '../../../../src/integrations/k3s/config/settings-check.ts';
+import { defaultSettings, settingsFrom, settingsIn } from '../../../../src/model/k3s.ts';
 import { K3sBench, readyBench } from './bench.ts';
 
 test('empty settings mean the defaults', () => {

@@ -1,7 +1,7 @@
 // Two roles set up SLURM on a machine at the same time.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { confMark } from '../../../../src/integrations/file-text.ts';
+import { confMark } from '../../../../src/host/file-text.ts';
 import { keepOriginals } from '../../../../src/integrations/slurm/config/originals.ts';
 import { files } from '../../../../src/integrations/slurm/names.ts';
 import { MemoryHost } from '../memory-host.ts';

@@ -1,0 +1,279 @@
+// Runs the services that are assigned to this node, and pauses exclusive roles as soon as their lease expires. On the leader, this module
+// also proposes the changes that each integration needs. It uses only committed state, so that a new leader resumes where the old leader
+// left off.
+
+import { SerialQueue } from '../../host/serial.ts';
+import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import { decidePhases } from '../../model/availability.ts';
+import type { ClusterState } from '../../model/state/cluster-state.ts';
+import type { Command } from '../../model/state/command.ts';
+import type { ClusterView, Decision, ServiceReport } from '../../model/view.ts';
+import { decideReboots } from '../../operations/reboot/reboot.ts';
+import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
+import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
+import { clusterViewFrom } from '../runtime/cluster-view.ts';
+import type { AgentContext } from '../runtime/context.ts';
+import { Absences } from './absences.ts';
+import { Executor } from './executor.ts';
+import { ObservedGeneration } from './observed-generation.ts';
+import { openRoleLease, type RoleLease } from './role-lease.ts';
+
+export class ServiceReconciler {
+  readonly #context: AgentContext;
+  readonly #executors: readonly Executor[];
+  readonly #roleLease: RoleLease;
+  readonly absences: Absences;
+  readonly generation: ObservedGeneration;
+  readonly #reports = new Map<string, readonly ServiceReport[]>();
+  readonly #startedAtMs: number;
+  readonly #decisions = new SerialQueue();
+  #isDecisionDue = false;
+  #nodesSettledAtMs: number;
+  #cancelSettle: () => void = () => {};
+  #isClosed = false;
+
+  constructor(context: AgentContext) {
+    const { options, environment, changes, consensus, onFatal } = context;
+    this.#context = context;
+    this.#startedAtMs = environment.nowMs();
+    this.#nodesSettledAtMs = this.#startedAtMs + settleMs;
+    this.absences = new Absences(() => environment.nowMs());
+    this.generation = new ObservedGeneration(context);
+    this.#roleLease = openRoleLease({
+      ...context,
+      self: options.id,
+      onLapse: service => this.#onLapse(service),
+      onRenewed: tokens => {
+        for (const integration of options.integrations) {
+          const token = tokens.get(integration.name);
+          if (token === undefined) continue;
+          // The role can move before the integration has renewed the lease.
+          const leftMs = () => (this.#roleLease.stands(token) ? this.#roleLease.leftMs() : 0);
+          integration.renew?.(environment.host, leftMs, token).catch(onFatal);
+        }
+      },
+    });
+    const { assignments, nodes } = consensus.state;
+    this.#roleLease.decided(assignments, isAlone(nodes));
+    this.#executors = options.integrations.flatMap(({ name, roleGroups }) =>
+      roleGroups.map(
+        group =>
+          new Executor(
+            name,
+            group,
+            context,
+            () => this.view(),
+            reports => this.#report(`${name} ${group.name}`, reports),
+            generation => this.generation.observed(group, generation),
+          ),
+      ),
+    );
+    changes.listen(() => this.#drive());
+  }
+
+  view(): ClusterView {
+    return clusterViewFrom(this.#context, this.#roleLease, (id, state) => this.absences.awayMs(id, state));
+  }
+
+  /** Returns the reachable agents that have the same cluster key but belong to another cluster. */
+  otherClusters(): readonly MemberRecord[] {
+    const { membership, consensus } = this.#context;
+    const own = consensus.state.clusterId;
+    return membership
+      .records()
+      .filter(({ state, clusterId }) => isReachable(state) && !['', own].includes(clusterId));
+  }
+
+  /** Extends the role lease from `baseMs`, a monotonic time at which this node had applied all committed entries. */
+  renew(baseMs: number): void {
+    const hadLapsed = this.#roleLease.leftMs() === 0;
+    this.absences.confirmed();
+    this.#roleLease.renew(baseMs);
+    if (hadLapsed && this.#roleLease.leftMs() > 0) this.poke();
+  }
+
+  decided(before: ClusterState, after: ClusterState): void {
+    const { assignments, nodes } = after;
+    this.generation.applied(after !== before);
+    this.#roleLease.decided(assignments, isAlone(nodes));
+    if (Object.keys(nodes).length !== Object.keys(before.nodes).length && assignments.length === 0)
+      this.#nodesSettledAtMs = this.#context.environment.nowMs() + settleMs;
+  }
+
+  poke(): void {
+    if (this.#context.consensus.state.clusterId !== '')
+      for (const executor of this.#executors) executor.poke();
+  }
+
+  /** Notifies the role groups that another member's reports have changed. */
+  hear(before: readonly ServiceReport[], after: readonly ServiceReport[]): void {
+    if (this.#context.consensus.state.clusterId === '') return;
+    for (const { name } of this.#context.options.integrations) {
+      const [was, is] = [before, after].map(all => JSON.stringify(all.filter(each => each.service === name)));
+      if (was !== is) for (const executor of this.#executors) executor.hear(name);
+    }
+  }
+
+  due(): number {
+    return this.#context.consensus.state.clusterId === '' ? 0 : this.#pending().length;
+  }
+
+  #pending(): readonly Decision[] {
+    const { integrations } = this.#context.options;
+    const view = this.view();
+    return [
+      ...integrations.flatMap(integration => integration.decide(view)),
+      ...decidePhases(view, integrations),
+      ...decideReboots(view, integrations),
+      ...decideUpgrade(view, integrations),
+    ];
+  }
+
+  /** Stops all cluster services on this machine and removes their keys and settings. */
+  async withdraw(): Promise<void> {
+    const { options, environment, log } = this.#context;
+    await this.#closeExecutors();
+    for (const integration of options.integrations) {
+      const stayed = await integration.withdraw(environment.host);
+      const message = `stopped the cluster's ${integration.name} service and removed its configuration`;
+      if (stayed === '') log.report('service.withdrawn', message);
+      else log.report('service.withdrawn', `${message}; ${stayed}`, { level: 'warn' });
+    }
+  }
+
+  /** Hands over this node's exclusive roles and prevents further passes. */
+  async stop(): Promise<void> {
+    const { options, environment, log } = this.#context;
+    this.#isClosed = true;
+    // A pass can wait a long time for a daemon. Abandoning the pass is safe, because every step already has to tolerate a crash.
+    const { promise: waited, resolve } = Promise.withResolvers<void>();
+    const cancelTimer = environment.setTimer(passGraceMs, resolve);
+    await Promise.race([this.#closeExecutors(), waited]);
+    cancelTimer();
+    for (const { name, stop } of options.integrations) {
+      const released = await stop?.(environment.host, this.view()).catch((error: Error) => {
+        log.report('service.stop-failed', `cannot stop ${name}: ${error.message}`);
+      });
+      if (!released) continue;
+      if (released.detail !== '') log.report('service.stop-failed', `${name}: ${released.detail}`);
+      await this.#release(released);
+    }
+  }
+
+  /**
+   * Asks the leader to move a role that this node has stopped, and then confirms the new assignment. Only the confirmation spares the next
+   * holder the wait for this node's lease, because until the move, a new agent could resume the role.
+   */
+  async #release(report: ServiceReport): Promise<void> {
+    const { changes, consensus } = this.#context;
+    const group = `${report.service} ${report.role}`;
+    const next = () => consensus.state.assignments.find(({ former }) => former?.token === report.token);
+    this.#report(group, [report]);
+    await changes.until(() => next() !== undefined, releaseSeenMs);
+    this.#report(group, [{ ...report, token: next()?.token ?? report.token }]);
+  }
+
+  /** Prevents further passes. Daemons keep running. */
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelSettle();
+    this.#roleLease.close();
+    void this.#closeExecutors();
+  }
+
+  async #closeExecutors(): Promise<void> {
+    this.generation.close();
+    await Promise.all(this.#executors.map(executor => executor.close()));
+  }
+
+  #report(group: string, reports: readonly ServiceReport[]): void {
+    this.#reports.set(group, reports);
+    const services = [...this.#reports.values()].flat();
+    this.#context.membershipQueue.submit({ kind: 'describe', change: { services } });
+  }
+
+  /** Pauses the exclusive role of `service` immediately, because the role lease has expired. */
+  #onLapse(service: string): void {
+    const { options, environment, log, onFatal } = this.#context;
+    const integration = options.integrations.find(({ name }) => name === service);
+    integration?.lapse?.(environment.host).then(ended => {
+      if (!ended) return;
+      const why =
+        'the role lease expired because a majority of the voters is unreachable or the role has moved';
+      log.report('service.lapsed', `paused ${service}: ${why}`);
+      this.poke();
+    }, onFatal);
+  }
+
+  /** On the leader, proposes pending changes to the cluster state, either immediately or after the current batch of proposals. */
+  #drive(): void {
+    const { options, environment, consensus, onFatal } = this.#context;
+    this.#cancelSettle();
+    if (options.integrations.length === 0 || !consensus.leads || this.#isDecisionDue) return;
+    const restMs = this.#firstAssignmentAtMs() - environment.nowMs();
+    if (restMs > 0) {
+      this.#cancelSettle = environment.setTimer(restMs, () => this.#drive());
+      return;
+    }
+    this.#isDecisionDue = true;
+    this.#decisions.run(() => this.#decide()).catch(onFatal);
+  }
+
+  async #decide(): Promise<void> {
+    const { log, consensus } = this.#context;
+    this.#isDecisionDue = false;
+    if (!consensus.leads || this.#isClosed) return;
+    for (const decision of this.#pending()) {
+      const command = this.#commandFrom(decision);
+      const reason = await consensus.decide(command);
+      if (reason === undefined) continue;
+      const message = `the cluster rejected the command "${command.kind}": ${reason}`;
+      log.report('decision.refused', message, { fields: { reason } });
+    }
+  }
+
+  #commandFrom(decision: Decision): Command {
+    const { options, environment } = this.#context;
+    const seal = (name: string, content: Uint8Array) =>
+      ({ kind: 'secret', name, sealed: options.sealer.seal(content) }) as const;
+    switch (decision.kind) {
+      case 'secret':
+        return seal(decision.name, environment.secretBytes(decision.bytes));
+      case 'keep':
+        return seal(decision.name, new TextEncoder().encode(decision.text));
+      case 'configure':
+        return { ...decision, from: 0 };
+      case 'drain':
+      case 'resume':
+      case 'advance-drain':
+      case 'assign':
+      case 'revoke':
+      case 'move':
+      case 'steer-upgrade':
+        return decision;
+      case 'open-operation':
+      case 'advance-operation':
+      case 'advance-upgrade':
+        return { ...decision, atMs: environment.wallMs() };
+    }
+  }
+
+  /**
+   * Returns the earliest time at which the leader can assign the first role. A single node without assignments can still join another
+   * cluster, so it waits longer if such a cluster might exist.
+   */
+  #firstAssignmentAtMs(): number {
+    const { nodes, assignments } = this.#context.consensus.state;
+    // An operator who has asked for a new cluster does not expect one on the other devices of the tailnet.
+    const awaitsStrangers =
+      this.#context.options.bootstrap.kind !== 'found' && this.#context.membership.awaitsStrangers;
+    const mayJoin =
+      isAlone(nodes) && assignments.length === 0 && (awaitsStrangers || this.otherClusters().length > 0);
+    return mayJoin
+      ? Math.max(this.#nodesSettledAtMs, this.#startedAtMs + aloneSettleMs)
+      : this.#nodesSettledAtMs;
+  }
+}
+
+/** Returns whether a cluster has only one member. */
+const isAlone = (nodes: ClusterState['nodes']): boolean => Object.keys(nodes).length === 1;

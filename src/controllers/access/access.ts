@@ -1,0 +1,53 @@
+// The access integration: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
+import { entriesOf } from '../../host/getent.ts';
+import { type AccessSettings, service, settingsFrom, settingsOf } from '../../model/access.ts';
+import { readable } from '../../model/schema.ts';
+import type { Integration } from '../../reconcile/controller.ts';
+
+export const accessIntegration: Integration = {
+  name: service,
+  keys: [],
+  capabilities: async () => [],
+  decide: () => [],
+  withdraw: async () => '',
+  roleGroups: [],
+  settings: {
+    inForce: decided => readable(settingsFrom(decided?.settings ?? {})),
+    async judge(host, view, wanted) {
+      const after = settingsFrom(wanted);
+      if ('refused' in after) return after;
+      const before = settingsOf(view.settings[service]);
+      // An unknown account is not an error: after a restore, this member may not have created the account yet.
+      const accounts = after.entries.flatMap(({ account }) => account ?? []);
+      const known = new Set((await entriesOf(host, 'passwd', accounts)).map(([name = '']) => name));
+      return { settings: { ...after }, changes: changesBetween(before, after, known), harms: [] };
+    },
+  },
+};
+
+/** @param accounts the accounts in `after` that exist on this member */
+function changesBetween(
+  before: AccessSettings,
+  after: AccessSettings,
+  accounts: ReadonlySet<string>,
+): readonly string[] {
+  const former = new Map(before.entries.map(entry => [entry.who, entry]));
+  const changed = after.entries.flatMap(({ who, role, account }) => {
+    const known = former.get(who);
+    if (known?.role === role && known.account === account) return [];
+    const missing = accounts.has(account ?? '') ? '' : ', which does not exist on this member';
+    const own = account === undefined ? '' : ` with the account ${account}${missing}`;
+    return [`${who} is now ${articles[role]} ${role}${own}${known ? ` (previously ${known.role})` : ''}`];
+  });
+  const removed = before.entries.flatMap(({ who }) => {
+    if (after.entries.some(each => each.who === who)) return [];
+    const domain = /^[^*].*(@.+)$/.exec(who)?.[1];
+    const other = domain && after.entries.find(each => each.who === `*${domain}`);
+    return [
+      `${who} ${other ? `still has access as ${other.role} through ${other.who}` : 'no longer has access'}`,
+    ];
+  });
+  return [...changed, ...removed];
+}
+
+const articles = { viewer: 'a', operator: 'an', administrator: 'an' } as const;

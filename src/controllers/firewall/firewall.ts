@@ -1,0 +1,154 @@
+// The firewall integration: closes the cluster's ports to outsiders, and keeps users on a member from taking them.
+import { z } from 'zod';
+import { textOrEmpty } from '../../host/file-text.ts';
+import { entriesOf } from '../../host/getent.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import type { Port } from '../../integrations/nftables/ruleset.ts';
+import { type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
+import { removeTable, Table } from '../../integrations/nftables/table.ts';
+import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
+import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import { settingsIn as userSettingsIn } from '../../model/users.ts';
+import type { ClusterView, ServiceReport, ViewNode } from '../../model/view.ts';
+import {
+  type Integration,
+  newerSettings,
+  type RoleGroup,
+  type SettingsChecker,
+} from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { otherAddressesMax } from './limits.ts';
+import { agentPorts, canRun, helperPorts, servicePorts } from './ports.ts';
+import { releasePorts, reservePorts } from './reservation.ts';
+
+export function firewallIntegration({ ports }: Pick<Context, 'ports'>): Integration {
+  const group = new FirewallRole(ports);
+  return {
+    name: service,
+    keys: [],
+    settings,
+    capabilities: async () => [],
+    // Every member has a firewall, so the leader has no roles to assign.
+    decide: () => [],
+    async withdraw(host) {
+      if (group.isOnLoopback) return '';
+      return await removeTable(host)
+        .then(() => releasePorts(host))
+        .then(() => '', messageOf);
+    },
+    roleGroups: [group],
+  };
+}
+
+const settings: SettingsChecker = {
+  onEveryMember: true,
+  inForce: settingsOf,
+  async judge(_host, view, wanted) {
+    const [before, after] = [settingsOf(view.settings[service]), settingsFrom(wanted)];
+    if (!before) return { refused: newerSettings };
+    if ('refused' in after) return after;
+    const [was, is] = [new Set(before.trustedNetworks), new Set(after.trustedNetworks)];
+    const changes = [
+      ...[...is.difference(was)].map(each => `${each} can reach every port on the members`),
+      ...[...was.difference(is)].map(each => `${each} is no longer trusted`),
+    ];
+    return { settings: { ...after }, changes, harms: [] };
+  },
+};
+
+const addressMark = 'address=';
+
+class FirewallRole implements RoleGroup {
+  readonly name = service;
+  /** An agent that listens on localhost, such as one in a test, has no cluster network and leaves the machine's firewall alone. */
+  isOnLoopback = false;
+  readonly #agentPorts: Context['ports'];
+  readonly #table = new Table();
+  /** The interface disappears while tailscaled restarts, so keep its name. */
+  #device: string | undefined;
+  #slurmId: string | undefined;
+
+  constructor(ports: Context['ports']) {
+    this.#agentPorts = ports;
+  }
+
+  async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
+    const own = view.nodes.find(({ id }) => id === view.self.id);
+    this.isOnLoopback = /^(127\.|::1$|localhost$)/.test(view.self.ip);
+    if (!own || this.isOnLoopback) return [];
+    const others = host.addresses().filter(each => each !== own.ip);
+    const evidence = others
+      .toSorted()
+      .slice(0, otherAddressesMax)
+      .map(each => `${addressMark}${each}`);
+    const report = { service, role: service, token: 0, step: '', reason: '', detail: '', evidence };
+    const [ofAgent, ofServices] = [agentPorts(own, this.#agentPorts), servicePorts(view, own)];
+    let script: string;
+    try {
+      script = rulesetText(await this.#policy(host, view, own, [...ofAgent, ...ofServices]));
+      await this.#table.keep(host, script);
+    } catch (error) {
+      const { reason, message: detail } = serviceErrorFrom(error);
+      // Users must not get the ports just because the table is missing. The first problem is the one to report.
+      await reservePorts(host, ofServices).catch(() => {});
+      return [{ ...report, state: 'failing', step: 'table', reason, detail }];
+    }
+    const ready = {
+      ...report,
+      state: 'ready',
+      settingsVersion: view.settings[service]?.version ?? 0,
+    } as const;
+    try {
+      // An agent that was started from a shell could not start there again if its own ports were reserved.
+      const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
+      await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices]);
+      await this.#table.save(host, script);
+      return [ready];
+    } catch (error) {
+      return [{ ...ready, reason: 'firewall-incomplete', detail: oneLine(messageOf(error)) }];
+    }
+  }
+
+  async #policy(host: Host, view: ClusterView, own: ViewNode, ports: readonly Port[]): Promise<Policy> {
+    const addressesOf = async ({ ip }: ViewNode) => (isIp(ip) ? [ip] : await lookUp(host, ip));
+    const [ownIp = ''] = await addressesOf(own);
+    const hasTailnet = /^(100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|fd7a:115c:a1e0:)/.test(ownIp);
+    this.#device = host.interfaceWith(ownIp) ?? this.#device ?? (hasTailnet ? 'tailscale0' : undefined);
+    // slurmctld and slurmdbd are the only daemons that do not run as root.
+    this.#slurmId ??= (await entriesOf(host, 'passwd', ['slurm']))[0]?.[2];
+    const members = (await Promise.all(view.nodes.map(addressesOf))).flat();
+    const otherAddresses = view.nodes.flatMap(publishedAddresses);
+    return {
+      device: this.#device,
+      hasTailnet,
+      // Without a tailnet, a member with several interfaces can connect from any of its addresses.
+      members: hasTailnet ? members : [...members, ...otherAddresses],
+      otherAddresses,
+      trustedNetworks: settingsIn(view)?.trustedNetworks ?? [],
+      guarded: [...ports, ...helperPorts],
+      reserved: ports.filter(({ protocol }) => protocol === 'tcp').map(({ number }) => number),
+      daemonIds: [0, Number(this.#slurmId ?? 0)],
+      userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
+      hasKubernetes: canRun(own, 'k3s'),
+    };
+  }
+}
+
+const ipShape = z.ipv4().or(z.ipv6());
+/** Everything that a member has published is checked with this function, because it becomes part of a script that root loads. */
+const isIp = (text: string) => ipShape.safeParse(text).success;
+
+function publishedAddresses({ reports }: ViewNode): readonly string[] {
+  const { evidence = [] } = reports.find(each => each.service === service) ?? {};
+  return evidence
+    .flatMap(each => (each.startsWith(addressMark) ? [each.slice(addressMark.length)] : []))
+    .filter(isIp);
+}
+
+/** Returns the addresses of a member that listens on a host name; empty if the name is unknown. */
+async function lookUp(host: Host, name: string): Promise<readonly string[]> {
+  if (name === '') return [];
+  const { stdout } = await host.run('getent', ['ahosts', '--', name], { timeoutMs: commandTimeoutMs });
+  return (stdout.match(/^\S+/gm) ?? []).filter(isIp);
+}

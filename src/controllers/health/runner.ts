@@ -1,0 +1,109 @@
+// Runs the health checks on this member, and counts their results in a row.
+
+import type { Host } from '../../host/host.ts';
+import { checksRole, service } from '../../model/checks.ts';
+import { counted } from '../../model/counted.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import type { HealthCheck } from './check.ts';
+
+/** Interval between runs of a check that passes, of one that fails, and of one that is about to change its verdict. */
+const intervalMs = { passing: 30_000, failing: 10_000, doubtful: 2000 };
+/** Number of results in a row that change a verdict. */
+const failuresNeeded = 3;
+const successesNeeded = 2;
+/** A member record has room for 16 pieces of evidence. */
+const evidenceMax = 16;
+
+interface Result {
+  /** The verdict: the lasting problem, or empty. Undefined until the check has passed once, or failed often enough. */
+  problem: string | undefined;
+  /** Number of results in a row that contradict the verdict. */
+  against: number;
+  atMs: number;
+  /** Whether an operator has resumed the member despite the problem. */
+  isOverruled: boolean;
+}
+
+export class CheckRunner implements RoleGroup {
+  readonly name = checksRole;
+  readonly #checksOn: (host: Host) => Promise<readonly HealthCheck[]>;
+  #results = new Map<string, Result & { readonly check: HealthCheck }>();
+  #drainId: number | undefined;
+
+  constructor(checksOn: (host: Host) => Promise<readonly HealthCheck[]>) {
+    this.#checksOn = checksOn;
+  }
+
+  isRestless(): boolean {
+    return this.#results.values().some(({ against }) => against > 0);
+  }
+
+  async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
+    const drainId = view.nodes.find(({ id }) => id === view.self.id)?.drain?.id;
+    const isNewDrain = drainId !== undefined && drainId !== this.#drainId;
+    this.#drainId = drainId;
+    const fresh = { problem: undefined, against: 0, atMs: Number.NEGATIVE_INFINITY, isOverruled: false };
+    // A script that is added later must not make the whole member look as if it were starting.
+    const added = this.#results.size === 0 ? fresh : { ...fresh, problem: '' };
+    const checks = await this.#checksOn(host);
+    this.#results = new Map(
+      checks.map(check => [check.name, { ...(this.#results.get(check.name) ?? added), check }]),
+    );
+    const due = [...this.#results.values()].filter(each => isNewDrain || isDue(each, view.wallMs));
+    await Promise.all(
+      due.map(async each => record(each, await each.check.run(host, view).catch(messageOf), view.wallMs)),
+    );
+    return [this.#report(drainId !== undefined)];
+  }
+
+  /** Stops the checks that are failing now from draining this member, until they have passed again. */
+  async overrule(host: Host): Promise<void> {
+    for (const result of this.#results.values()) {
+      if (!result.problem) continue;
+      result.isOverruled = true;
+      await result.check.accept?.(host);
+    }
+  }
+
+  #report(isDrained: boolean): ServiceReport {
+    const results = [...this.#results.values()];
+    const report = { service, role: checksRole, token: 0, step: '', reason: '' };
+    const failing = results.filter(({ problem }) => problem);
+    const draining = failing.filter(({ check, isOverruled }) => check.effect !== 'warn' && !isOverruled);
+    // A drained member is resumed on the strength of this report, so it must not pass while a result is in doubt.
+    const open = results.find(
+      ({ problem, against }) => problem === undefined || (isDrained && !problem && against > 0),
+    );
+    if (open && draining.length === 0)
+      return { ...report, state: 'starting', detail: `running the check "${open.check.name}"` };
+    if (failing.length === 0)
+      return { ...report, state: 'ready', detail: `${counted(results.length, 'check')} passed` };
+    return {
+      ...report,
+      state: draining.length > 0 ? 'failing' : 'ready',
+      reason: 'check-failed',
+      detail: oneLine(failing.map(({ problem }) => problem).join('; ')),
+      evidence: failing
+        .slice(0, evidenceMax)
+        .map(({ check, isOverruled }) => `${isOverruled ? 'overruled' : check.effect}=${check.name}`),
+    };
+  }
+}
+
+function isDue({ problem, against, atMs }: Result, nowMs: number): boolean {
+  const kind = against > 0 ? 'doubtful' : problem ? 'failing' : 'passing';
+  // Passes are not exactly on time, and the clock may have been set back.
+  return Math.abs(nowMs - atMs) >= 0.9 * intervalMs[kind];
+}
+
+function record(result: Result, problem: string, nowMs: number): void {
+  const agrees = problem === '' ? !result.problem : Boolean(result.problem);
+  result.atMs = nowMs;
+  result.against = agrees ? 0 : result.against + 1;
+  if (!agrees && result.against < (problem === '' ? successesNeeded : failuresNeeded)) return;
+  result.problem = problem;
+  result.against = 0;
+  result.isOverruled &&= problem !== '';
+}

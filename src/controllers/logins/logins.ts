@@ -1,0 +1,124 @@
+// The logins integration: limits for logins, scratch space, and machines that somebody sits at.
+
+import { textOf } from '../../host/file-text.ts';
+import { withTheirId } from '../../host/getent.ts';
+import type { Host } from '../../host/host.ts';
+import { hasSystemd } from '../../host/systemd.ts';
+import { loginCapability } from '../../model/division.ts';
+import { hasOwners, isHere, keepReason } from '../../model/drains.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { hasOwner } from '../../model/tags.ts';
+import { settingsIn } from '../../model/users.ts';
+import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '../../model/view.ts';
+import type { Integration, RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { maintain, readyReport } from '../../reconcile/reconciler.ts';
+import { whyOccupied } from './owner.ts';
+import { cleanScratch, isScratchTight, keepScratch, keepVariables } from './scratch.ts';
+import { checkRoom, keepLimits, removeLimits } from './slices.ts';
+
+const service = 'logins';
+const occupiedMark = 'occupied';
+const hourMs = 3_600_000;
+
+/** This member; undefined if the agent must leave its machine alone. */
+const managedNode = (view: ClusterView): ViewNode | undefined =>
+  view.nodes.find(
+    ({ id, capabilities }) =>
+      id === view.self.id && capabilities.includes(loginCapability) && !isOnLoopback(view),
+  );
+
+function decideDrains(view: ClusterView): Decision[] {
+  if (!hasOwners(view)) return [];
+  return view.nodes.filter(isHere).flatMap(node => {
+    const report = node.reports.find(each => each.service === service && each.role === 'owner');
+    return hasOwner(node) && !report
+      ? []
+      : keepReason(node, service, report?.evidence?.includes(occupiedMark) ? report.detail : '');
+  });
+}
+
+export function loginsIntegration({ view: currentView }: Pick<Context, 'view'>): Integration {
+  /** Set when an operator resumes the member. Lasts until the owner has left. */
+  let isOverruled = false;
+  const owner: RoleGroup = {
+    name: 'owner',
+    async pass(host, view) {
+      const own = managedNode(view);
+      if (!own || !hasOwner(own)) return [];
+      const detail = await whyOccupied(host, own, view.wallMs);
+      isOverruled &&= detail !== '';
+      return [
+        {
+          ...readyReport(service, 'owner'),
+          detail,
+          evidence: detail === '' || isOverruled ? [] : [occupiedMark],
+        },
+      ];
+    },
+  };
+  const cleanUp = async (host: Host) => {
+    if (isOnLoopback(await currentView()) || !(await hasSystemd(host))) return;
+    await keepVariables(host, []);
+    await removeLimits(host);
+  };
+  return {
+    name: service,
+    keys: [],
+    settings: {
+      inForce: () => ({}),
+      judge: async () => ({ refused: 'logins has no settings: use "clusterctl share set"' }),
+    },
+    capabilities: async host => ((await hasSystemd(host)) ? [loginCapability] : []),
+    decide: decideDrains,
+    withdraw: host => cleanUp(host).then(() => '', messageOf),
+    async answer() {
+      isOverruled = true;
+      return '';
+    },
+    roleGroups: [machineGroup(currentView), owner, cleaningGroup()],
+  };
+}
+
+function machineGroup(currentView: Context['view']): RoleGroup {
+  return {
+    name: 'machine',
+    restMs: () => 120_000,
+    watch: async host =>
+      `${JSON.stringify(managedNode(await currentView())?.tags)}${await textOf(host, '/etc/passwd')}`,
+    async pass(host, view) {
+      const own = managedNode(view);
+      if (!own) return [];
+      const { users = [] } = settingsIn(view) ?? {};
+      const present = await withTheirId(host, users);
+      const isWaiting =
+        present.length < users.length &&
+        !own.reports.some(each => each.service === 'users' && each.state === 'failing');
+      const steps = [
+        { problem: 'scratch space is incomplete', warns: true, run: () => keepScratch(host, present) },
+        { problem: 'logins are not limited', warns: true, run: () => keepLimits(host, view, own) },
+        { problem: 'logins may fail', warns: true, run: () => checkRoom(host) },
+      ] as const;
+      const report = await maintain(steps, host, view, readyReport(service, 'machine'));
+      if (report.reason !== '') return [report];
+      return isWaiting ? [{ ...report, state: 'starting', detail: 'waiting for the new accounts' }] : [];
+    },
+  };
+}
+
+function cleaningGroup(): RoleGroup {
+  let cleanedAtMs = Number.NEGATIVE_INFINITY;
+  return {
+    name: 'cleaning',
+    isBackground: true,
+    restMs: () => hourMs / 12,
+    async pass(host, view) {
+      if (!managedNode(view)) return [];
+      if (Math.abs(view.wallMs - cleanedAtMs) < ((await isScratchTight(host)) ? hourMs / 4 : 24 * hourMs))
+        return [];
+      await cleanScratch(host, view.wallMs);
+      cleanedAtMs = view.wallMs;
+      return [];
+    },
+  };
+}

@@ -1,0 +1,150 @@
+import { Backoff } from '../../host/backoff.ts';
+import { keepFiles } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { files, folders } from '../../integrations/slurm/names.ts';
+import { isHere } from '../../model/drains.ts';
+import { formatIn, secretName, service, settingsFrom } from '../../model/notify.ts';
+import { rebootsIn, stepOf } from '../../model/operations.ts';
+import { readable } from '../../model/schema.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import { type ClusterView, secretText } from '../../model/view.ts';
+import type { Integration, RoleGroup, SettingsChecker } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { readyReport } from '../../reconcile/reconciler.ts';
+import { Alerts } from './alerts.ts';
+import type { Message } from './webhook.ts';
+import { formatOf, post } from './webhook.ts';
+
+/** Number of jobs that one message names. */
+const jobsMax = 10;
+
+const settings: SettingsChecker = {
+  inForce: decided => readable(settingsFrom(decided?.settings)),
+  async judge(_host, view, wanted) {
+    const after = settingsFrom(wanted);
+    if ('refused' in after) return after;
+    const { webhook, format = webhook ? formatOf(new URL(webhook)) : 'off' } = after;
+    const address = format === 'off' ? '' : (webhook ?? secretText(view, secretName));
+    const isSame = format === formatIn(view) && address === secretText(view, secretName);
+    const change =
+      format === 'off'
+        ? 'send no notifications'
+        : `send notifications to ${URL.parse(address)?.host} as ${format}`;
+    return {
+      settings: { format },
+      secrets: { [secretName]: address },
+      changes: isSame ? [] : [change],
+      harms: [],
+    };
+  },
+};
+
+const missingText = 'no webhook is set: run "clusterctl notify set"';
+
+async function send(view: ClusterView, message: Omit<Message, 'cluster'>): Promise<void> {
+  const [format, address] = [formatIn(view), secretText(view, secretName)];
+  if (format === 'off' || address === '') throw new Error(missingText);
+  await post(address, format, { cluster: view.clusterName, ...message });
+}
+
+type Parts = Pick<Context, 'view' | 'health' | 'leader' | 'record'>;
+
+export function notifyIntegration(parts: Parts): Integration {
+  return {
+    name: service,
+    keys: [],
+    settings,
+    capabilities: async () => [],
+    decide: () => [],
+    withdraw: async () => '',
+    commands: {
+      callees: ({ self }, verb) => (verb === 'test' ? { nodes: [self.id], question: verb } : undefined),
+      idleReason: () => '',
+    },
+    answer: async () =>
+      send(await parts.view(), { event: 'test', text: 'Notifications work.' }).then(() => ''),
+    roleGroups: [sendingGroup(parts)],
+  };
+}
+
+function sendingGroup(parts: Parts): RoleGroup {
+  const sendHealth = healthSender(parts);
+  const retries = new Backoff(10_000, 300_000);
+  let failed: { readonly detail: string; readonly version: number } | undefined;
+  return {
+    name: 'webhook',
+    async pass(host, view) {
+      const version = view.settings[service]?.version;
+      if (version === undefined) return [];
+      const isOn = formatIn(view) !== 'off';
+      if (await host.sizeOf(folders.mail))
+        await keepFiles(host, { [files.hasWebhook]: isOn ? '' : undefined });
+      if (!isOn) return [];
+      if (failed?.version !== version || retries.tryNow(view.wallMs))
+        failed = await sendHealth(view)
+          .then(() => sendMail(host, view))
+          .then(
+            () => undefined,
+            error => ({ detail: oneLine(messageOf(error)), version }),
+          );
+      const detail = view.secretNames.includes(secretName) ? failed?.detail : missingText;
+      return detail ? [{ ...readyReport(service, 'webhook'), reason: 'not-sent', detail }] : [];
+    },
+  };
+}
+
+/** The leader speaks for the cluster. Without a leader, the first voter that is left does. What was said is in the cluster state. */
+function healthSender({ health, leader, record }: Parts) {
+  let alerts = new Alerts();
+  /** What this member has announced, while that is not in the cluster state yet. */
+  let unsaved: readonly string[] | undefined;
+  const save = async () => {
+    if (!unsaved || (await leader()) === '') return;
+    const problems = unsaved.join(' ');
+    if (await record([{ key: 'announced', event: '', message: problems, fields: {} }])) unsaved = undefined;
+  };
+  return async (view: ClusterView) => {
+    await save();
+    const speaker =
+      (await leader()) || view.nodes.find(each => each.standing === 'voter' && isHere(each))?.id;
+    if (speaker !== view.self.id) {
+      alerts = new Alerts();
+      return;
+    }
+    const alert = alerts.next({
+      checks: await health(),
+      memberNames: view.nodes.map(({ name }) => name),
+      announced:
+        unsaved ?? view.serviceRecords.find(each => each.service === service)?.message.match(/\S+/g) ?? [],
+      isRebooting: rebootsIn(view).some(each => ['reboot', 'check'].includes(stepOf(each))),
+      nowMs: view.wallMs,
+    });
+    if (alert?.message) await send(view, alert.message);
+    unsaved = alert?.announced ?? unsaved;
+    await save();
+  };
+}
+
+/** Sends what SLURM's MailProg has left on this member, in one message. */
+async function sendMail(host: Host, view: ClusterView): Promise<void> {
+  const paths = (await host.listFolder(folders.mail))
+    .filter(name => name.startsWith('mail.'))
+    .map(name => `${folders.mail}/${name}`);
+  if (paths.length === 0) return;
+  const lines: string[] = [];
+  for (const path of paths) lines.push(oneLine((await host.readEnd(path, 1000)).text));
+  // One user's large array must not hide the others' jobs.
+  const shown = [...Map.groupBy(lines, line => line.split(':')[0]).values()].flatMap(own =>
+    own.map((line, at) => ({ line, at })),
+  );
+  const text = shown
+    .toSorted((a, b) => a.at - b.at)
+    .slice(0, jobsMax)
+    .map(({ line }) => line)
+    .join('\n');
+  await send(view, {
+    event: 'job',
+    text: lines.length > jobsMax ? `${text}\nand ${lines.length - jobsMax} more` : text,
+  });
+  for (const path of paths) await host.removeFile(path);
+}

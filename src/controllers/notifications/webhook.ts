@@ -1,0 +1,52 @@
+// Posts a message to a webhook.
+
+import type { Format } from '../../model/notify.ts';
+import { formats } from '../../model/notify.ts';
+
+export interface Message {
+  readonly event: 'attention' | 'healthy' | 'job' | 'test';
+  readonly cluster: string;
+  readonly text: string;
+}
+
+const timeoutMs = 10_000;
+/** Discord accepts 2,000 characters. */
+const lengthMax = 1900;
+
+export function formatOf({ hostname }: URL): Format {
+  return formats.find(each => hostname.includes(each)) ?? 'json';
+}
+
+/** A user chooses the name of a job, so the text must not be able to mention everybody. Pure. */
+export function bodyOf(format: Format, message: Message): string {
+  const text = `[${message.cluster}] ${message.text}`.slice(0, lengthMax);
+  if (format === 'ntfy') return text;
+  if (format === 'discord') return JSON.stringify({ content: text, allowed_mentions: { parse: [] } });
+  const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  return JSON.stringify(format === 'slack' ? { text: escaped } : message);
+}
+
+/** @throws Error that never contains the address, which is a secret */
+export async function post(address: string, format: Format, message: Message): Promise<void> {
+  const url = new URL(address);
+  const headers = new Headers({ 'Content-Type': format === 'ntfy' ? 'text/plain' : 'application/json' });
+  if (url.password)
+    headers.set(
+      'Authorization',
+      `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`,
+    );
+  url.username = url.password = '';
+  const request = {
+    method: 'POST',
+    headers,
+    body: bodyOf(format, message),
+    redirect: 'manual',
+    signal: AbortSignal.timeout(timeoutMs),
+  } as const;
+  const response = await fetch(url, request).catch(({ name, cause }) => {
+    throw new Error(`cannot reach the webhook at ${url.host} (${cause?.code ?? name})`);
+  });
+  await response.body?.cancel();
+  if (!response.ok)
+    throw new Error(`the webhook at ${url.host} answered with HTTP status ${response.status}`);
+}

@@ -1,0 +1,113 @@
+// The packages integration: gives every member the same Debian packages and apt sources.
+
+import { Backoff } from '../../host/backoff.ts';
+import { dpkgMark } from '../../integrations/apt/apt.ts';
+import { Installer } from '../../integrations/apt/install.ts';
+import { matchSources } from '../../integrations/apt/sources.ts';
+import { counted } from '../../model/counted.ts';
+import { hasOwners, isHere, keepReason, reasonsOf } from '../../model/drains.ts';
+import { lacksPackages, namesFor, service, settingsIn } from '../../model/packages.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import type { ClusterView, Decision, ServiceReport } from '../../model/view.ts';
+import { type Integration, type RoleGroup, resumeQuestion } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { prepareDrivers } from './gpu-drivers.ts';
+import { settingsChecker, simulateAnswer, simulateQuestion } from './settings-check.ts';
+
+type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'wallMs'>;
+
+export function packagesIntegration(parts: Parts): Integration {
+  return {
+    name: service,
+    keys: [],
+    settings: settingsChecker(parts.counterparts),
+    capabilities: async () => [],
+    decide: decideDrains,
+    // The packages stay, and so do the sources of their updates.
+    withdraw: async () => '',
+    async answer(host, question) {
+      const [verb, ...names] = question.split(' ');
+      if (verb === simulateQuestion) return simulateAnswer(host, names);
+      if (verb === resumeQuestion) return '';
+      throw new Error(`unknown request "${verb}"`);
+    },
+    roleGroups: [listGroup(parts)],
+  };
+}
+
+/** Keeps jobs away from a member that has missed a change of the list, until it has caught up. */
+function decideDrains(view: ClusterView): Decision[] {
+  if (!hasOwners(view)) return [];
+  return view.nodes.flatMap(node => {
+    const hasMissed = (!isHere(node) || service in reasonsOf(node)) && lacksPackages(view, node);
+    return keepReason(node, service, hasMissed ? 'packages must be installed first' : '');
+  });
+}
+
+function listGroup({ configDir, detectSoftware, wallMs }: Parts): RoleGroup {
+  const base = { service, role: 'list', token: 0, step: '', reason: '' };
+  const newBackoff = () => new Backoff(15_000, 1_800_000);
+  let last: { goal: string; dpkg: string; report: ServiceReport } | undefined;
+  let retries = newBackoff();
+  return {
+    name: base.role,
+    async pass(host, view, onReport) {
+      const settingsVersion = view.settings[service]?.version;
+      const own = view.nodes.find(({ id }) => id === view.self.id);
+      if (settingsVersion === undefined || !own) return [];
+      const settings = settingsIn(view);
+      const wanted = namesFor(settings?.packages ?? [], own);
+      const goal = JSON.stringify([
+        settingsVersion,
+        wanted,
+        settings?.gpuDrivers && [view.settings.shares?.version, own.tags],
+      ]);
+      const dpkgBefore = await dpkgMark(host);
+      const isNew = goal !== last?.goal;
+      if (last && !isNew && last.report.state === 'ready' && last.dpkg === dpkgBefore) return [last.report];
+      if (isNew) retries = newBackoff();
+      if (!retries.tryNow(wallMs()) && last) return [last.report];
+      // A retry keeps its error on display. The file is next to the settings, because cluster-os-install does not copy the data folder.
+      const installer = new Installer(host, `${configDir}/packages.json`, detail => {
+        if (isNew) onReport({ ...base, state: 'starting', detail: oneLine(detail) });
+      });
+      let summary = '';
+      const apply = async () => {
+        if (!settings)
+          return ['the package list was written by a newer version of ClusterOS: upgrade this member'];
+        const {
+          sources = [],
+          packages = [],
+          note = '',
+        } = settings.gpuDrivers
+          ? await prepareDrivers(host, view, own, settings.gpuDrivers, await installer.listed())
+          : {};
+        summary = `${counted(wanted.length + packages.length, 'package')} installed${note && `; ${note}`}`;
+        return [
+          ...(await matchSources(host, [...settings.sources, ...sources])),
+          ...(await installer.match(wanted, packages)),
+        ];
+      };
+      const problems = await apply().catch(error => [messageOf(error)]);
+      const dpkg = await dpkgMark(host);
+      if (dpkg !== dpkgBefore) await detectSoftware();
+      const report: ServiceReport =
+        problems.length === 0
+          ? {
+              ...base,
+              settingsVersion,
+              state: 'ready',
+              detail: summary,
+            }
+          : {
+              ...base,
+              settingsVersion,
+              state: 'failing',
+              reason: 'not-installed',
+              detail: oneLine(problems.join('; ')),
+            };
+      last = { goal, dpkg, report };
+      return [report];
+    },
+  };
+}

@@ -1,0 +1,39 @@
+// Looks up this machine's users and groups, in local files or in a directory service.
+
+import { ServiceError } from '../model/service-error.ts';
+import type { User } from '../model/users.ts';
+import type { Host } from './host.ts';
+import { commandTimeoutMs } from './limits.ts';
+
+/** Returns the entries with these names or IDs (getent(1)), split into fields. @throws ServiceError when getent fails */
+export async function entriesOf(
+  host: Host,
+  database: 'passwd' | 'group',
+  keys: readonly string[],
+): Promise<readonly (readonly string[])[]> {
+  if (keys.length === 0) return [];
+  const { exitCode, stdout, stderr } = await host.run('getent', [database, ...keys], {
+    timeoutMs: commandTimeoutMs,
+  });
+  // Exit code 2: some names were not found.
+  if (exitCode !== 0 && exitCode !== 2)
+    throw new ServiceError('unexpected', false, `"getent ${database}" failed: ${stderr}`);
+  return stdout.split('\n').map(line => line.split(':'));
+}
+
+/** The users whose UID on this machine matches the settings. */
+export async function withTheirId(host: Host, users: readonly User[]): Promise<readonly User[]> {
+  const ids = await idsOf(host, 'passwd', users);
+  return users.filter(({ name, uid }) => ids.get(name) === uid);
+}
+
+/** Looks up the IDs of these users or groups, either in this machine's local files or in a directory service. */
+export async function idsOf(
+  host: Host,
+  database: 'passwd' | 'group',
+  wanted: readonly { readonly name: string }[],
+): Promise<ReadonlyMap<string, number>> {
+  const names = wanted.map(({ name }) => name);
+  const entries = await entriesOf(host, database, names);
+  return new Map(entries.map(([name = '', , id]) => [name, Number(id)]));
+}

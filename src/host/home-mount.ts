@@ -1,0 +1,48 @@
+// Observes the file system that is mounted at /home.
+
+import { homeFolder } from '../model/home.ts';
+import { ServiceError } from '../model/service-error.ts';
+import { textOrEmpty } from './file-text.ts';
+import type { Host } from './host.ts';
+import { homeAnswerTimeoutMs } from './limits.ts';
+import { isActive } from './systemd.ts';
+
+export const unit = 'home.mount';
+
+/** True if /home is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
+export async function isMounted(host: Host): Promise<boolean> {
+  const { type = '' } = (await presentMount(host)) ?? {};
+  return (type === 'fuse.glusterfs' && (await isActive(host, unit))) || /^nfs4?$/.test(type);
+}
+
+/**
+ * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because accessing the folder can hang.
+ */
+export async function presentMount(host: Host): Promise<Present | undefined> {
+  const lines = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));
+  // If several file systems are mounted there, only the last one is visible.
+  const [source = '', , type = ''] = lines.findLast(([, folder]) => folder === homeFolder) ?? [];
+  return type === '' ? undefined : { source, type };
+}
+
+export type Present = { readonly source: string; readonly type: string };
+
+export interface Space {
+  readonly freeBytes: number;
+  /** Includes GlusterFS's reserve, and whatever else is on the disk. */
+  readonly usedBytes: number;
+}
+
+/** Queries the mounted file system. @throws ServiceError if the storage is not responding */
+export async function spaceInHome(host: Host): Promise<Space> {
+  const args = ['--file-system', '--format', '%a %f %b %S', homeFolder];
+  const { exitCode, stdout } = await host.run('stat', args, { timeoutMs: homeAnswerTimeoutMs });
+  if (exitCode !== 0)
+    throw new ServiceError(
+      'home-unavailable',
+      false,
+      `${homeFolder} is not responding, so programs that use it will hang: check the machines that store the home folders`,
+    );
+  const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
+  return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
+}

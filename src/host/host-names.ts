@@ -1,0 +1,63 @@
+// Makes each member's name resolve to its cluster address (hosts(5)). Debian resolves a machine's own name to 127.0.1.1, where the other
+// nodes of a job cannot reach it.
+import type { ClusterView } from '../model/view.ts';
+import { textOrEmpty } from './file-text.ts';
+import type { Host } from './host.ts';
+
+export const hostsFile = '/etc/hosts';
+// deploy/package/files/prerm uses the same three marks.
+const begin = '# BEGIN ClusterOS members. Changes in this block will be lost.\n';
+const end = '# END ClusterOS members.\n';
+const hidden = '#clusteros# ';
+
+interface Entry {
+  readonly ip: string;
+  readonly names: readonly string[];
+}
+
+/** Returns the file with a block for `entries`, and comments out other lines with their names. Without entries, undoes both. Pure. */
+export function hostsText(present: string, entries: readonly Entry[]): string {
+  const original = present.replace(new RegExp(`${begin}.*?${end}`, 'gs'), '').replaceAll(hidden, '');
+  if (entries.length === 0) return original;
+  const taken = new Set(entries.flatMap(({ names }) => names.map(name => name.toLowerCase())));
+  const block = [...entries];
+  const lines = original.split('\n').map(line => {
+    const [ip = '', ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
+    const others = names.filter(name => !taken.has(name.toLowerCase()));
+    if (others.length === names.length) return line;
+    if (others.length > 0) block.push({ ip, names: others });
+    return `${hidden}${line}`;
+  });
+  return `${begin}${block.map(({ ip, names }) => `${ip}\t${names.join(' ')}\n`).join('')}${end}${lines.join('\n')}`;
+}
+
+export async function writeHosts(host: Host, entries: readonly Entry[]): Promise<void> {
+  const present = await textOrEmpty(host, hostsFile);
+  const wanted = hostsText(present, entries);
+  if (wanted !== present) await host.writeFile(hostsFile, wanted, { mode: 0o644 });
+}
+
+/** @param peers the `peers` of node.yaml. The agent must be able to look these up in DNS when they have moved */
+export async function keepHostNames(
+  host: Host,
+  { nodes, self }: ClusterView,
+  peers: readonly string[],
+): Promise<void> {
+  const isName = (name: string) => /^(?!localhost$)\w[\w.-]*$/i.test(name);
+  const hostName = (await textOrEmpty(host, '/proc/sys/kernel/hostname')).trim();
+  const alias = isName(hostName) && nodes.every(({ name }) => name !== hostName) ? [hostName] : [];
+  const entries = nodes
+    .filter(({ name, ip }) => isName(name) && /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(ip))
+    .filter(
+      ({ name, state }) =>
+        !['dead', 'left'].includes(state) || !peers.some(peer => peer.startsWith(`${name}:`)),
+    )
+    .map(({ id, name, ip }) => ({ ip, names: id === self.id ? [name, ...alias] : [name] }));
+  await writeHosts(host, entries);
+}
+
+/** The address of a name in /etc/hosts; the name itself if it is not there. */
+export async function addressOf(host: Host, name: string): Promise<string> {
+  const lines = (await textOrEmpty(host, hostsFile)).split('\n').map(line => line.split(/\s+/));
+  return lines.find(([ip = '', ...names]) => !ip.startsWith('#') && names.includes(name))?.[0] ?? name;
+}

@@ -1,0 +1,189 @@
+// Makes the packages of this machine match the cluster's list.
+import { z } from 'zod';
+import { textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { messageOf, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import {
+  aptGet,
+  type Change,
+  change,
+  finishInterrupted,
+  installedOn,
+  refresh,
+  requireRoom,
+  simulate,
+  unattended,
+} from './apt.ts';
+import { partOf } from './guarded.ts';
+
+/** Returns why the package list must not make these changes; empty if it may. Pure. */
+export function objectionTo(changes: readonly Change[], mayAddDriver = false): string {
+  const removed = changes.filter(({ to }) => to === '').map(({ name }) => name);
+  if (removed.length > 0) return `apt would remove ${removed.slice(0, 5).join(', ')}`;
+  for (const { name, from } of changes) {
+    const part = partOf(name);
+    // A new kernel or driver takes over at the next boot, even though it replaces no package.
+    if (part && (from !== '' || part === 'the kernel' || (part === 'a driver' && !mayAddDriver)))
+      return `apt would change ${part} (${name}), which only "clusterctl upgrade" may do`;
+  }
+  return '';
+}
+
+/** The names that are not completely installed. */
+export async function missingOn(host: Host, names: readonly string[]): Promise<readonly string[]> {
+  const installed = await installedOn(host);
+  return names.filter(name => installed.get(name)?.state !== 'installed');
+}
+
+/** A driver recommends a whole desktop. */
+const flagsFor = (isDriver: boolean) => (isDriver ? ['--no-install-recommends'] : []);
+
+/**
+ * Simulates the installation of missing packages.
+ * @param isDriver set for the first driver of a machine, which no job can be using
+ * @throws ServiceError `not-allowed`, or that of apt
+ */
+export async function planInstall(
+  host: Host,
+  names: readonly string[],
+  isDriver = false,
+): Promise<readonly Change[]> {
+  const changes = await simulate(host, 'install', ...flagsFor(isDriver), ...names);
+  const installed = await installedOn(host);
+  const alias = names.find(name => !installed.has(name) && !changes.some(each => each.name === name));
+  const objection = alias
+    ? `${alias} is a virtual package: name the package that provides it`
+    : objectionTo(changes, isDriver);
+  if (objection !== '') throw new ServiceError('not-allowed', true, objection);
+  return changes;
+}
+
+/** `listed`: the packages that ClusterOS installed because they were on the list. `all`: these, and what apt installed with them. */
+const ownedShape = z.object({ listed: z.array(z.string()), all: z.array(z.string()) });
+type Owned = z.infer<typeof ownedShape>;
+
+export class Installer {
+  readonly #host: Host;
+  readonly #ownedFile: string;
+  readonly #onProgress: (text: string) => void;
+
+  constructor(host: Host, ownedFile: string, onProgress: (text: string) => void) {
+    this.#host = host;
+    this.#ownedFile = ownedFile;
+    this.#onProgress = onProgress;
+  }
+
+  /** The packages that ClusterOS has installed on purpose. */
+  async listed(): Promise<readonly string[]> {
+    return (await this.#owned()).listed;
+  }
+
+  /**
+   * Installs the packages, and removes what is no longer wanted. Resolves with one message for each problem.
+   * @param drivers packages for the GPUs, each of which needs those before it
+   */
+  async match(packages: readonly string[], drivers: readonly string[] = []): Promise<readonly string[]> {
+    const wanted = [...new Set([...packages, ...drivers])];
+    const host = this.#host;
+    const unwanted = (await this.#owned()).listed.filter(name => !wanted.includes(name));
+    if (unwanted.length === 0 && (await missingOn(host, wanted)).length === 0) return [];
+    const problems: string[] = [];
+    const noted = (what: string) => (error: unknown) => void problems.push(`${what}: ${messageOf(error)}`);
+    this.#onProgress('updating the package lists');
+    const stale = await refresh(host);
+    await this.#undoingFailure(() => finishInterrupted(host)).catch(
+      noted('cannot finish an earlier installation'),
+    );
+    if (unwanted.length > 0)
+      await this.#remove(unwanted, wanted).catch(noted(`cannot remove ${unwanted.join(', ')}`));
+    // One at a time, so that a broken package does not keep the others away.
+    for (const name of await missingOn(host, wanted)) {
+      const error = await this.#install(name, drivers.includes(name)).catch(serviceErrorFrom);
+      if (!error) continue;
+      noted(`cannot install ${name}`)(error.reason === 'unknown-package' && stale ? stale : error);
+      if (error.reason === 'apt-locked' || drivers.includes(name)) break;
+    }
+    return problems;
+  }
+
+  async #install(name: string, isDriver: boolean): Promise<undefined> {
+    const host = this.#host;
+    this.#onProgress(`installing ${name}`);
+    const changes = await planInstall(host, [name], isDriver);
+    await requireRoom(host, changes);
+    const before = await this.#owned();
+    const added = changes.filter(({ from }) => from === '').map(each => each.name);
+    // Save first, because the power may fail while apt runs.
+    await this.#save({ listed: [...before.listed, name], all: [...before.all, ...added] });
+    try {
+      await this.#undoingFailure(() =>
+        change(host, [...aptGet, 'install', '--no-remove', '--no-upgrade', ...flagsFor(isDriver), name]),
+      );
+    } finally {
+      await this.#forgetAbsent([]);
+    }
+  }
+
+  /** Removes our packages that dpkg could not configure. They would make every later apt command on this machine fail. */
+  async #undoingFailure(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!['package-broken', 'disk-full'].includes(serviceErrorFrom(error).reason)) throw error;
+      const installed = await installedOn(this.#host);
+      const broken = (await this.#owned()).all.filter(name =>
+        /^(half-|unpacked)/.test(installed.get(name)?.state ?? ''),
+      );
+      if (broken.length > 0)
+        await change(this.#host, [...unattended, 'dpkg', '--remove', '--force-remove-reinstreq', ...broken]);
+      throw error;
+    }
+  }
+
+  /** Leaves the choice to apt, so a package stays while another one needs it. The cluster's own software always stays. */
+  async #remove(unwanted: readonly string[], wanted: readonly string[]): Promise<void> {
+    const host = this.#host;
+    this.#onProgress(`removing ${unwanted.join(', ')}`);
+    const [{ listed, all }, installed] = [await this.#owned(), await installedOn(host)];
+    const ours = all.filter(name => installed.has(name));
+    const marks = {
+      auto: ours.filter(name => unwanted.includes(name)),
+      manual: ours.filter(name => wanted.includes(name) || partOf(name)),
+    };
+    await this.#save({ listed: [...listed, ...ours.filter(name => wanted.includes(name))], all });
+    for (const [mark, names] of Object.entries(marks))
+      if (names.length > 0) await change(host, ['apt-mark', mark, ...names]);
+    const unused = (await simulate(host, 'autoremove'))
+      .map(({ name }) => name)
+      .filter(name => ours.includes(name));
+    const foreign = (await simulate(host, 'remove', ...unused)).find(({ name }) => !unused.includes(name));
+    if (foreign)
+      throw new Error(`apt would also change ${foreign.name}: run "apt-get autoremove" on this member`);
+    if (unused.length > 0) await change(host, [...aptGet, 'remove', ...unused]);
+    await this.#forgetAbsent(unwanted);
+  }
+
+  async #forgetAbsent(unlisted: readonly string[]): Promise<void> {
+    const [{ listed, all }, installed] = [await this.#owned(), await installedOn(this.#host)];
+    await this.#save({
+      listed: listed.filter(name => !unlisted.includes(name)),
+      all: all.filter(name => installed.has(name)),
+    });
+  }
+
+  async #owned(): Promise<Owned> {
+    const text = await textOf(this.#host, this.#ownedFile);
+    try {
+      return text === undefined ? { listed: [], all: [] } : ownedShape.parse(JSON.parse(text));
+    } catch {
+      throw new Error(
+        `${this.#ownedFile} is damaged: delete it, and the packages that it lists will stay installed`,
+      );
+    }
+  }
+
+  #save({ listed, all }: Owned): Promise<void> {
+    const text = JSON.stringify({ listed: [...new Set(listed)], all: [...new Set(all)] });
+    return this.#host.writeFile(this.#ownedFile, text, { mode: 0o600 });
+  }
+}

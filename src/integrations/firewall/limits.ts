@@ -1,6 +1,0 @@
-// Limits for the firewall integration, with units and rationale.
-
-/** Maximum number of networks that an operator can exempt from the firewall. */
-export const trustedNetworksMax = 64;
-/** Maximum number of other addresses that a member publishes. A report can hold 16 facts. */
-export const otherAddressesMax = 8;

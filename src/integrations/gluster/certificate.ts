@@ -1,0 +1,72 @@
+// The certificate that GlusterFS uses to prove that a machine belongs to the cluster. All members create the same certificate from a key in
+// the cluster state.
+import 'reflect-metadata';
+import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { X509CertificateGenerator } from '@peculiar/x509';
+import { textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { keepOriginal, restoreOriginal } from '../../host/originals.ts';
+import { SerialQueue } from '../../host/serial.ts';
+import { systemctl } from '../../host/systemd.ts';
+import type { ClusterView } from '../../model/view.ts';
+import { Waiting } from '../../reconcile/reconciler.ts';
+import { certificateKey, files } from './names.ts';
+
+/** The PKCS #8 prefix of an Ed25519 private key (RFC 8410, section 7). The 32-byte key follows it. */
+const keyStart = Buffer.from('302e020100300506032b657004220420', 'hex');
+const algorithm = { name: 'Ed25519' };
+/** Serialises certificate creation, because the `storage` and `mount` roles run in parallel and both create the certificate. */
+const queue = new SerialQueue();
+
+/** @throws Waiting until the leader has created the key */
+export function ensureCertificate(host: Host, view: ClusterView): Promise<void> {
+  return queue.run(async () => {
+    if (await hasCertificate(host, view)) return;
+    const { key, certificate } = await credentialsIn(view);
+    await host.ensureFolder('/var/lib/glusterd', { mode: 0o755 });
+    // Another program may have a certificate for GlusterFS here. An interrupted attempt has already left our key.
+    if ((await textOf(host, files.key)) !== key)
+      for (const path of certificateFiles) await keepOriginal(host, path);
+    await host.writeFile(files.secureAccess, '', { mode: 0o600 });
+    await host.writeFile(files.key, key, { mode: 0o600 });
+    await host.writeFile(files.certificate, certificate, { mode: 0o644 });
+    // Write this file last, because it marks the setup as complete. This ensures that an interrupted setup is retried.
+    await host.writeFile(files.authority, certificate, { mode: 0o644 });
+    // glusterd reads its certificate only when it starts.
+    await systemctl(host, 'try-restart', 'glusterd');
+  });
+}
+
+/** @throws Waiting until the leader has created the key */
+export async function hasCertificate(host: Host, view: ClusterView): Promise<boolean> {
+  return (await textOf(host, files.authority)) === (await credentialsIn(view)).certificate;
+}
+
+const certificateFiles = [files.authority, files.certificate, files.key];
+
+/** Puts back the certificate that the machine had before it joined, if it had one. */
+export async function restoreCertificate(host: Host): Promise<void> {
+  for (const path of certificateFiles) await restoreOriginal(host, path);
+}
+
+async function credentialsIn({ secret }: ClusterView) {
+  const seed = secret(certificateKey.name);
+  if (!seed) throw new Waiting('certificate', 'the leader has not created the key yet');
+  const key = createPrivateKey({ key: Buffer.concat([keyStart, seed]), format: 'der', type: 'pkcs8' });
+  const certificate = await X509CertificateGenerator.createSelfSigned({
+    serialNumber: '01',
+    name: 'CN=ClusterOS home folders',
+    notBefore: new Date('1970-01-01T00:00:00Z'),
+    // The certificate never expires, because the storage would stop working if it did. Removed members are blocked by IP address instead.
+    notAfter: new Date('9999-12-31T23:59:59Z'),
+    signingAlgorithm: algorithm,
+    keys: {
+      privateKey: key.toCryptoKey(algorithm, true, ['sign']),
+      publicKey: createPublicKey(key).toCryptoKey(algorithm, true, ['verify']),
+    },
+  });
+  return {
+    key: key.export({ format: 'pem', type: 'pkcs8' }).toString(),
+    certificate: `${certificate.toString('pem')}\n`,
+  };
+}

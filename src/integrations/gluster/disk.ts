@@ -1,0 +1,177 @@
+// Gives this member's copy of the home folders a disk of its own (`clusterctl home use-disk`).
+import { z } from 'zod';
+import { logEnd, textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { isBusy, runUnconfined } from '../../host/systemd.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import { files } from './names.ts';
+import { stopRepairMounts } from './repair-mount.ts';
+
+const unit = 'clusteros-home-disk.service';
+const work = '/run/clusteros/home-disk';
+/** Exists while GlusterFS must stay stopped. */
+const copyingFile = `${work}/copying`;
+/** Exists while the script waits for the agent to create `copyingFile`. */
+const askingFile = `${work}/asking`;
+const logFile = '/run/clusteros/home-disk.log';
+const options = { timeoutMs: commandTimeoutMs };
+
+const hasEntryFor = (table: string) =>
+  table.split('\n').some(line => !/^\s*#/.test(line) && line.trim().split(/\s+/)[1] === files.private);
+
+/** Whether a separate file system is mounted for the copy. */
+export const hasOwnDisk = async (host: Host) => hasEntryFor(await textOrEmpty(host, '/proc/self/mounts'));
+
+export const isMovingCopy = async (host: Host) => (await host.readFile(copyingFile)) !== undefined;
+
+export const wantsToStopCopy = async (host: Host) => (await host.readFile(askingFile)) !== undefined;
+
+export const allowStop = (host: Host) => host.rename(askingFile, copyingFile);
+
+/** Whether the copy has a disk of its own that is not mounted. A new copy must not be started on the system disk then. */
+export async function isDiskMissing(host: Host): Promise<boolean> {
+  return hasEntryFor(await textOrEmpty(host, '/etc/fstab')) && !(await hasOwnDisk(host));
+}
+
+/** @throws ServiceError if the disk is missing. Because of the option nofail, mount itself succeeds then */
+export async function mountDisk(host: Host): Promise<void> {
+  await runUnconfined(host, ['mount', files.private]);
+  if (await hasOwnDisk(host)) return;
+  const detail = `"mount ${files.private}" failed, because its disk is missing: connect the disk, or remove its line from /etc/fstab`;
+  throw new ServiceError('copy-offline', false, detail, true);
+}
+
+/**
+ * Formats the disk $1 with the UUID $2, and moves the copy there. $3 is `force` or `wait`. The new line in /etc/fstab completes the move. If the script ends before
+ * that, the old copy stays in use, and the script can run again.
+ */
+const script = `disk=$1 uuid=$2 place=${files.private}
+mkdir -p -m 700 ${work} ${work}/new $place
+echo "formatting $disk"
+mkfs.ext4 -q -F -m 0 -L clusteros-home -U "$uuid" "$disk"
+mount "$disk" ${work}/new
+chmod 700 ${work}/new
+if [ -d ${files.copy} ]; then
+  # Most files are copied while the copy is in use. rsync keeps GlusterFS's hard links and extended attributes.
+  copy() { rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete ${files.copy} ${work}/new/; }
+  if command -v rsync >/dev/null; then
+    echo "copying the files"
+    # Files change meanwhile, so errors are normal. The second run must succeed.
+    copy || true
+  else
+    copy() { cp --archive ${files.copy} ${work}/new/; }
+  fi
+  # That may have taken hours, so ask again whether the cluster can spare this copy.
+  echo "waiting until the cluster can spare this copy"
+  if [ "$3" = force ]; then : >${copyingFile}; else : >${askingFile}; fi
+  timeout 1d sh -c 'until [ -e ${copyingFile} ]; do sleep 1; done'
+  echo "copying the files, with this copy offline"
+  systemctl stop glusterd
+  copy
+fi
+${stopRepairMounts}
+umount ${work}/new
+cp --archive /etc/fstab /etc/fstab.before-clusteros 2>/dev/null || : >/etc/fstab.before-clusteros
+{ cat /etc/fstab.before-clusteros; echo; echo "UUID=$uuid $place ext4 nofail,nosuid,nodev,x-systemd.before=glusterd.service 0 2"; } >/etc/fstab.new
+sync /etc/fstab.new
+mv /etc/fstab.new /etc/fstab
+sync /etc
+mv --no-target-directory $place $place.old
+mkdir -m 700 $place
+mount "$disk" $place
+systemctl daemon-reload
+rm -f ${copyingFile}
+echo "deleting the old copy"
+rm -rf --one-file-system $place.old
+echo done`;
+
+const device = z.object({
+  path: z.string(),
+  type: z.string(),
+  size: z.number(),
+  ro: z.boolean(),
+  model: z.string().nullable(),
+  mountpoint: z.string().nullable(),
+  children: z.array(z.unknown()).default([]),
+});
+
+/** The UUID depends on the member, so that a disk from an interrupted attempt is recognised. */
+const uuidOf = (memberId: string) => memberId.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+
+const refusal = (detail: string) => new ServiceError('bad-disk', true, detail);
+
+/** Returns a description of the disk. @throws ServiceError unless the disk is empty, unused and large enough */
+export async function checkDisk(
+  host: Host,
+  memberId: string,
+  path: string,
+  neededBytes: number,
+): Promise<string> {
+  if (!/^\/dev\/[\w/:.+-]+$/.test(path)) throw refusal(`invalid disk "${path}": use a path such as /dev/sdb`);
+  if ((await hasOwnDisk(host)) || (await isDiskMissing(host)))
+    throw refusal(`${files.private} already has a disk of its own`);
+  const columns = '--output=PATH,TYPE,SIZE,RO,MODEL,MOUNTPOINT';
+  const listed = await host.run('lsblk', ['--json', '--bytes', '--tree', columns, path], options);
+  if (listed.exitCode !== 0)
+    throw refusal(`${path} is not a disk: run "lsblk" on that member to list the disks`);
+  const [disk] = z.object({ blockdevices: z.tuple([device]) }).parse(JSON.parse(listed.stdout)).blockdevices;
+  if (disk.mountpoint !== null || disk.ro) throw refusal(`${path} is ${disk.ro ? 'read-only' : 'in use'}`);
+  // Exit code 2: no signature was found (blkid(8)).
+  const probed = await host.run('blkid', ['--probe', '--output=export', path], options);
+  const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed.stdout)?.[1];
+  const isOurs = probed.stdout.includes(`UUID=${uuidOf(memberId)}\n`);
+  if (![0, 2].includes(probed.exitCode)) throw refusal(`cannot read ${path}: ${probed.stderr}`);
+  if (disk.children.length > 0 || (signature !== undefined && !isOurs))
+    throw refusal(
+      `${path} is not empty (${signature ?? 'it has partitions'}): if you no longer need its data, erase it with "wipefs --all ${path}"`,
+    );
+  const gib = (bytes: number) => `${Number((bytes / 2 ** 30).toPrecision(3))} GiB`;
+  if (disk.size * 0.9 < neededBytes)
+    throw refusal(
+      `${path} has ${gib(disk.size)}, which is too small for the ${gib(neededBytes)} of the home folders`,
+    );
+  return [disk.path, gib(disk.size), disk.model?.trim()].filter(Boolean).join(', ');
+}
+
+/** Starts the move in a unit of its own, because the agent cannot mount, and may restart meanwhile. @throws ServiceError */
+export async function startMove(host: Host, memberId: string, path: string, force: boolean): Promise<void> {
+  const properties = [
+    // With "truncate:", the commands of ExecStopPost would empty the log again.
+    `StandardOutput=append:${logFile}`,
+    'StandardError=inherit',
+    `ExecStopPost=-umount --quiet ${work}/new`,
+    `ExecStopPost=rm -f ${copyingFile} ${askingFile}`,
+  ].map(each => `--property=${each}`);
+  if (await isBusy(host, unit)) throw refusal('the copy is already moving');
+  await host.removeFile(logFile);
+  // The script is a file, because systemd would expand the variables in an argument.
+  await host.writeFile(`${work}.sh`, `${script}\n`, { mode: 0o600, isVolatile: true });
+  const command = ['sh', '-e', `${work}.sh`, path, uuidOf(memberId), force ? 'force' : 'wait'];
+  const args = [
+    '--quiet',
+    '--collect',
+    '--service-type=exec',
+    `--unit=${unit}`,
+    ...properties,
+    '--',
+    ...command,
+  ];
+  const { exitCode, stderr } = await host.run('systemd-run', args, options);
+  if (exitCode !== 0) throw refusal(`cannot start the move: ${stderr}`);
+}
+
+export async function moveStatus(
+  host: Host,
+): Promise<{ state: 'running' | 'done' | 'failed'; text: string }> {
+  const isRunning = await isBusy(host, unit);
+  const text = (await logEnd(host, logFile)).trim().split('\n').at(-1) ?? '';
+  if (!isRunning)
+    return { state: text === 'done' ? 'done' : 'failed', text: text || 'the machine has restarted' };
+  const [size, freeBytes = 0] = [await host.sizeOf(`${work}/new`), await host.roomIn(`${work}/new`)];
+  const usedGib = ((size?.bytes ?? 0) - freeBytes) / 2 ** 30;
+  return {
+    state: 'running',
+    text: text.startsWith('copying') ? `${text}: ${usedGib.toFixed(1)} GiB so far` : text,
+  };
+}

@@ -1,0 +1,132 @@
+// Decides which members store the home folders. Pure.
+
+import { z } from 'zod';
+import type { Harm, Work } from '../../model/drains.ts';
+import { isCurrent, isEvacuating, isHere, quorumHarms } from '../../model/drains.ts';
+import {
+  hasMark,
+  marks,
+  mountReport,
+  service,
+  settingsIn,
+  storageMembers,
+  storageReport,
+} from '../../model/home.ts';
+import { joinsOf } from '../../model/joins.ts';
+import { isLaptop } from '../../model/tags.ts';
+import type { Assignment, ClusterView, Decision, ViewNode } from '../../model/view.ts';
+import { coordinatorAwayMs, homeCopies } from './limits.ts';
+import { certificateKey, coordinatorCapability, coordinatorRole, storageParts } from './names.ts';
+
+export const coordinatorIn = ({ assignments }: ClusterView): Assignment | undefined =>
+  assignments.find(each => each.service === service && each.role === coordinatorRole);
+
+export const isCoordinator = (view: ClusterView): boolean => coordinatorIn(view)?.node === view.self.id;
+
+/** A copy is no work, but its report may be minutes old. The member must look again before anybody relies on `homeHarms`. */
+export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
+  const isStale =
+    isHere(node) && storageMembers(view).includes(node) && !isCurrent(node, storageReport(node));
+  return isStale
+    ? [{ text: 'the copies of the home folders have not been compared yet', isKnown: false }]
+    : [];
+}
+
+export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+  if (settingsIn(view)?.storage !== 'replicated') return [];
+  const members = storageMembers(view);
+  const isWorking = (each: ViewNode) => storageReport(each)?.state === 'ready' && !hasMark(each, marks.young);
+  const loss = 'programs could not use /home';
+  const quorum = quorumHarms(node, { members, noun: 'storage member', loss, isWorking });
+  const isCopying = members.some(each => isHere(each) && hasMark(each, marks.incomplete));
+  if (
+    quorum.length > 0 ||
+    !members.includes(node) ||
+    storageReport(node)?.reason === 'copy-offline' ||
+    !isCopying
+  )
+    return quorum;
+  return [
+    {
+      text: 'some files in /home would have only one good copy: they are still being copied',
+      isPermanent: false,
+    },
+  ];
+}
+
+/** Gives the coordinator role to a storage member, unless its holder can do the work. */
+function coordinatorMoves(view: ClusterView): Decision[] {
+  const members = storageMembers(view);
+  const present = coordinatorIn(view);
+  const isCandidate = (node: ViewNode) =>
+    node.capabilities.includes(coordinatorCapability) && storageReport(node) !== undefined;
+  // The first holder waits until each member has said whether it has a copy, and no older agent makes changes on its own.
+  if (!present && !members.filter(isHere).every(isCandidate)) return [];
+  const lacksCopy = (node: ViewNode) =>
+    !hasMark(node, marks.copy) && members.some(each => hasMark(each, marks.copy));
+  const isUnfit = (node: ViewNode) => {
+    const storage = storageReport(node);
+    // A change that GlusterFS refuses would fail on the next holder too, and the role would move for ever.
+    const isBroken = storage?.state === 'failing' && (storage.reason !== 'gluster-failed' || lacksCopy(node));
+    return isBroken || isEvacuating(node) || mountReport(node)?.state === 'failing';
+  };
+  const holder = members.find(({ id }) => id === present?.node);
+  if (holder && holder.awayMs < coordinatorAwayMs && !isUnfit(holder)) return [];
+  const isReady = (node: ViewNode) => Number(storageReport(node)?.state === 'ready');
+  const able = members
+    .filter(each => isHere(each) && isCandidate(each) && !lacksCopy(each))
+    .toSorted((a, b) => isReady(b) - isReady(a));
+  const next = able.find(each => !isUnfit(each)) ?? (holder ? undefined : able[0]);
+  return next
+    ? [{ kind: 'move', service, role: coordinatorRole, node: next.id, from: present?.token ?? 0 }]
+    : [];
+}
+
+const backupPlace = z.object({ member: z.string() });
+
+export function decideHome(view: ClusterView): Decision[] {
+  if (settingsIn(view)?.storage !== 'replicated') return [];
+  const secret: Decision[] = view.secretNames.includes(certificateKey.name)
+    ? []
+    : [{ kind: 'secret', ...certificateKey }];
+  const present = storageMembers(view);
+  const able = view.nodes.filter(
+    node =>
+      node.state === 'alive' &&
+      !isEvacuating(node) &&
+      !isLaptop(node) &&
+      node.capabilities.includes('home-storage') &&
+      !present.includes(node),
+  );
+  // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
+  // up to date.
+  const wanted = present.length + able.length >= homeCopies ? homeCopies : 1;
+  const [first] = present;
+  const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
+  const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);
+  const roomOf = ({ capabilities }: ViewNode) =>
+    Number(capabilities.find(each => each.startsWith('home-room-gib='))?.split('=')[1] ?? 0);
+  // Only a storage member can restore, and the backups may be on a disk of one member.
+  const hasBackups = ({ name }: ViewNode) =>
+    Number(name === backupPlace.safeParse(view.settings.backup?.settings).data?.member);
+  // Prefer members that have a wired connection and are at the same site as the other copies, because each write waits for all copies.
+  const chosen = able
+    .toSorted(
+      (a, b) =>
+        hasBackups(b) - hasBackups(a) ||
+        isWireless(a) - isWireless(b) ||
+        isElsewhere(a) - isElsewhere(b) ||
+        roomOf(b) - roomOf(a) ||
+        (a.id < b.id ? -1 : 1),
+    )
+    .slice(0, Math.max(0, wanted - present.length));
+  return [
+    ...secret,
+    ...chosen.map(({ id }): Decision => ({ kind: 'assign', service, role: 'storage', node: id })),
+    ...coordinatorMoves(view),
+    ...joinsOf(view, service, {
+      partsOf: role => (role === coordinatorRole ? ['takeover'] : storageParts),
+      isPermanent: () => false,
+    }),
+  ];
+}

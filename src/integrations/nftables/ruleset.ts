@@ -1,0 +1,170 @@
+// Renders the nftables table of ClusterOS (nft(8)). The table only drops packets for the cluster's own ports. Accepting a packet here does
+// not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
+import { confMark } from '../../host/file-text.ts';
+
+export const table = 'inet clusteros';
+
+export interface Policy {
+  /** The network interface with this member's address; undefined if it is unknown. */
+  readonly device: string | undefined;
+  /** Whether this member's address belongs to a tailnet. If it does not, the network behind `device` takes the tailnet's place. */
+  readonly hasTailnet: boolean;
+  /** Addresses of the members. */
+  readonly members: readonly string[];
+  /** The members' addresses in other networks. Jobs use them too: NCCL and Dask prefer a LAN to the tailnet. */
+  readonly otherAddresses: readonly string[];
+  readonly trustedNetworks: readonly string[];
+  /** Ports to close to outsiders. */
+  readonly guarded: readonly Port[];
+  /** TCP ports on which only the accounts in `daemonIds` may accept connections. */
+  readonly reserved: readonly number[];
+  readonly daemonIds: readonly number[];
+  /** UIDs of the cluster's users. The LAN cannot reach their programs, whichever port they use. */
+  readonly userIds: readonly number[];
+  readonly hasKubernetes: boolean;
+}
+
+const tailnetRanges = ['100.64.0.0/10', 'fd7a:115c:a1e0::/48'];
+/** Interfaces that lead to pods: those of flannel, Calico and Cilium. */
+const podDevices = ['cni0', 'flannel*', 'cali*', 'cilium_*', 'lxc*'];
+const request = 'tcp flags & (syn | ack) == syn';
+const acceptance = 'tcp flags & (syn | ack) == syn | ack';
+
+/** Returns a script for `nft -f` that replaces the table in one transaction. The same policy always gives the same text. */
+export function rulesetText(policy: Policy): string {
+  const chain = (name: string, hook: string, rules: readonly string[]) => [
+    `  chain ${name} {`,
+    ...[`type filter hook ${hook}; policy accept;`, ...rules].map(rule => `    ${rule}`),
+    '  }',
+  ];
+  return [
+    confMark,
+    `table ${table}`,
+    `delete table ${table}`,
+    `table ${table} {`,
+    ...chain('input', 'input priority filter', inputRules(policy)),
+    ...chain('output', 'output priority filter', outputRules(policy)),
+    // Kubernetes forwards these connections to pods, so they never reach the input chain.
+    ...(policy.hasKubernetes
+      ? chain('node_ports', 'prerouting priority dstnat - 1', nodePortRules(policy))
+      : []),
+    '}\n',
+  ].join('\n');
+}
+
+function inputRules(policy: Policy): readonly string[] {
+  const portsOf = (protocol: Port['protocol'], ...from: readonly Port['from'][]) =>
+    oneOf(
+      `${protocol} dport`,
+      policy.guarded
+        .filter(each => each.protocol === protocol && from.includes(each.from))
+        .map(({ number }) => number),
+    );
+  return [
+    ...insiders(policy, 'in').map(match => `${match} accept`),
+    ...portsOf('tcp', 'tailnet').flatMap(ports =>
+      tailnet(policy, 'in').map(match => `${match} ${ports} accept`),
+    ),
+    ...[...portsOf('tcp', 'members', 'tailnet'), ...portsOf('udp', 'members')].map(ports => `${ports} drop`),
+    ...addressIn(policy.otherAddresses, 'in').map(match => `${match} accept`),
+    `tcp dport ${dynamicPorts} ${request} drop`,
+  ];
+}
+
+/** Only outgoing packets have an owner, so these rules stop a listener by dropping its half of the TCP handshake. */
+function outputRules(policy: Policy): readonly string[] {
+  const { guarded, reserved, daemonIds, members, userIds } = policy;
+  const rootPorts = oneOf(
+    'tcp dport',
+    guarded.filter(each => each.rootClients).map(({ number }) => number),
+  );
+  const toMembers = ['oifname "lo"', ...addressIn(members, 'out')];
+  return [
+    // Accept the daemons first and then drop the rest, because a handshake with SYN cookies has no owner and would pass "skuid !=".
+    ...oneOf('tcp sport', reserved).flatMap(ports => [
+      ...oneOf('meta skuid', daemonIds).map(owner => `${ports} ${owner} accept`),
+      `${ports} tcp flags & syn == syn drop`,
+    ]),
+    ...rootPorts.flatMap(ports =>
+      toMembers.map(match => `${match} ${ports} ${request} meta skuid != 0 reject with tcp reset`),
+    ),
+    ...insiders(policy, 'out').map(match => `${match} ${acceptance} accept`),
+    // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a brick.
+    ...addressIn(policy.otherAddresses, 'out').map(match => `${match} ${acceptance} meta skuid != 0 accept`),
+    `tcp sport ${dynamicPorts} ${acceptance} drop`,
+    ...[...tailnet(policy, 'out'), ...addressIn(policy.otherAddresses, 'out')].map(
+      match => `${match} accept`,
+    ),
+    ...oneOf('meta skuid', userIds).flatMap(owner => [
+      `${acceptance} ${owner} drop`,
+      // Anybody can make the kernel answer with SYN cookies, by filling a listener's backlog. Such an answer may be for a user's program.
+      `${acceptance} meta skuid >= 0 accept`,
+      `tcp sport >= 1024 ${acceptance} drop`,
+    ]),
+  ];
+}
+
+function nodePortRules(policy: Policy): readonly string[] {
+  return [
+    // The answers to a pod's own connections can arrive at any port, because the pod's address is masqueraded.
+    'ct direction reply accept',
+    ...[...insiders(policy, 'in'), ...tailnet(policy, 'in')].map(match => `${match} accept`),
+    `fib daddr type local meta l4proto { tcp, udp } th dport ${nodePorts} drop`,
+  ];
+}
+
+type Direction = 'in' | 'out';
+
+/** Matches for the packets from, or to, peers that may use every port: this machine, its containers, the members and trusted networks. */
+function insiders(
+  { device, hasTailnet, members, trustedNetworks, hasKubernetes }: Policy,
+  way: Direction,
+): readonly string[] {
+  // Any machine on a LAN can use a member's address as its sender address, but it cannot send through the tailnet's interface.
+  const via = hasTailnet && device !== undefined ? `${deviceIs(device, way)} ` : '';
+  return [
+    ...['lo', 'docker0', ...(hasKubernetes ? podDevices : [])].map(each => deviceIs(each, way)),
+    ...addressIn(members, way).map(match => `${via}${match}`),
+    ...addressIn(trustedNetworks, way),
+  ];
+}
+
+function tailnet({ device, hasTailnet }: Policy, way: Direction): readonly string[] {
+  const via = device === undefined ? 'meta nfproto { ipv4, ipv6 }' : deviceIs(device, way);
+  return hasTailnet ? addressIn(tailnetRanges, way).map(match => `${via} ${match}`) : [via];
+}
+
+const deviceIs = (name: string, way: Direction) => `${way === 'in' ? 'iifname' : 'oifname'} "${name}"`;
+
+/** Returns a match for the IPv4 addresses and a match for the IPv6 addresses, if there are any. */
+function addressIn(addresses: readonly string[], way: Direction): readonly string[] {
+  const field = way === 'in' ? 'saddr' : 'daddr';
+  const isV6 = (address: string) => address.includes(':');
+  return [
+    ...oneOf(
+      `ip ${field}`,
+      addresses.filter(each => !isV6(each)),
+    ),
+    ...oneOf(`ip6 ${field}`, addresses.filter(isV6)),
+  ];
+}
+
+/** Returns a match for any of `values`. Returns no match if there are no values, because nft rejects an empty set. */
+function oneOf(field: string, values: readonly (string | number)[]): readonly string[] {
+  const sorted = [...new Set(values)].map(String).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return sorted.length === 0 ? [] : [`${field} { ${sorted.join(', ')} }`];
+}
+
+export interface Port {
+  readonly protocol: 'tcp' | 'udp';
+  readonly number: number;
+  /** Who may reach the port. `anyone` leaves the decision to the address on which the daemon listens. */
+  readonly from: 'members' | 'tailnet' | 'anyone';
+  /** Set if only root on a member may connect. A daemon that limits connections by address could otherwise be locked out by a user. */
+  readonly rootClients?: true;
+}
+
+/** Linux gives these ports to programs that do not ask for a particular one: srun, job steps and NCCL. GlusterFS bricks use them too. */
+export const dynamicPorts = '32768-60999';
+/** Kubernetes services of the type NodePort. */
+export const nodePorts = '30000-32767';

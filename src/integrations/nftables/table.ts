@@ -1,0 +1,93 @@
+// Installs the nftables table, notices when it is changed or deleted, and has systemd load it again at boot.
+import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { hasSystemd, systemctl } from '../../host/systemd.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import { table } from './ruleset.ts';
+
+/** deploy/package/files/prerm also uses these names. */
+const unit = 'clusteros-firewall.service';
+const unitFile = `/etc/systemd/system/${unit}`;
+const rulesFile = '/etc/clusteros/firewall.nft';
+
+/** GlusterFS starts at boot, long before the agent has its tailnet address. nftables.service deletes all tables when it starts. */
+const unitText = `${confMark}
+[Unit]
+Description=Firewall of ClusterOS
+DefaultDependencies=no
+Wants=network-pre.target
+Before=network-pre.target
+After=local-fs.target nftables.service
+PartOf=nftables.service
+ReloadPropagatedFrom=nftables.service
+ConditionPathExists=${rulesFile}
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=nft --file ${rulesFile}
+ExecReload=nft --file ${rulesFile}
+
+[Install]
+WantedBy=sysinit.target
+`;
+
+const nft = (host: Host, args: readonly string[], input = '') =>
+  host.run('nft', args, { timeoutMs: commandTimeoutMs, input });
+
+export class Table {
+  /** The script that was last loaded, and the table as the kernel listed it afterwards. */
+  #loaded = { script: '', listing: '' };
+  #isEnabled = false;
+
+  /** Loads `script` unless the kernel already has exactly this table. @throws ServiceError `firewall-off` */
+  async keep(host: Host, script: string): Promise<void> {
+    const list = () => nft(host, ['list', 'table', table]);
+    if (script === this.#loaded.script && (await list()).stdout === this.#loaded.listing) return;
+    const loading = await nft(host, ['--file', '-'], script);
+    const { exitCode, stdout, stderr } = loading.exitCode === 0 ? await list() : loading;
+    if (exitCode === 0) {
+      this.#loaded = { script, listing: stdout };
+      return;
+    }
+    const [why, fix] =
+      exitCode === 127
+        ? ['nft is not installed', 'run "apt-get install nftables"']
+        : [
+            `nft failed (${stderr.split('\n')[0]?.replace(/^.*Error: /, '')})`,
+            'run the agent as root, on a kernel with nf_tables',
+          ];
+    throw new ServiceError(
+      'firewall-off',
+      false,
+      `the cluster's ports are open to the LAN because ${why}: ${fix}`,
+    );
+  }
+
+  /** Saves `script` for the next boot. */
+  async save(host: Host, script: string): Promise<void> {
+    if (!(await hasSystemd(host))) return;
+    if ((await textOf(host, rulesFile)) !== script) await host.writeFile(rulesFile, script, { mode: 0o600 });
+    if (this.#isEnabled) return;
+    const link = `/etc/systemd/system/sysinit.target.wants/${unit}`;
+    if ((await textOf(host, link)) !== unitText) {
+      await host.writeFile(unitFile, unitText, { mode: 0o644 });
+      await systemctl(host, 'enable', '--now', unit);
+    }
+    this.#isEnabled = true;
+  }
+}
+
+/** Deletes the table, its saved copy and the unit. @throws ServiceError */
+export async function removeTable(host: Host): Promise<void> {
+  if (await isGenerated(host, unitFile)) {
+    await systemctl(host, 'disable', '--now', unit);
+    await host.removeFile(unitFile);
+  }
+  await host.removeFile(rulesFile);
+  // Declaring the table first makes the deletion succeed even if the table does not exist.
+  const { exitCode, stderr } = await nft(host, ['--file', '-'], `table ${table}\ndelete table ${table}\n`);
+  if (exitCode !== 0 && exitCode !== 127)
+    throw new ServiceError('unexpected', false, `cannot delete the nftables table "${table}": ${stderr}`);
+}

@@ -1,0 +1,93 @@
+// Settings for the `access` service: who may view or change the cluster over the tailnet. Pure.
+import { z } from 'zod';
+import { accessEntriesMax } from './limits.ts';
+import { readable, settingsError, withoutUnknown } from './schema.ts';
+
+export const service = 'access';
+
+/** Each role includes the permissions of the roles before it. */
+export const accessRoles = ['viewer', 'operator', 'administrator'] as const;
+export type AccessRole = (typeof accessRoles)[number];
+
+/** Changes only A to Z. `toLowerCase` would also turn the Kelvin sign (U+212A) into k, and so give one login the role of another. */
+const lowerCase = (login: string) => login.replace(/[A-Z]/g, letter => letter.toLowerCase());
+
+const entry = z.strictObject({
+  who: z
+    .string()
+    .max(254)
+    .regex(
+      /^(tag:[a-zA-Z][a-zA-Z0-9-]*|\*@[^\s*@]+|[^\s*:]+)$/,
+      'must be a Tailscale login such as ada@example.com, *@example.com for a whole domain, or a tag such as tag:monitoring',
+    )
+    // Login names are not case-sensitive, but tags are.
+    .transform(value => (value.startsWith('tag:') ? value : lowerCase(value)))
+    .describe('A Tailscale login name, `*@DOMAIN` for all users in a domain, or a device tag.'),
+  role: z.enum(accessRoles).describe('What the user or device may do.'),
+  account: z
+    .string()
+    .regex(/^[a-z_][a-z0-9_.-]{0,31}$/, 'must be the name of a user on the cluster machines')
+    .optional()
+    .describe(
+      "The user's account on the cluster machines. The user may cancel jobs that belong to this account.",
+    ),
+});
+export const shape = z.strictObject({
+  entries: z
+    .array(entry)
+    .max(accessEntriesMax)
+    .default([])
+    .describe('Who may use the cluster over the tailnet. `clusterctl access` edits this list.'),
+});
+
+export type AccessEntry = z.infer<typeof entry>;
+export type AccessSettings = z.infer<typeof shape>;
+
+/** Parses `value` and returns the settings, or the reason why they are invalid. */
+export function settingsFrom(value: unknown): AccessSettings | { readonly refused: string } {
+  const { data, error } = shape.safeParse(value);
+  if (!data) {
+    const why = settingsError(error, ['entries', ...Object.keys(entry.shape)]);
+    // Omit the entry's index from the message, because operators never see these indexes.
+    return { refused: why.replace(/^entries\.\d+\.(\w+): /, '$1: ') };
+  }
+  const names = data.entries.map(({ who }) => who);
+  const twice = names.find((who, at) => names.indexOf(who) !== at);
+  return twice === undefined ? data : { refused: `${twice} is listed twice` };
+}
+
+/** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
+export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
+  return (decided && readable(settingsFrom(withoutUnknown(shape, decided.settings)))) ?? { entries: [] };
+}
+
+/** The owner of a device, as tailscaled reports it. */
+export interface TailnetIdentity {
+  /** Empty for a tagged device, which has no owner. */
+  readonly login: string;
+  readonly tags: readonly string[];
+  /** True if the device belongs to another tailnet, and is visible only because a device was shared. */
+  readonly isShared: boolean;
+}
+
+export interface Grant {
+  readonly role: AccessRole;
+  readonly account: string | undefined;
+}
+
+/** The highest role granted to a user or device; undefined if there is none. */
+export function grantFor({ entries }: AccessSettings, identity: TailnetIdentity): Grant | undefined {
+  const found = entries.filter(({ who }) => isMatch(who, identity));
+  const [best] = found.toSorted((a, b) => accessRoles.indexOf(b.role) - accessRoles.indexOf(a.role));
+  // The account in an entry for a specific user takes precedence over the account in the entry for that user's domain.
+  const own = found.toSorted((a, b) => Number(a.who.startsWith('*')) - Number(b.who.startsWith('*')));
+  return best && { role: best.role, account: own.find(({ account }) => account !== undefined)?.account };
+}
+
+/** A device from another tailnet matches only by its owner's full login, because that tailnet chooses its own tags and users. */
+function isMatch(who: string, { login, tags, isShared }: TailnetIdentity): boolean {
+  if (who.startsWith('tag:')) return !isShared && tags.includes(who);
+  if (login === '' || tags.length > 0) return false;
+  const lower = lowerCase(login);
+  return who.startsWith('*@') ? !isShared && lower.endsWith(who.slice(1)) : lower === who;
+}

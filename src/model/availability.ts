@@ -1,0 +1,58 @@
+// Combines the integrations' answers about a member, and decides when a drain is complete. Pure.
+
+import type { Harm, Work } from './drains.ts';
+import { hasOwners, isHere, quorumHarms } from './drains.ts';
+import type { ClusterView, Decision, ViewNode } from './view.ts';
+
+/** What a service says about a member that is to stop. Neither method has side effects. */
+export interface Availability {
+  readonly name: string;
+  /** Returns the service's work on a node. Empty only if the node is known to have none, and to accept none. */
+  workLeft?(view: ClusterView, node: ViewNode): readonly Work[];
+  /** Returns what would break in the service if a reachable node stopped now. */
+  stopHarms?(view: ClusterView, node: ViewNode): readonly Harm[];
+}
+
+export type Services = readonly Availability[];
+
+export function workLeft(view: ClusterView, services: Services, node: ViewNode): readonly Work[] {
+  // node.yaml can disable an integration on this machine, while other members run the service.
+  const unknown = new Set(view.assignments.filter(each => each.node === node.id).map(each => each.service));
+  for (const { name } of services) unknown.delete(name);
+  const reported = [...unknown].flatMap(service => {
+    const isBusy = node.reports.some(each => each.service === service && each.state === 'draining');
+    const isDone = node.reports.some(each => each.service === service && each.state === 'drained');
+    return isDone && !isBusy && isHere(node)
+      ? []
+      : [{ text: `${service} may still have work`, isKnown: isBusy }];
+  });
+  return [...services.flatMap(each => each.workLeft?.(view, node) ?? []), ...reported];
+}
+
+export function stopHarms(view: ClusterView, services: Services, node: ViewNode): readonly Harm[] {
+  if (!isHere(node)) return [];
+  const voters = {
+    members: view.nodes.filter(({ standing }) => standing === 'voter'),
+    noun: 'voter',
+    loss: 'the cluster would have no leader',
+  };
+  return [...quorumHarms(node, voters), ...services.flatMap(each => each.stopHarms?.(view, node) ?? [])];
+}
+
+/** Returns the phase that the node's drain should have; undefined if the node accepts work. */
+export function phaseOf(view: ClusterView, services: Services, node: ViewNode) {
+  if (!node.drain) return undefined;
+  const work = workLeft(view, services, node);
+  // A drained node gets no work, so it stays drained while nobody can see it.
+  const isDone = node.drain.phase === 'drained' ? !work.some(each => each.isKnown) : work.length === 0;
+  return isDone ? 'drained' : 'draining';
+}
+
+export function decidePhases(view: ClusterView, services: Services): Decision[] {
+  if (!hasOwners(view)) return [];
+  return view.nodes.flatMap(node => {
+    const phase = phaseOf(view, services, node);
+    if (phase === undefined || phase === node.drain?.phase) return [];
+    return [{ kind: 'advance-drain', node: node.id, id: node.drain?.id ?? 0, phase }];
+  });
+}

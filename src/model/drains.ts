@@ -1,0 +1,92 @@
+// What integrations need in order to take part in drains. Pure.
+
+import { reportOf } from './joins.ts';
+import type { Assignment, ClusterView, Decision, ServiceReport, ViewNode } from './view.ts';
+
+/** Whether the cluster state can hold owners, phases and reboots (`availabilityVersion` in src/model/state/drains.ts). */
+export const hasOwners = ({ clusterVersion }: ClusterView): boolean => clusterVersion >= 3;
+
+export const isHere = ({ state }: ViewNode): boolean => state === 'alive' || state === 'degraded';
+
+/** Whether the node is drained for maintenance, and so may stop at any moment. */
+export const isEvacuating = ({ drain }: ViewNode): boolean => drain !== undefined && !drain.isCordonOnly;
+
+export const reasonsOf = ({ drain }: ViewNode): Readonly<Record<string, string>> =>
+  drain ? (drain.reasons ?? { operator: drain.reason }) : {};
+
+/** Whether the report describes the node as it is now: the node responds, and it knew of its current drain when it looked. */
+export function isCurrent(node: ViewNode, report: ServiceReport | undefined): report is ServiceReport {
+  return report !== undefined && isHere(node) && report.drainId === node.drain?.id;
+}
+
+/** Maximum length of a reason, in characters (`drainReasonLengthMax` in src/election/limits.ts). */
+const reasonLengthMax = 120;
+
+/** Returns the decision that gives `owner` this reason on the node, if one is needed. An empty reason lifts the present one. */
+export function keepReason(node: ViewNode, owner: string, wanted: string, requeueAtMs = 0): Decision[] {
+  const reason = wanted.replace(/[\p{Cc}"]/gu, ' ').slice(0, reasonLengthMax);
+  if (reason === (reasonsOf(node)[owner] ?? '')) return [];
+  return [
+    reason === ''
+      ? { kind: 'resume', node: node.id, owner }
+      : { kind: 'drain', node: node.id, owner, reason, requeueAtMs },
+  ];
+}
+
+/** Evidence that a role which is not running has left no work behind. */
+export const idleMark = 'idle';
+
+/** Returns the work of a role that runs jobs or pods, according to the node's report. @param title name of the service, for people */
+export function workOf(node: ViewNode, assignment: Assignment, title: string): readonly Work[] {
+  const unknown = (text: string) => [{ text, isKnown: false }];
+  if (!isHere(node))
+    return unknown(`${title} may still have work on ${node.name}, whose agent is not responding`);
+  const report = reportOf([node], assignment);
+  if (!isCurrent(node, report) || report.state === 'ready')
+    return unknown(`${title} has not stopped accepting new work yet`);
+  if (report.state === 'drained' || report.evidence?.includes(idleMark)) return [];
+  if (report.state === 'draining')
+    return [{ text: `${title} ${report.detail}`, isKnown: report.reason === '' }];
+  return unknown(`${title} may still have work on ${node.name}: ${report.detail}`);
+}
+
+interface Quorum {
+  readonly members: readonly ViewNode[];
+  /** What the members are, in the singular, such as `voter`. */
+  readonly noun: string;
+  /** What happens without a majority. */
+  readonly loss: string;
+  readonly isWorking?: (member: ViewNode) => boolean;
+}
+
+/** Returns the harm if the members would have no majority without `node`. */
+export function quorumHarms(node: ViewNode, { members, noun, loss, isWorking }: Quorum): readonly Harm[] {
+  const others = members.filter(({ id }) => id !== node.id);
+  if (others.length === members.length) return [];
+  const needed = Math.floor(members.length / 2) + 1;
+  const missing = others.flatMap(each => {
+    if (!isHere(each)) return `${each.name} is offline`;
+    if (isEvacuating(each)) return `${each.name} is drained`;
+    return isWorking?.(each) === false ? `${each.name} is not ready` : [];
+  });
+  if (others.length - missing.length >= needed) return [];
+  const why =
+    others.length === 0
+      ? `${node.name} is the only ${noun}`
+      : `a quorum needs ${needed} of ${members.length} ${noun}s${missing.map(each => `, and ${each}`).join('')}`;
+  return [{ text: `${loss}: ${why}`, isPermanent: others.length < needed }];
+}
+
+/** Work that keeps a node from being drained. */
+export interface Work {
+  readonly text: string;
+  /** False if the service cannot tell at the moment whether there is any work. */
+  readonly isKnown: boolean;
+}
+
+/** Something that would break if a node stopped now. */
+export interface Harm {
+  readonly text: string;
+  /** True if waiting does not help, for example because the node has the only copy. */
+  readonly isPermanent: boolean;
+}

@@ -1,0 +1,39 @@
+// Settings for the `firewall` service. Pure.
+import { z } from 'zod';
+import { trustedNetworksMax } from './limits.ts';
+import { readable, settingsError, withoutUnknown } from './schema.ts';
+import type { ClusterView } from './view.ts';
+
+export const service = 'firewall';
+
+export const shape = z.strictObject({
+  trustedNetworks: z
+    .array(
+      z.union([z.cidrv4(), z.cidrv6(), z.ipv4(), z.ipv6()], {
+        error: 'must be an address or a network, such as 10.1.0.0/24',
+      }),
+    )
+    .max(trustedNetworksMax)
+    .default([])
+    .describe(
+      'Addresses and networks that may reach every port on the members, such as a login machine that is not a member.',
+    ),
+});
+export type FirewallSettings = z.infer<typeof shape>;
+
+/** The settings in `value`, or the reason why they are invalid. */
+export function settingsFrom(value: unknown): FirewallSettings | { readonly refused: string } {
+  const { data, error } = shape.safeParse(value);
+  return data ?? { refused: settingsError(error, Object.keys(shape.shape)) };
+}
+
+/** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
+export function settingsOf(
+  decided: { readonly settings: unknown } | undefined,
+): FirewallSettings | undefined {
+  return readable(settingsFrom(decided ? decided.settings : {}));
+}
+
+/** The settings to apply; undefined if this version of ClusterOS cannot read them. */
+export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): FirewallSettings | undefined =>
+  settingsOf({ settings: withoutUnknown(shape, settings[service]?.settings ?? {}) });

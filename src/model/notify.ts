@@ -1,0 +1,29 @@
+// The settings of notifications.
+import { z } from 'zod';
+import { settingsError } from './schema.ts';
+import type { ClusterView } from './view.ts';
+
+export const formats = ['slack', 'discord', 'ntfy', 'json'] as const;
+export type Format = (typeof formats)[number];
+
+export const service = 'notify';
+export const secretName = 'notify/webhook';
+
+export const shape = z.strictObject({
+  webhook: z
+    .url({ protocol: /^https?$/, error: 'must be an http or https address' })
+    .optional()
+    .describe('Address of the webhook. It is stored as a secret, and not shown again.'),
+  format: z
+    .enum([...formats, 'off'])
+    .optional()
+    .describe('What the webhook expects. Default: chosen by its host name.'),
+});
+
+export function settingsFrom(value: unknown): z.infer<typeof shape> | { readonly refused: string } {
+  const { data, error } = shape.safeParse(value ?? {});
+  return data ?? { refused: settingsError(error, Object.keys(shape.shape)) };
+}
+
+export const formatIn = ({ settings }: ClusterView) =>
+  shape.loose().safeParse(settings[service]?.settings).data?.format ?? 'off';

@@ -1,0 +1,20 @@
+// The scratch space that logins and jobs share on each member.
+
+export const scratchFolder = '/scratch';
+/** Contains the TMPDIR of each running job. */
+export const jobsFolder = `${scratchFolder}/.jobs`;
+
+/** Only caches move. HF_HOME stays in the home folder, because it has the user's token. */
+export const cacheVariables = (user: string): readonly (readonly [string, string])[] => [
+  ...Object.entries({
+    UV_CACHE_DIR: 'uv',
+    UV_PYTHON_INSTALL_DIR: 'uv-python',
+    PIP_CACHE_DIR: 'pip',
+    CONDA_PKGS_DIRS: 'conda',
+    HF_HUB_CACHE: 'huggingface-hub',
+    HF_DATASETS_CACHE: 'huggingface-datasets',
+    HF_XET_CACHE: 'huggingface-xet',
+  }).map(([name, folder]) => [name, `${scratchFolder}/${user}/.cache/${folder}`] as const),
+  // uv keeps each project's environment in its cache, and makes .venv a link.
+  ['UV_PREVIEW_FEATURES', 'centralized-project-envs'],
+];

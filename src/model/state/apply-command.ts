@@ -1,0 +1,332 @@
+// Applies Raft log commands to the cluster state. The same entries produce the same state on every node, regardless of its hardware, clock
+// or software version.
+
+import { endedOperationsMax, nodeNameLengthMax, runsMax, serviceRecordsMax } from '../limits.ts';
+import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
+import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
+import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
+import { addReason, advanceDrain, liftReasons } from './drains.ts';
+import { withAction, withEvents } from './history.ts';
+import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
+import { advanceUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
+
+interface Applied {
+  readonly state: ClusterState;
+  readonly refused: string | undefined;
+}
+
+/** The fields that a command changes, or the reason for refusing the command. */
+type Change = Partial<ClusterState> | string;
+
+/**
+ * Applies one command. Returns the new state and, if the command was refused, the reason. A command that belongs to a client session is
+ * applied at most once.
+ */
+export function applyCommand(
+  state: ClusterState,
+  command: Command,
+  index: number,
+  session?: Session,
+): Applied {
+  const earlier = session && earlierOutcome(state.sessions, session);
+  if (earlier !== undefined) return { state, refused: earlier === '' ? undefined : earlier };
+  const change = changeBy(state, command, index);
+  const refused = typeof change === 'string' ? change : undefined;
+  if (!session) return { state: typeof change === 'string' ? state : { ...state, ...change }, refused };
+  const sessions = withOutcome(state.sessions, session, index, refused ?? '');
+  if (typeof change === 'string') return { state: { ...state, sessions }, refused };
+  return { state: { ...state, ...change, ...withAction(state, command, session), sessions }, refused };
+}
+
+function changeBy(state: ClusterState, command: Command, index: number): Change {
+  switch (command.kind) {
+    case 'found': {
+      const { clusterId, clusterName, founder } = command;
+      return state.clusterId === '' ? { clusterId, clusterName, founder } : 'already-founded';
+    }
+    case 'admit':
+      return admitNode(state, command, index);
+    case 'remove':
+      return removeNode(state, command.node, index, command.atMs);
+    case 'drain':
+      return addReason(state, command, index);
+    case 'resume':
+      return resumeNode(state, command);
+    case 'advance-drain':
+      return advanceDrain(state, command);
+    case 'override-voter':
+      return overrideVoter(state, command);
+    case 'want-voters':
+      return { voting: { ...state.voting, wanted: command.count } };
+    case 'raise-version':
+      return command.clusterVersion > state.clusterVersion
+        ? { clusterVersion: command.clusterVersion }
+        : 'already-raised';
+    case 'configure': {
+      const { service, from, settings } = command;
+      if ((state.settings[service]?.version ?? 0) !== from) return 'settings-changed-meanwhile';
+      return { settings: { ...state.settings, [service]: { version: index, settings } } };
+    }
+    case 'secret':
+    case 'replace-secret':
+      return saveSecret(state, command);
+    case 'restore':
+      return restoreSettings(state, command, index);
+    case 'replace-cluster-key':
+      return replaceClusterKey(state, command);
+    case 'create-ticket':
+      return createTicket(state, command);
+    case 'use-ticket':
+      return useTicket(state, command);
+    case 'require-approval':
+      return { approval: { ...state.approval, required: command.required } };
+    case 'approve':
+      return approveNode(state, command.node);
+    case 'assign':
+      return assignRole(state, command, index);
+    case 'move':
+      return moveRole(state, command, index);
+    case 'revoke':
+      return revokeRole(state, command);
+    case 'forget-service':
+      return forgetService(state, command, index);
+    case 'open-operation':
+      return openOperation(state, command, index);
+    case 'advance-operation':
+      return advanceOperation(state, command);
+    case 'run':
+      return { runs: [...(state.runs ?? []), command.run].slice(-runsMax) };
+    case 'start-upgrade':
+      return startUpgrade(state, command, index);
+    case 'steer-upgrade':
+      return steerUpgrade(state, command, index);
+    case 'advance-upgrade':
+      return advanceUpgrade(state, command, index);
+    case 'record-events':
+      return withEvents(state, command);
+    case 'save-records':
+      return { serviceRecords: withRecords(state.serviceRecords, command) };
+  }
+}
+
+/**
+ * Admits a node under its requested name, or under a similar name if that name is taken. If the new node replaces an old one, it can take
+ * the old node's name.
+ */
+function admitNode(
+  state: ClusterState,
+  { node: id, name: wanted, replaces }: CommandOf<'admit'>,
+  index: number,
+): Change {
+  if (Object.hasOwn(state.nodes, id)) return 'already-admitted';
+  if (Object.hasOwn(state.removed, id)) return 'removed';
+  // Add the new node before removing the old one, because the last node of a cluster cannot be removed.
+  const nodes = { ...state.nodes, [id]: { id, name: id, admittedAt: index } };
+  // The replaced node's operations need an end time, but `admit` has no timestamp. Instead, use the start time of the latest operation.
+  const lastMs = Math.max(0, ...state.operations.map(({ openedAtMs }) => openedAtMs));
+  const removal = replaces === undefined ? {} : removeNode({ ...state, nodes }, replaces, index, lastMs);
+  const change = typeof removal === 'string' ? {} : removal;
+  const { [id]: _itself, ...others } = change.nodes ?? nodes;
+  const name = freeName(others, nodeNameFrom(wanted));
+  const approval = { ...state.approval, nodes: state.approval.nodes.filter(each => each !== id) };
+  return { ...change, approval, nodes: { ...others, [id]: { id, name, admittedAt: index } } };
+}
+
+function freeName(nodes: ClusterState['nodes'], wanted: string): string {
+  const taken = new Set(Object.values(nodes).map(node => node.name));
+  let name = wanted;
+  for (let n = 2; taken.has(name); n++) name = `${wanted.slice(0, nodeNameLengthMax - 6)}-${n}`;
+  return name;
+}
+
+/** Marks running operations that match `isAffected` as failed. */
+function endOperations(
+  { operations }: ClusterState,
+  isAffected: (operation: Operation) => boolean,
+  reason: string,
+  closedAtMs: number,
+): readonly Operation[] {
+  return operations.map(each =>
+    isAffected(each) && each.outcome === 'running'
+      ? { ...each, outcome: 'failed', reason, closedAtMs }
+      : each,
+  );
+}
+
+/** Removes a node and its role assignments. The last node cannot be removed, because a cluster without nodes cannot commit anything. */
+function removeNode(state: ClusterState, id: string, index: number, atMs: number): Change {
+  if (!Object.hasOwn(state.nodes, id)) return 'unknown-node';
+  const { [id]: _node, ...nodes } = state.nodes;
+  if (Object.keys(nodes).length === 0) return 'last-node';
+  const { [id]: _override, ...overrides } = state.voting.overrides;
+  const { [id]: _drain, ...drains } = state.drains;
+  const isAffected = (each: { readonly node: string }) => each.node === id;
+  const operations = endOperations(state, isAffected, 'node-removed', atMs);
+  return {
+    nodes,
+    operations,
+    drains,
+    removed: { ...state.removed, [id]: index },
+    voting: { ...state.voting, overrides },
+    assignments: state.assignments.filter(each => !isAffected(each)),
+    vacant: [...state.vacant, ...state.assignments.filter(each => isAffected(each) && each.exclusive)],
+  };
+}
+
+function resumeNode(state: ClusterState, command: CommandOf<'resume'>): Change {
+  const lifted = liftReasons(state, command);
+  const isReboot = ({ kind, node, outcome }: Operation) =>
+    kind === 'reboot' && node === command.node && outcome === 'running';
+  if (command.owner !== undefined || !state.operations.some(isReboot)) return lifted;
+  const operations = endOperations(state, isReboot, 'cancelled', command.atMs ?? 0);
+  return { ...(typeof lifted !== 'string' && lifted), operations };
+}
+
+function overrideVoter(state: ClusterState, { node, override }: CommandOf<'override-voter'>): Change {
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  const { [node]: _former, ...others } = state.voting.overrides;
+  const overrides = override === 'none' ? others : { ...others, [node]: override };
+  return { voting: { ...state.voting, overrides } };
+}
+
+function saveSecret(state: ClusterState, command: CommandOf<'secret' | 'replace-secret'>): Change {
+  const isKnown = Object.hasOwn(state.secrets, command.name);
+  if (command.kind === 'secret' && isKnown) return 'secret-exists';
+  if (command.kind === 'replace-secret' && !isKnown) return 'no-such-secret';
+  return { secrets: { ...state.secrets, [command.name]: command.sealed } };
+}
+
+function restoreSettings(state: ClusterState, command: CommandOf<'restore'>, index: number): Change {
+  const restored = Object.entries(command.settings).map(
+    ([service, settings]) => [service, { version: index, settings }] as const,
+  );
+  const known = Object.entries(command.overrides).filter(([node]) => Object.hasOwn(state.nodes, node));
+  return {
+    voting: {
+      wanted: command.wanted,
+      overrides: { ...state.voting.overrides, ...Object.fromEntries(known) },
+    },
+    settings: { ...state.settings, ...Object.fromEntries(restored) },
+    secrets: { ...state.secrets, ...command.secrets },
+  };
+}
+
+function assignRole(
+  state: ClusterState,
+  { service, role, node }: CommandOf<'assign'>,
+  index: number,
+): Change {
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  const isTarget = (each: Assignment) => each.service === service && each.role === role && each.node === node;
+  const others = state.assignments.filter(each => !isTarget(each));
+  return { assignments: [...others, { service, role, node, token: index }] };
+}
+
+/** Moves an exclusive role to `node` if the current holder's token is still `from`. */
+function moveRole(
+  state: ClusterState,
+  { service, role, node, from }: CommandOf<'move'>,
+  index: number,
+): Change {
+  const isTarget = (each: Assignment) => each.service === service && each.role === role;
+  const present = state.assignments.find(isTarget);
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  if ((present?.token ?? 0) !== from) return 'moved-meanwhile';
+  if (present?.node === node) return 'holds-it-already';
+  const former = present ?? state.vacant.find(isTarget);
+  const assignment: Assignment = {
+    service,
+    role,
+    node,
+    token: index,
+    exclusive: true,
+    ...(former ? { former: { node: former.node, token: former.token } } : {}),
+  };
+  return {
+    assignments: [...state.assignments.filter(each => !isTarget(each)), assignment],
+    vacant: state.vacant.filter(each => !isTarget(each)),
+  };
+}
+
+function revokeRole(state: ClusterState, { service, role, node, token }: CommandOf<'revoke'>): Change {
+  const isTarget = (each: Assignment) =>
+    each.service === service &&
+    each.role === role &&
+    each.node === node &&
+    each.token === token &&
+    !each.exclusive;
+  if (!state.assignments.some(isTarget)) return 'no-such-assignment';
+  return { assignments: state.assignments.filter(each => !isTarget(each)) };
+}
+
+function forgetService(
+  state: ClusterState,
+  { service, atMs }: CommandOf<'forget-service'>,
+  index: number,
+): Change {
+  const isAffected = (each: { readonly service: string }) => each.service === service;
+  const exclusives = state.assignments.filter(each => isAffected(each) && each.exclusive);
+  const isTaken = (each: Assignment) => exclusives.some(({ role }) => isAffected(each) && each.role === role);
+  const secrets = Object.entries(state.secrets).filter(([name]) => !name.startsWith(`${service}/`));
+  const operations = endOperations(state, isAffected, 'forgotten', atMs);
+  return {
+    operations,
+    secrets: Object.fromEntries(secrets),
+    assignments: state.assignments.filter(each => !isAffected(each)),
+    vacant: [...state.vacant.filter(each => !isTaken(each)), ...exclusives],
+    forgotten: { ...state.forgotten, [service]: index },
+  };
+}
+
+function openOperation(state: ClusterState, command: CommandOf<'open-operation'>, index: number): Change {
+  const { kind: _kind, operation: kind, steps, atMs, argument, ...subject } = command;
+  const { node, token, role } = subject;
+  if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
+  const isSame = (each: Operation) =>
+    each.outcome === 'running' &&
+    each.kind === kind &&
+    each.token === token &&
+    each.node === node &&
+    each.role === role &&
+    (kind === 'reboot' || each.argument === argument);
+  if (state.operations.some(isSame)) return 'already-running';
+  const operation: Operation = {
+    ...subject,
+    id: index,
+    kind,
+    steps: steps.map(name => ({ name, state: 'pending', detail: '' })),
+    outcome: 'running',
+    reason: '',
+    openedAtMs: atMs,
+    closedAtMs: 0,
+    ...(argument !== undefined && { argument }),
+  };
+  return { operations: keepRecent([...state.operations, operation]) };
+}
+
+function keepRecent(operations: readonly Operation[]): readonly Operation[] {
+  const ended = operations.filter(operation => operation.outcome !== 'running');
+  const dropped = new Set(ended.slice(0, Math.max(0, ended.length - endedOperationsMax)));
+  return dropped.size === 0 ? operations : operations.filter(operation => !dropped.has(operation));
+}
+
+function advanceOperation(state: ClusterState, command: CommandOf<'advance-operation'>): Change {
+  const operation = state.operations.find(({ id }) => id === command.id);
+  if (!operation) return 'unknown-operation';
+  if (operation.outcome !== 'running') return 'already-ended';
+  const { steps, outcome, reason } = command;
+  const closedAtMs = outcome === 'running' ? 0 : command.atMs;
+  const advanced: Operation = { ...operation, steps, outcome, reason, closedAtMs };
+  return { operations: state.operations.map(each => (each === operation ? advanced : each)) };
+}
+
+/** Saves service records. A new record replaces any earlier record with the same service and key. */
+function withRecords(
+  saved: readonly SavedRecord[],
+  { service, records, atMs }: CommandOf<'save-records'>,
+): readonly SavedRecord[] {
+  const byKey = new Map(records.map(record => [record.key, record]));
+  const others = saved.filter(each => each.service !== service || !byKey.has(each.key));
+  const added = [...byKey.values()].map(record => ({ ...record, service, atMs }));
+  return [...others, ...added].slice(-serviceRecordsMax);
+}

@@ -1,0 +1,103 @@
+// The part of the cluster state that records an upgrade. src/operations/upgrade decides what happens next.
+import { z } from 'zod';
+import { count, table, text, texts } from './shapes.ts';
+
+const state = z.enum(['running', 'paused', 'failed', 'aborted', 'done']);
+const step = z.enum([
+  'download',
+  'queued',
+  'busy',
+  'drain',
+  'evacuate',
+  'install',
+  'reboot',
+  'check',
+  'confirm',
+  'rollback',
+  'failed',
+  'done',
+]);
+const plan = z.object({
+  changes: z.array(z.object({ name: text, from: text, to: text, platform: text, members: texts })).readonly(),
+  saved: texts,
+  untilMs: count,
+});
+const progress = z.object({ step, reboots: z.boolean(), detail: text, atMs: count });
+
+/** `UpgradeView` in src/model/view.ts describes the fields. */
+export const upgradeShape = plan.extend({
+  id: count,
+  atMs: count,
+  state,
+  members: table(progress.extend({ token: count })),
+});
+export type Upgrade = z.infer<typeof upgradeShape>;
+
+export const upgradeCommands = {
+  /** An operator or the schedule starts an upgrade of `nodes`. */
+  'start-upgrade': plan.extend({ nodes: texts, atMs: count }),
+  /** Pauses, resumes or ends the upgrade `id`. */
+  'steer-upgrade': z.object({ id: count, state }),
+  /** The leader moves a member to its next step. */
+  'advance-upgrade': progress.extend({ id: count, node: text }),
+};
+type Given<Kind extends keyof typeof upgradeCommands> = z.infer<(typeof upgradeCommands)[Kind]>;
+type State = { readonly upgrade?: Upgrade; readonly nodes: object };
+type Change = { readonly upgrade: Upgrade } | string;
+
+/** The steps during which a member can be rolled back. */
+const steps: readonly z.infer<typeof step>[] = ['install', 'reboot', 'check', 'confirm', 'rollback'];
+const hasMemberInTurn = ({ upgrade, nodes }: State) =>
+  Object.entries(upgrade?.members ?? {}).some(
+    ([id, each]) => Object.hasOwn(nodes, id) && steps.includes(each.step),
+  );
+const hasEnded = (upgrade: Upgrade | undefined) =>
+  !upgrade || upgrade.state === 'done' || upgrade.state === 'aborted';
+
+/** Whether a member may still go back to its previous agent. The cluster version must not rise meanwhile. */
+export const mayRollBack = (cluster: State): boolean =>
+  !hasEnded(cluster.upgrade) || hasMemberInTurn(cluster);
+
+export function startUpgrade(
+  cluster: State,
+  { changes, saved, untilMs, nodes, atMs }: Given<'start-upgrade'>,
+  id: number,
+): Change {
+  const isOver = hasEnded(cluster.upgrade) || cluster.upgrade?.state === 'failed';
+  if (!isOver || hasMemberInTurn(cluster)) return 'upgrade-running';
+  const members = Object.fromEntries(
+    nodes.map(node => [node, { step: 'download', reboots: false, detail: '', atMs, token: id } as const]),
+  );
+  return { upgrade: { id, atMs, state: 'running', changes, saved, untilMs, members } };
+}
+
+export function steerUpgrade(
+  { upgrade }: State,
+  { id, state }: Given<'steer-upgrade'>,
+  token: number,
+): Change {
+  if (upgrade?.id !== id || hasEnded(upgrade)) return 'no-upgrade';
+  // A resumed upgrade tries the failed member again.
+  const members = Object.entries(upgrade.members).map(([node, each]) =>
+    state === 'running' && each.step === 'failed'
+      ? [node, { ...each, step: 'download', detail: '', token }]
+      : [node, each],
+  );
+  return { upgrade: { ...upgrade, state, members: Object.fromEntries(members) } };
+}
+
+export function advanceUpgrade(
+  { upgrade }: State,
+  { id, node, step, reboots, detail, atMs }: Given<'advance-upgrade'>,
+  index: number,
+): Change {
+  const before =
+    upgrade?.id === id && Object.hasOwn(upgrade.members, node) ? upgrade.members[node] : undefined;
+  if (!upgrade || !before) return 'no-upgrade';
+  // An operator may have paused the upgrade since the leader decided.
+  if (step === 'install' && upgrade.state !== 'running') return 'no-upgrade';
+  const token = step === 'install' ? index : before.token;
+  const fails = (step === 'rollback' || step === 'failed') && !hasEnded(upgrade);
+  const members = { ...upgrade.members, [node]: { step, reboots, detail, atMs, token } };
+  return { upgrade: { ...upgrade, state: fails ? 'failed' : upgrade.state, members } };
+}

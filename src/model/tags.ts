@@ -1,0 +1,26 @@
+// Reads the tags and the capabilities of a member. Pure.
+import type { ViewNode } from './view.ts';
+
+type Tagged = Pick<ViewNode, 'tags'>;
+
+export const hasTags = ({ tags }: Tagged, wanted: Tagged['tags']): boolean =>
+  Object.entries(wanted).every(([key, value]) => tags[key] === value);
+
+/** Describes the members that these tags select. */
+export function placeOf({ tags }: Tagged): string {
+  const pairs = Object.entries(tags).map(pair => pair.join('='));
+  return pairs.length === 0 ? 'all members' : `members with ${pairs.join(' and ')}`;
+}
+
+/** The values of the tag `kind`. */
+export const kinds = ['server', 'workstation', 'laptop'] as const;
+
+export const isLaptop = ({ tags }: Tagged): boolean => tags.kind === 'laptop';
+
+/** Whether somebody sits at the machine. */
+export const hasOwner = (node: Tagged): boolean => isLaptop(node) || node.tags.kind === 'workstation';
+
+/** The value of a numeric capability, such as 8 for `cores=8`; 0 if the machine does not report it. */
+export function numberOf({ capabilities }: Pick<ViewNode, 'capabilities'>, key: string): number {
+  return Number(capabilities.find(each => each.startsWith(`${key}=`))?.slice(key.length + 1)) || 0;
+}

@@ -1,0 +1,185 @@
+// Settings for the `users` service: the accounts that exist on all members. Pure.
+
+import { z } from 'zod';
+import {
+  firstSharedId,
+  groupsMax,
+  isSystemId,
+  sshKeyLengthMax,
+  sshKeysMax,
+  userNumberMax,
+  usersMax,
+} from './limits.ts';
+import { readable, settingsError, withoutUnknown } from './schema.ts';
+import type { ClusterView } from './view.ts';
+
+/** IDs below 1000 belong to the system, 65534 is `nobody`, and the largest 16-bit and 32-bit IDs mean "none" (Debian policy, 9.2.2). */
+const reservedIds: readonly number[] = [65_534, 65_535];
+const id = z
+  .int()
+  .min(1000, 'must be at least 1000: lower IDs are reserved for the system')
+  .max(userNumberMax)
+  .refine(value => !reservedIds.includes(value), 'must not be 65534 or 65535, which are reserved');
+const name = z.string().regex(/^[a-z_][a-z0-9_.-]{0,31}$/, {
+  error: ({ input }) =>
+    `invalid name "${input}": use 1 to 32 lowercase letters, digits, ".", _ or -, starting with a letter or _`,
+});
+const absolutePath = z.string().regex(/^(\/[\w.@-]+)+$/, 'must be a path such as /home/ada');
+const sshKey = z
+  .string()
+  .max(sshKeyLengthMax)
+  .regex(
+    /^(ssh-|ecdsa-|sk-)[\w@.-]+ [A-Za-z0-9+/]+={0,2}( [^\p{Cc}]*)?$/u,
+    'must be a public SSH key, such as "ssh-ed25519 AAAA... ada@laptop"',
+  );
+const limit = z.int().min(0).max(1_000_000);
+const user = z
+  .strictObject({
+    name: name.describe('Login name.'),
+    uid: id
+      .optional()
+      .describe(
+        'User ID. Defaults to the next free ID. Each user also gets a group with the same name and ID.',
+      ),
+    home: absolutePath.optional().describe('Home folder. Defaults to `/home/NAME`.'),
+    shell: absolutePath.default('/bin/bash').describe('Login shell.'),
+    groups: z
+      .array(name)
+      .max(groupsMax)
+      .default([])
+      .transform(names => [...new Set(names)])
+      .describe('Additional groups.'),
+    sshKeys: z
+      .array(sshKey)
+      .max(sshKeysMax)
+      .default([])
+      .describe('Public SSH keys in authorized_keys format, without options.'),
+    shares: limit
+      .min(1)
+      .optional()
+      .describe('Weight in fair share. A user with 2 is entitled to twice as much as the others.'),
+    maxJobs: limit.optional().describe('Most jobs that run at once.'),
+    maxCores: limit.optional().describe('Most cores that all running jobs have together.'),
+    maxGpus: limit.optional().describe('Most GPUs that all running jobs have together.'),
+  })
+  .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
+const group = z.strictObject({
+  name: name.describe('Name of the group.'),
+  gid: id.describe('Group ID. It is used only on members that do not have this group yet.'),
+});
+export const shape = z.strictObject({
+  users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
+  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
+  lastId: z
+    .int()
+    .min(0)
+    .max(userNumberMax)
+    .default(0)
+    .describe(
+      'Highest ID that has ever been used. ClusterOS updates this value. IDs are never reused, because files keep their owner ID after the user is removed.',
+    ),
+});
+
+/** A user account. It has no password, so users log in with SSH keys. */
+export type User = z.infer<typeof user> & { readonly uid: number };
+export type Group = z.infer<typeof group>;
+export type UserSettings = Omit<z.infer<typeof shape>, 'users'> & { readonly users: readonly User[] };
+
+export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1 };
+
+/**
+ * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. A user or group with no ID in
+ * `value` keeps its ID from `before`, or is assigned the next free ID.
+ * @param isSystemGroup whether a group, such as `video`, is expected to exist on every machine and therefore needs no ID
+ */
+export function settingsFrom(
+  value: unknown,
+  before: UserSettings = noUsers,
+  isSystemGroup: (name: string) => boolean = () => false,
+): UserSettings | { readonly refused: string } {
+  const { data, error } = shape.safeParse(value);
+  if (!data) return refusalFrom(error);
+  const given = [...data.users.map(({ uid = 0 }) => uid), ...data.groups.map(({ gid }) => gid)];
+  let lastId = Math.max(before.lastId, data.lastId, ...given);
+  const nextId = () => {
+    do lastId += 1;
+    while (isSystemId(lastId));
+    return lastId;
+  };
+  const users = data.users.map(each => ({
+    ...each,
+    uid: each.uid ?? before.users.find(former => former.name === each.name)?.uid ?? nextId(),
+  }));
+  const named = new Set(users.flatMap(each => each.groups));
+  const listed = data.groups.map(each => each.name);
+  const groups = [
+    ...data.groups,
+    ...[...named]
+      .filter(each => !listed.includes(each) && !isSystemGroup(each))
+      .map(each => ({
+        name: each,
+        gid: before.groups.find(former => former.name === each)?.gid ?? nextId(),
+      })),
+  ];
+  const sharedName = duplicateIn([...users, ...groups].map(each => each.name));
+  if (sharedName !== undefined)
+    return { refused: `the name "${sharedName}" is used by more than one user or group` };
+  const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
+  if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
+  // Validate again, because an invalid group or ID added above would make the settings unreadable on every member.
+  const complete = shape.safeParse({ users, groups, lastId });
+  return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);
+}
+
+function refusalFrom(error: z.ZodError): { readonly refused: string } {
+  const names = [shape, user.in, group].flatMap(each => Object.keys(each.shape));
+  return { refused: settingsError(error, names) };
+}
+
+function duplicateIn(values: readonly (string | number)[]): string | number | undefined {
+  return values.find((each, at) => values.indexOf(each) !== at);
+}
+
+/** Parses the settings in the cluster state. Returns undefined if there are none or this version of ClusterOS cannot read them. */
+export function settingsOf(decided: { readonly settings: unknown } | undefined): UserSettings | undefined {
+  // The stored settings already contain all IDs.
+  return decided && readable(settingsFrom(decided.settings, noUsers, () => true));
+}
+
+/** Describes the changes for the operator; empty when nothing changes. */
+export function changesBetween(before: UserSettings, after: UserSettings): readonly string[] {
+  const [was, is] = [textsOf(before), textsOf(after)];
+  return [...new Set([...was.keys(), ...is.keys()])].flatMap(each => {
+    const [then, now] = [was.get(each), is.get(each)];
+    if (then === now) return [];
+    if (now === undefined) return [`${each} is removed (files are kept)`];
+    return [then === undefined ? `${each} is new: ${now}` : `${each}: ${now} (was: ${then})`];
+  });
+}
+
+/** Returns a human-readable description of each user and group. */
+function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
+  const userText = ({ uid, home, shell, groups: its, sshKeys, name: _name, ...limits }: User) => {
+    const keys = sshKeys.map(each => {
+      const [type, text = '', comment = ''] = each.split(' ');
+      return comment || `${type} ...${text.slice(-8)}`;
+    });
+    const who = [
+      `UID ${uid}`,
+      home,
+      shell,
+      ...its.map(each => `group ${each}`),
+      ...Object.entries(limits).map(pair => pair.join(' ')),
+    ];
+    return [...who, keys.length === 0 ? 'no SSH keys' : `SSH keys: ${keys.join(', ')}`].join(', ');
+  };
+  return new Map([
+    ...users.map(each => [`user ${each.name}`, userText(each)] as const),
+    ...groups.map(each => [`group ${each.name}`, `GID ${each.gid}`] as const),
+  ]);
+}
+
+/** The settings to apply; undefined if there are none, or if this version of ClusterOS cannot read them. */
+export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
+  return users && settingsOf({ settings: withoutUnknown(shape, users.settings) });
+}

@@ -1,0 +1,82 @@
+// The member's part of `clusterctl member reboot`: reboots when the leader says so, and reports when that has happened.
+
+import { textOf, textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { hasSystemd, systemctl } from '../../host/systemd.ts';
+import { homeHarms } from '../../integrations/gluster/placement.ts';
+import { k3sHarms } from '../../integrations/k3s/leader/availability.ts';
+import { service } from '../../model/checks.ts';
+import { rebootsIn, stepOf } from '../../model/operations.ts';
+import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import { obstacleTo, rebootMarks, rebootTimeoutMs } from './reboot.ts';
+
+const quorums = [
+  { name: 'home', stopHarms: homeHarms },
+  { name: 'k3s', stopHarms: k3sHarms },
+];
+
+const ready = { service, role: 'reboot', state: 'ready', step: '', reason: '', detail: '' } as const;
+/** Disappears with the reboot. */
+const pendingFile = '/run/clusteros-reboot';
+
+/** @param isExempt whether this agent must leave its machine alone */
+export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => boolean): RoleGroup {
+  /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
+  const begunFile = `${dataDir}/reboot`;
+  let isWaiting = false;
+  let asked = '';
+  const reboot = async (host: Host, name: string) => {
+    // Unlike "systemctl reboot", this does not go through logind, where a user's session could refuse it.
+    await systemctl(host, 'start', '--no-block', '--job-mode=replace-irreversibly', 'reboot.target');
+    asked = name;
+  };
+  return {
+    name: 'reboot',
+    isRestless: () => isWaiting,
+    async pass(host, view) {
+      const operation = rebootsIn(view).find(({ node }) => node === view.self.id);
+      isWaiting = operation !== undefined && ['reboot', 'check'].includes(stepOf(operation));
+      if (!operation || !isWaiting) return [];
+      const { id } = operation;
+      const name = `${view.clusterId}/${id}`;
+      const report = { ...ready, token: id };
+      try {
+        const [begun, atMs] = (await textOrEmpty(host, begunFile)).split(' ');
+        if (begun === name) {
+          const isPending = (await textOf(host, pendingFile)) === name;
+          // An agent that crashed before it could ask for the reboot asks now.
+          if (isPending && asked !== name) await reboot(host, name);
+          const isOverdue = view.wallMs - Number(atMs) >= rebootTimeoutMs;
+          const evidence = [
+            ...(isPending ? [] : [rebootMarks.rebooted(id)]),
+            ...(isOverdue ? [rebootMarks.overdue(id)] : []),
+          ];
+          return [{ ...report, evidence }];
+        }
+        // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
+        const own = view.nodes.find(each => each.id === view.self.id);
+        if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
+        // This agent may have been cut off since the leader decided.
+        const obstacle = obstacleTo(view, quorums, operation, own);
+        if (obstacle !== '')
+          return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
+        if (isExempt(view) || !(await hasSystemd(host)))
+          throw new ServiceError(
+            'cannot-reboot',
+            true,
+            `the agent on ${view.self.name} does not run under systemd`,
+          );
+        await host.writeFile(pendingFile, name, { mode: 0o600, isVolatile: true });
+        await host.writeFile(begunFile, `${name} ${Math.round(view.wallMs)}`, { mode: 0o600 });
+        await reboot(host, name);
+        return [report];
+      } catch (error) {
+        const { reason, message } = serviceErrorFrom(error);
+        const detail = oneLine(`cannot reboot: ${message}`);
+        return [{ ...report, state: 'failing', step: 'reboot', reason, detail }];
+      }
+    },
+  };
+}

@@ -1,0 +1,155 @@
+// Reboots members one at a time. The progress is in the operations, so a new leader continues where the old one stopped. Pure.
+
+import { type Services, stopHarms } from '../../model/availability.ts';
+import { checksRole, passesChecks } from '../../model/checks.ts';
+import { hasOwners, isHere, keepReason } from '../../model/drains.ts';
+import { hasJoined, reportOf } from '../../model/joins.ts';
+import type { StepName } from '../../model/operations.ts';
+import { isForced, rebootsIn, stepNames, stepOf } from '../../model/operations.ts';
+import { oneLine } from '../../model/service-error.ts';
+import type { ClusterView, Decision, OperationView, ViewNode } from '../../model/view.ts';
+
+const owner = 'reboot';
+
+/** A member that has not returned after this long has failed to boot. A server's firmware alone can take five minutes. */
+export const rebootTimeoutMs = 20 * 60_000;
+
+/** The evidence that a member reports about the reboot `id`. */
+export const rebootMarks = {
+  rebooted: (id: number) => `rebooted=${id}`,
+  /** `rebootTimeoutMs` has passed since the member began to reboot. */
+  overdue: (id: number) => `overdue=${id}`,
+};
+
+export interface RebootOptions {
+  /** Reboot even if that breaks something. */
+  readonly force: boolean;
+  /** Time after the start of the drain at which the remaining work moves to other members; undefined for never. */
+  readonly requeueAfterMs: number | undefined;
+}
+
+/** The fields of the command that opens the operation. */
+export function rebootOperation({ force, requeueAfterMs }: RebootOptions) {
+  const words = [force ? 'force' : '', requeueAfterMs === undefined ? '' : `requeue=${requeueAfterMs}`];
+  const argument = words.join(' ').trim();
+  return {
+    operation: 'reboot',
+    service: 'machine',
+    role: owner,
+    token: 0,
+    steps: stepNames,
+    argument,
+  } as const;
+}
+
+export function decideReboots(view: ClusterView, services: Services): Decision[] {
+  if (!hasOwners(view)) return [];
+  const reboots = rebootsIn(view).flatMap(operation => {
+    const node = view.nodes.find(({ id }) => id === operation.node);
+    return node ? [{ operation, node, obstacle: obstacleTo(view, services, operation, node) }] : [];
+  });
+  const active =
+    reboots.find(({ operation }) => stepOf(operation) !== 'wait') ??
+    reboots.find(({ obstacle }) => obstacle === '');
+  const progress = active ? progressOf(view, active) : [];
+  // Whatever has kept this member from returning would probably hit the next one too.
+  const hasFailed = progress.some(each => each.kind === 'advance-operation' && each.outcome === 'failed');
+  const waiting = reboots
+    .filter(each => each !== active)
+    .flatMap(({ operation, obstacle }) =>
+      hasFailed
+        ? failed(operation, 'earlier-failed', `the reboot of ${active?.node.name} failed`)
+        : at(operation, 'wait', active ? `${active.node.name} reboots first` : obstacle),
+    );
+  const leftOver = view.nodes
+    .filter(node => node !== active?.node)
+    .flatMap(node => keepReason(node, owner, ''));
+  return [...leftOver, ...waiting, ...progress];
+}
+
+/** Whether an upgrade may restart the node's daemons at any moment. */
+export const isBeingUpgraded = ({ upgrade }: ClusterView, { id }: ViewNode): boolean =>
+  ['evacuate', 'install', 'reboot', 'check', 'confirm'].includes(upgrade?.members[id]?.step ?? '');
+
+/** Returns why the node must not reboot now; empty if it may. */
+export function obstacleTo(view: ClusterView, services: Services, operation: OperationView, node: ViewNode) {
+  if (!isHere(node)) return `${node.name} is offline`;
+  if (isForced(operation)) return '';
+  const upgrading = view.nodes.find(each => each.id !== node.id && isBeingUpgraded(view, each));
+  if (upgrading) return `${upgrading.name} is being upgraded`;
+  return oneLine(
+    stopHarms(view, services, node)
+      .map(({ text }) => text)
+      .join('; '),
+  );
+}
+
+function progressOf(
+  view: ClusterView,
+  { operation, node, obstacle }: { operation: OperationView; node: ViewNode; obstacle: string },
+): Decision[] {
+  const { id, argument = '' } = operation;
+  const step = stepOf(operation);
+  const draining = 'waiting for the work on the member to end';
+  if (step === 'wait') return at(operation, 'drain', draining);
+  if (step === 'drain') {
+    const afterMs = Number(/requeue=(\d+)/.exec(argument)?.[1]);
+    const drain = keepReason(
+      node,
+      owner,
+      'reboot',
+      Number.isNaN(afterMs) ? 0 : Math.round(view.wallMs) + afterMs,
+    );
+    if (drain.length > 0) return drain;
+    if (node.drain?.phase !== 'drained') return at(operation, 'drain', draining);
+    // The drain may have taken days, so ask again.
+    return obstacle === '' ? at(operation, 'reboot', '') : at(operation, 'drain', obstacle);
+  }
+  if (node.awayMs >= rebootTimeoutMs)
+    return failed(operation, 'not-back', `${node.name} has not come back: check the machine`);
+  const own = node.reports.find(({ role }) => role === owner);
+  if (own?.state === 'failing' && own.token === id) return failed(operation, own.reason, own.detail);
+  const hasRebooted = isHere(node) && own?.evidence?.includes(rebootMarks.rebooted(id)) === true;
+  const problem = hasRebooted ? problemOf(view, node) : `${node.name} has not rebooted`;
+  if (problem === '') return [...keepReason(node, owner, ''), ...advance(operation, stepNames.length, '')];
+  if (own?.evidence?.includes(rebootMarks.overdue(id))) return failed(operation, 'not-healthy', problem);
+  return hasRebooted ? at(operation, 'check', 'waiting for the roles and the health checks') : [];
+}
+
+/** Returns why the node cannot take work yet; empty if all its roles and checks have been seen working. */
+export function problemOf(view: ClusterView, node: ViewNode): string {
+  const isFit = passesChecks(view, node);
+  const unready = node.reports
+    // A package that cannot be installed does not keep a member from running jobs.
+    .filter(({ service, role }) => service !== 'packages' && !(isFit && role === checksRole))
+    .find(({ state }) => state === 'starting' || state === 'failing');
+  if (unready) return oneLine(`${unready.service} on ${node.name}: ${unready.detail}`);
+  const silent = view.assignments.find(each => each.node === node.id && !hasJoined(reportOf([node], each)));
+  if (silent) return `${node.name} has not reported on its ${silent.service} ${silent.role} role`;
+  return isFit ? '' : `${node.name} has not run its health checks`;
+}
+
+const at = (operation: OperationView, step: StepName, detail: string) =>
+  advance(operation, stepNames.indexOf(step), detail);
+
+const failed = (operation: OperationView, reason: string, detail: string) =>
+  advance(operation, stepNames.indexOf(stepOf(operation)), detail, reason);
+
+/** Returns the decision that makes `index` the current step, unless it already is. @param reason makes the operation fail */
+function advance(
+  { id, steps: former }: OperationView,
+  index: number,
+  detail: string,
+  reason = '',
+): Decision[] {
+  const steps = stepNames.map((name, each) => {
+    if (each !== index) return { name, state: each < index ? 'done' : 'pending', detail: '' } as const;
+    return { name, state: reason === '' ? 'running' : 'failed', detail } as const;
+  });
+  if (
+    steps.every(({ state, detail }, each) => former[each]?.state === state && former[each].detail === detail)
+  )
+    return [];
+  const outcome = reason !== '' ? 'failed' : index < stepNames.length ? 'running' : 'done';
+  return [{ kind: 'advance-operation', id, steps, outcome, reason }];
+}

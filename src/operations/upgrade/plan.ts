@@ -1,0 +1,120 @@
+// Combines the members' surveys into the plan of an upgrade, and checks the version rules. Pure.
+import { z } from 'zod';
+import { partOf } from '../../integrations/apt/guarded.ts';
+import { unsupportedText, versionFrom } from '../../integrations/k3s/versions.ts';
+import { releaseOf } from '../../integrations/slurm/plan/versions.ts';
+import { type Services, stopHarms } from '../../model/availability.ts';
+import { isEvacuating } from '../../model/drains.ts';
+import type { ClusterView, UpgradeView } from '../../model/view.ts';
+
+const version = z.string().regex(/^(\d[\w.+:~-]*)?$/);
+/** These texts end up in a shell script, so the patterns allow nothing else than Debian does. */
+export const changeShape = z.object({
+  name: z.string().regex(/^[a-z0-9][a-z0-9+.:-]*$/),
+  from: version,
+  to: version,
+});
+type Change = z.infer<typeof changeShape>;
+
+export const surveyShape = z.object({
+  platform: z.string(),
+  changes: z.array(changeShape),
+  /** Updates that would remove another package. */
+  heldBack: z.array(changeShape),
+  needsReboot: z.boolean(),
+  notes: z.array(z.string()),
+});
+export type Survey = z.infer<typeof surveyShape>;
+
+/** Whether replacing the package under a running job could break the job. */
+export const needsDrain = (name: string): boolean =>
+  !['ClusterOS', 'Tailscale', undefined].includes(partOf(name));
+
+/** Returns the version rule that a change breaks; empty if there is none. */
+export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string {
+  if (from === '') return '';
+  if (name === 'base-files' && Number.parseInt(from, 10) !== Number.parseInt(to, 10))
+    return 'its apt sources lead to another release of the distribution: see "Move from Debian 12 to 13" in operations.md';
+  if (/^slurm(d|ctld|dbd)$/.test(name) && releaseOf(from) !== releaseOf(to))
+    return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in operations.md`;
+  if (name !== 'clusteros-k3s') return '';
+  const [before, after] = [versionFrom(`v${from}`), versionFrom(`v${to}`)];
+  if (before && after && after.minor > before.minor + 1)
+    return `k3s must not skip a minor release: install 1.${before.minor + 1} before ${to}`;
+  // A new ClusterOS may support more releases than this one knows.
+  return all.some(each => each.name === 'clusteros') ? '' : unsupportedText(after);
+}
+
+/** @param surveys keyed by member name; a member without one is offline */
+export function planFrom(view: ClusterView, services: Services, surveys: ReadonlyMap<string, Survey>) {
+  const found = [...surveys].flatMap(([member, { changes, platform }]) =>
+    changes.map(each => ({ ...each, platform, member })),
+  );
+  for (const [member, { changes, heldBack }] of surveys) {
+    const rule = [...changes, ...heldBack]
+      .toSorted((a, b) => a.name.localeCompare(b.name))
+      .map(each => brokenRule(each, changes))
+      .find(Boolean);
+    if (rule) return { refused: `cannot upgrade ${member}: ${rule}` };
+  }
+  for (const name of ['clusteros', 'clusteros-k3s']) {
+    const versions = new Set(found.filter(each => each.name === name).map(({ to }) => to));
+    if (versions.size > 1)
+      return {
+        refused: `the members would get different versions of ${name} (${[...versions].join(', ')}): give them the same apt source`,
+      };
+  }
+  const changes = [
+    ...Map.groupBy(found, ({ name, from, to, platform }) => [name, from, to, platform].join(' ')).values(),
+  ]
+    .flatMap(same =>
+      same.slice(0, 1).map(({ member: _first, ...change }) => ({
+        ...change,
+        members: same.map(({ member }) => member).sort(),
+      })),
+    )
+    .sort((a, b) => a.name.localeCompare(b.name));
+  const namesWith = (has: (survey: Survey) => boolean) =>
+    [...surveys]
+      .filter(([, each]) => has(each))
+      .map(([name]) => name)
+      .sort();
+  const rebooting = namesWith(each => each.needsReboot || each.changes.some(({ name }) => needsDrain(name)));
+  const affected = namesWith(each => each.needsReboot || each.changes.length > 0);
+  const offline = view.nodes.map(({ name }) => name).filter(name => !surveys.has(name));
+  const notes = [
+    ...[...surveys].flatMap(([member, { heldBack, notes }]) => [
+      ...notes.map(text => `${member}: ${text}`),
+      ...(heldBack.length === 0
+        ? []
+        : [
+            `${member} keeps ${heldBack.map(({ name }) => name).join(', ')}, because the update would remove other packages`,
+          ]),
+    ]),
+    ...view.nodes
+      .filter(isEvacuating)
+      .map(
+        ({ name }) =>
+          `${name} stays drained. Keep it running during the upgrade, because the quorums count on it`,
+      ),
+    ...offline.map(
+      name => `${name} is offline${changes.length > 0 ? ', and gets the same versions when it returns' : ''}`,
+    ),
+    ...view.nodes
+      .filter(({ name }) => affected.includes(name))
+      .flatMap(node =>
+        stopHarms(view, services, node)
+          .filter(({ isPermanent }) => isPermanent)
+          .map(({ text }) => `while ${node.name} restarts, ${text}`),
+      ),
+  ];
+  return { changes, members: [...affected, ...(changes.length > 0 ? offline : [])], rebooting, notes };
+}
+
+/** The frozen changes for one member. A member that was offline during the survey takes the updates of its platform. */
+export function changesFor({ changes }: UpgradeView, member: string, platform: string): readonly Change[] {
+  const own = changes.filter(({ members }) => members.includes(member));
+  const chosen =
+    own.length > 0 ? own : changes.filter(each => each.platform === platform && each.from !== '');
+  return [...new Map(chosen.map(each => [each.name, changeShape.parse(each)])).values()];
+}

@@ -1,0 +1,145 @@
+// Finds this machine's pending updates, and keeps other programs from installing the guarded ones.
+import { dirname } from 'node:path';
+import { confMark, textOf, textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { systemOf } from '../../host/os-release.ts';
+import { ask, dpkgMark, refresh, simulate } from '../../integrations/apt/apt.ts';
+import { guardedPatterns, partOf } from '../../integrations/apt/guarded.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import { service } from '../../model/upgrade.ts';
+import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import { pendingEvidence, roles } from './marks.ts';
+import type { Survey } from './plan.ts';
+import { failedKernelMark, kernelPin } from './scripts.ts';
+
+const hourMs = 3_600_000;
+/** A machine that has just booted has more urgent work than to download package lists. */
+const firstRefreshMs = hourMs / 2;
+const refreshIntervalMs = 12 * hourMs;
+const lists = '/var/lib/apt/lists';
+
+export const guardFiles = {
+  '/etc/apt/apt.conf.d/52clusteros': `${confMark}\nUnattended-Upgrade::Package-Blacklist { ${guardedPatterns.map(each => `"(${each})";`).join(' ')} };\nUnattended-Upgrade::Automatic-Reboot "false";\n`,
+  '/etc/needrestart/conf.d/clusteros.conf': `${confMark}\n$nrconf{override_rc}{qr(^(clusteros-|node-agent|glusterd|k3s))} = 0;\n`,
+};
+
+export const platformOf = async (host: Host) =>
+  `${await systemOf(host)} ${(await ask(host, 'dpkg', '--print-architecture')).trim()}`;
+
+/** The running kernel, and the newest installed one of the same flavour. They are equal if the running kernel is not from /boot. */
+export async function kernelsOf(host: Host): Promise<{ running: string; newest: string }> {
+  const running = (await textOrEmpty(host, '/proc/sys/kernel/osrelease')).trim();
+  const flavourOf = (release: string) => /-[a-z].*/.exec(release)?.[0];
+  const installed = (await host.listFolder('/boot')).flatMap(
+    name => /^vmlinuz-([\w.+~-]+)$/.exec(name)?.[1] ?? [],
+  );
+  const pin = await textOrEmpty(host, kernelPin);
+  const rivals = installed.includes(running)
+    ? installed.filter(
+        each => flavourOf(each) === flavourOf(running) && !pin.includes(`${failedKernelMark}${each}\n`),
+      )
+    : [];
+  return {
+    running,
+    newest: rivals.sort((a, b) => a.localeCompare(b, 'en', { numeric: true })).at(-1) ?? running,
+  };
+}
+
+/** Debian's kernel packages create /run/reboot-required only if unattended-upgrades is installed. */
+export async function needsReboot(host: Host): Promise<boolean> {
+  const { running, newest } = await kernelsOf(host);
+  return running !== newest || (await host.readFile('/run/reboot-required')) !== undefined;
+}
+
+/** Whether GRUB can boot a kernel only once. On LVM, RAID or btrfs, it cannot note that it has done so (grub-reboot(8)). */
+export async function canBootOnce(host: Host): Promise<boolean> {
+  const test =
+    '[ -z "$(grub-probe --target=abstraction $0)" ] && grub-probe --target=fs $0 | grep -Eqx "ext2|xfs|fat"';
+  return (await host.run('sh', ['-c', test, '/boot/grub/grub.cfg'], { timeoutMs: 60_000 })).exitCode === 0;
+}
+
+const pendingOn = (host: Host) => simulate(host, 'upgrade', '--with-new-pkgs');
+
+/** Downloads the package lists, and returns what an upgrade would change. @throws ServiceError */
+export async function survey(host: Host, isSecurityOnly: boolean): Promise<Survey> {
+  const stale = await refresh(host);
+  const all = await pendingOn(host);
+  const security = all
+    .filter(({ from, isSecurity }) => isSecurity && from !== '')
+    .map(({ name, to }) => `${name}=${to}`);
+  const changes = isSecurityOnly ? await simulate(host, 'install', '--no-remove', ...security) : all;
+  if (stale && changes.length === 0) throw stale;
+  const possible = await simulate(host, 'dist-upgrade');
+  const k3s = await host.which('k3s');
+  const isRisky = changes.some(({ name }) => partOf(name) === 'the kernel') && !(await canBootOnce(host));
+  return {
+    platform: await platformOf(host),
+    changes: [...changes],
+    heldBack: possible.filter(
+      ({ name, from, to }) => from !== '' && to !== '' && !all.some(each => each.name === name),
+    ),
+    needsReboot: await needsReboot(host),
+    notes: [
+      ...(isRisky ? ['the boot loader cannot fall back to the old kernel: stay near the machine'] : []),
+      ...(stale ? [`some updates may be missing: ${stale.message}`] : []),
+      ...(k3s?.startsWith('/usr/local/')
+        ? [
+            `${k3s} is not from a package, and is not upgraded: run "clusterctl k3s enable", then delete that file`,
+          ]
+        : []),
+    ],
+  };
+}
+
+/** Changes when a package list changes, because each index ends with its signature. */
+async function listsMark(host: Host): Promise<string> {
+  const indexes = (await host.listFolder(lists)).filter(name => /Release(\.gpg)?$/.test(name));
+  return (
+    await Promise.all(indexes.map(async name => (await host.readEnd(`${lists}/${name}`, 128)).text))
+  ).join('');
+}
+
+/** Reports pending security updates and a needed reboot. Runs apt only if something has changed. */
+export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promise<boolean>): RoleGroup {
+  const base = { service, role: roles.updates, token: 0, state: 'ready', step: '', reason: '' } as const;
+  let refreshAtMs: number | undefined;
+  let refreshErrors: readonly string[] = [];
+  let counted = { mark: '', updates: 0, error: '' };
+  return {
+    name: roles.updates,
+    isBackground: true,
+    restMs: () => 30_000,
+    async pass(host, view): Promise<readonly ServiceReport[]> {
+      if (!(await isManaged(host, view))) return [];
+      for (const [path, text] of Object.entries(guardFiles))
+        if ((await host.sizeOf(dirname(path))) && (await textOf(host, path)) !== text)
+          await host.writeFile(path, text, { mode: 0o644 });
+      refreshAtMs = Math.min(refreshAtMs ?? view.wallMs + firstRefreshMs, view.wallMs + refreshIntervalMs);
+      if (view.wallMs >= refreshAtMs) {
+        refreshAtMs = view.wallMs + refreshIntervalMs;
+        const error = await refresh(host);
+        refreshErrors = error ? [error.message, ...refreshErrors].slice(0, 3) : [];
+      }
+      const indexes = await listsMark(host);
+      const mark = `${indexes}${await dpkgMark(host)}`;
+      if (indexes !== '' && mark !== counted.mark)
+        counted = await pendingOn(host).then(
+          all => ({
+            mark,
+            updates: all.filter(({ from, isSecurity }) => isSecurity && from !== '').length,
+            error: '',
+          }),
+          error => ({ mark, updates: 0, error: messageOf(error) }),
+        );
+      // Three failures in a row take a day.
+      const detail = oneLine(counted.error || (refreshErrors[2] ?? ''));
+      const evidence = pendingEvidence({
+        securityUpdates: counted.updates,
+        needsReboot: await needsReboot(host),
+        updatesUnknown: detail !== '',
+      });
+      return evidence.length === 0 ? [] : [{ ...base, detail, evidence }];
+    },
+  };
+}

@@ -1,0 +1,76 @@
+// What an integration declares about itself, and what it receives from the agent.
+
+import type { Host } from '../host/host.ts';
+import type { ClusterView, ServiceRecord } from '../model/view.ts';
+import type { Integration } from './controller.ts';
+import type { Copies, FolderRules } from './copies.ts';
+import type { Counterparts } from './counterparts.ts';
+import type { Retry } from './reconciler.ts';
+
+export interface Definition {
+  readonly name: string;
+  /** Absent if the integration always runs. */
+  readonly software?: Software;
+  /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
+  readonly flags?: Readonly<Record<string, string>>;
+  /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */
+  readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
+  /** Imports the integration's code lazily, because every `node-agent` command loads the definitions. */
+  create(context: Context): Promise<Integration>;
+}
+
+/**
+ * The software that an optional integration needs. Each optional integration gets the setting `integrations.NAME.enabled` and a check in
+ * `clusterctl doctor`.
+ */
+export interface Software {
+  /** Description of the `enabled` setting. */
+  readonly aboutEnabled: string;
+  /**
+   * The error message and fix to show if `enabled` is true but the software is missing. The software counts as missing if no capability
+   * starts with `NAME-`.
+   */
+  readonly notInstalled: string;
+  /** Join steps that the service depends on, such as `munge`. `clusterctl doctor` checks them first and shows them separately. */
+  readonly prerequisites?: readonly string[];
+  /** Returns the installed version; undefined if it is unknown. */
+  version(host: Host): Promise<string | undefined>;
+  /** Returns problems on this machine that do not prevent the service from running. `clusterctl doctor` reports them in a note. */
+  warnings?(host: Host, timeoutMs: number): Promise<readonly Warning[]>;
+}
+
+export type Warning = readonly [text: string, fix: string];
+
+/** One line of `clusterctl status`. */
+export type HealthResult = Readonly<Record<'name' | 'state' | 'detail' | 'fix', string>>;
+
+export interface Context {
+  /** The agent's data folder. */
+  readonly dataDir: string;
+  /** The folder that contains the cluster key. */
+  readonly configDir: string;
+  /** The agent's ports for people: the local web page, unless it is disabled, and the page and admin API on the tailnet. */
+  readonly ports: { readonly httpPort: number | undefined; readonly remotePort: number };
+  /** The `peers` of node.yaml, as HOST:PORT. */
+  readonly peers: readonly string[];
+  readonly flag: (name: string) => boolean;
+  readonly retry: Retry;
+  readonly wallMs: () => number;
+  /** Available only to the integration that declares `copiedState`. */
+  readonly copies: Copies;
+  /** Sends requests to this integration on any node, including this one. */
+  readonly counterparts: Counterparts;
+  /** Resolves with the current view, for an answer that cannot wait for the next pass. */
+  readonly view: () => Promise<ClusterView>;
+  /** Resolves with true once this member has applied every entry that was committed before the call, and with false if that is unknown. */
+  readonly catchUp: () => Promise<boolean>;
+  /** Updates this member's capabilities, because software was installed or removed. */
+  readonly detectSoftware: () => Promise<void>;
+  /** Resolves with the ID of the leader; empty if there is none. */
+  readonly leader: () => Promise<string>;
+  readonly health: () => Promise<readonly HealthResult[]>;
+  /** Resolves with the text that `clusterctl restore` reads. */
+  readonly stateBackup: () => Promise<string>;
+  /** Saves records in the cluster state. Resolves with false if they were not saved. */
+  readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
+}

@@ -1,0 +1,42 @@
+// Slows down a step that a role needs again and again, such as the start of a daemon that keeps exiting.
+
+import { ServiceError } from '../model/service-error.ts';
+import type { ServiceReport } from '../model/view.ts';
+import { failure, type Step } from './step.ts';
+
+const firstDelayMs = 5000;
+const delayMsMax = 300_000;
+/** The count starts again once the role is ready this long after the last attempt. */
+const lastingMs = 30_000;
+
+export class StartLimit {
+  readonly #attempts = new Map<string, { goal: string; count: number; atMs: number }>();
+
+  /**
+   * Returns `step`, or a failure while the step must wait. Only steps with a `limit` are counted.
+   * @param before the role's previous report, which keeps its error on display
+   */
+  apply(step: Step, nowMs: number, before: ServiceReport | undefined): Step {
+    const { limit, summary, part } = step;
+    if (!limit) return step;
+    const known = this.#attempts.get(summary);
+    const { count = 0, atMs = 0 } = known?.goal === limit.goal ? known : {};
+    const delayMs = count < limit.burst ? 0 : Math.min(delayMsMax, firstDelayMs * 2 ** (count - limit.burst));
+    if (Math.abs(nowMs - atMs) >= delayMs) {
+      this.#attempts.set(summary, { goal: limit.goal, count: count + 1, atMs: nowMs });
+      return step;
+    }
+    const own = {
+      reason: 'restarting',
+      detail: `the agent had to ${summary} several times, and now waits between attempts: ${limit.hint}`,
+    };
+    const { reason, detail } = before?.state === 'failing' ? before : own;
+    return failure(part, summary, new ServiceError(reason, false, detail, true));
+  }
+
+  /** Call this when the role is ready. */
+  succeeded(nowMs: number): void {
+    for (const [summary, { atMs }] of this.#attempts)
+      if (Math.abs(nowMs - atMs) >= lastingMs) this.#attempts.delete(summary);
+  }
+}
