@@ -93,14 +93,14 @@ function staticChecks(): void {
   command('format and lint (biome)', join(bin, 'biome'), ['check', '--error-on-warnings']);
   command('type check (tsc)', join(bin, 'tsc'), []);
   command('type check of the web page (tsc)', join(bin, 'tsc'), ['--project', 'src/page']);
+  command('protobuf lint (buf)', join(bin, 'buf'), ['lint', 'proto']);
+  if (spawnSync('shellcheck', ['--version']).error)
+    results.skipped.push('shell scripts: shellcheck is not installed');
+  else command('shell scripts (shellcheck)', 'deploy/dev/check-shell', []);
   const fresh = mkdtempSync(join(tmpdir(), 'clusteros-gen-'));
-  const gen = JSON.parse(
-    spawnSync('npm', ['pkg', 'get', 'scripts.gen'], { encoding: 'utf8' }).stdout,
-  ) as string;
-  spawnSync('sh', ['-c', gen.replace('--outDir=src/api/gen', `--outDir=${fresh}`)], {
-    env: { ...process.env, PATH: `${bin}:${process.env.PATH}` },
-  });
-  command('generated types match proto/ (npm run gen)', 'diff', ['-r', fresh, 'src/api/gen']);
+  spawnSync(process.execPath, ['deploy/dev/generate.ts', fresh], { stdio: 'inherit' });
+  for (const path of ['src/api/gen', 'docs/config.schema.json'])
+    command(`${path} is up to date (npm run gen)`, 'diff', ['-r', join(fresh, path), path]);
   rmSync(fresh, { recursive: true });
 }
 

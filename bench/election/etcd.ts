@@ -99,7 +99,7 @@ function connect(spec: AgentSpec, timeoutMs: number): Connection {
   let written = 0;
   return {
     async status() {
-      const { header, leader, raftIndex } = await ask<StatusReply>(maintenance, 'Status', {});
+      const { header, leader, raftIndex } = await ask<ClusterStatus>(maintenance, 'Status', {});
       const hasLeader = leader !== undefined && leader !== '0';
       return {
         leads: hasLeader && leader === header.member_id,
@@ -123,7 +123,7 @@ function connect(spec: AgentSpec, timeoutMs: number): Connection {
 }
 
 /** The part of the answer that the benchmark uses. 64-bit numbers are strings, and fields with the value zero are absent. */
-interface StatusReply {
+interface ClusterStatus {
   readonly header: { readonly member_id: string };
   readonly leader?: string;
   readonly raftIndex: string;

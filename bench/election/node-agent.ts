@@ -28,7 +28,7 @@ export const nodeAgent: Contender = {
 function connectionOf(client: AdminClient): Connection {
   return {
     async status() {
-      const { role, leader, voters, logIndex } = await client.status();
+      const { role, leader, voters, logIndex } = await client.getStatus();
       const votes = role === 'leader' || role === 'voter';
       return {
         leads: role === 'leader',

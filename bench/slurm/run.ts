@@ -127,7 +127,7 @@ try {
       { what: `${what}: longest time without an accepted job`, goal, text: summary(waits, seconds) },
     ]);
   };
-  await blocked('leadership transfer', '≤ 3 s', () => clusterctl(one, ['leader', 'transfer']));
+  await blocked('leadership transfer', '≤ 3 s', () => clusterctl(one, ['cluster', 'leader', 'transfer']));
   await blocked('controller move', '≤ 3 s', async () => {
     const { successor } = await settled();
     await clusterctl(one, ['service', 'move', 'slurm', '--to', successor], 60_000);

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. `docs/operations.md`, "Monitor the cluster", shows how to use them.
+# Alert rules for Prometheus. `docs/cluster.md`, "Monitor the cluster", shows how to use them.
 groups:
   - name: clusteros
     rules:

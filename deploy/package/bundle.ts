@@ -88,7 +88,14 @@ function inside({ root, version, addonSha256 }: BundleOptions): Plugin {
       replace(/\/package\.json$/, JSON.stringify({ version }), 'json');
       replace(/\/src\/api\/definition\.ts$/, definitionModule(root), 'ts');
       replace(/\/src\/agent\/http\/page-files\.ts$/, pageModule(root), 'ts');
-      replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js');
+      replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js'); // The scripts next to the code become strings.
+      onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => ({
+        contents: readFileSync(path, 'utf8').replace(
+          /readScript\(\s*new URL\('(.+?)', import\.meta\.url\),?\s*\)/g,
+          (_call, name) => JSON.stringify(readFileSync(join(path, '..', name), 'utf8')),
+        ),
+        loader: 'ts',
+      }));
       onEnd(() => {
         if (replaced.size !== 4)
           throw new Error(

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { protoFilesIn } from '../../src/api/proto-files.ts';
 import type { Entry, Package } from './deb.ts';
 import { debianChangelog, manualPage, type Page } from './pages.ts';
 import { addonName } from './program/native-addon.ts';
@@ -123,8 +124,22 @@ function documents({ root, version, epoch }: ContentOptions, notices: string): E
   const changes = readFileSync(join(root, 'CHANGELOG.md'));
   const copied = {
     copyright: 'deploy/package/files/copyright',
-    // Do not compress operations.md, because the units refer to it by this name.
-    'operations.md': 'docs/operations.md',
+    // Do not compress the pages, because the units and the messages refer to them by name.
+    ...Object.fromEntries(
+      [
+        'cluster.md',
+        'machines.md',
+        'users.md',
+        'files.md',
+        'software.md',
+        'slurm.md',
+        'kubernetes.md',
+        'boot.md',
+        'api.md',
+        'config.schema.json',
+      ].map(name => [name, `docs/${name}`]),
+    ),
+    ...Object.fromEntries(protoFilesIn(join(root, 'proto')).map(name => [`proto/${name}`, `proto/${name}`])),
     'reference.md': 'docs/reference.md',
     'troubleshooting.md': 'docs/troubleshooting.md',
     'failure-modes.md': 'docs/failure-modes.md',
@@ -132,7 +147,10 @@ function documents({ root, version, epoch }: ContentOptions, notices: string): E
     'SECURITY.md': 'SECURITY.md',
     'first-jobs.md': 'docs/first-jobs.md',
     ...Object.fromEntries(
-      readdirSync(join(root, 'examples')).map(name => [`examples/jobs/${name}`, `examples/${name}`]),
+      readdirSync(join(root, 'examples')).map(name => [
+        `examples/${/^(cluster|api_)/.test(name) ? '' : 'jobs/'}${name}`,
+        `examples/${name}`,
+      ]),
     ),
     'examples/tailscale.env': 'deploy/package/files/tailscale.example.env',
     'examples/wifi.env': 'deploy/package/files/wifi.example.env',

@@ -33,7 +33,7 @@ export function manualPage(
     plain(description),
     ...rest.flatMap(laidOut),
     '.SH SEE ALSO',
-    '.I /usr/share/doc/clusteros/operations.md',
+    '.I /usr/share/doc/clusteros/reference.md',
   ];
   return gzipSync(`${roff.join('\n')}\n`, { level: 9 });
 

@@ -68,7 +68,7 @@ download_image() {
   curl -fL --progress-bar -o "$work/$image" "$url/$image"
   (cd "$work" && sha256sum -c sum >/dev/null 2>&1) || fail "$image does not match its signed checksum" 'run the same line again'
   mv -T "$work/$image" "./$image"
-  say "Downloaded and verified $image. Write it to a stick, and then run \"clusterctl stick --help\"."
+  say "Downloaded and verified $image. Write it to a stick, and then run \"clusterctl invite stick --help\"."
 }
 
 # Gives apt its own package lists, so that nothing on this machine changes before the checks have passed.

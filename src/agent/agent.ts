@@ -62,6 +62,13 @@ export class Agent {
     this.#reconciler = new ServiceReconciler(this.#context);
     this.#membershipEffects = new MembershipEffects(this.#context, this.#reconciler, this.#problems);
     this.#electionEffects = new ElectionEffects(this.#context, this.#reconciler);
+    // The choice of voters depends on the tags.
+    let tags = consensus.state.settings.members;
+    this.#context.changes.listen(() => {
+      if (tags === consensus.state.settings.members) return;
+      tags = consensus.state.settings.members;
+      this.#membershipEffects.advise();
+    });
     membershipQueue.start(this.#membershipEffects);
     electionQueue.start(this.#electionEffects);
   }
@@ -112,7 +119,10 @@ export class Agent {
   get leadership(): Leadership {
     return this.#context.consensus.leadership;
   }
-  get consensus(): Pick<Consensus, 'decide' | 'readIndex' | 'handOver' | 'logIndexes' | 'waitingFor'> {
+  get consensus(): Pick<
+    Consensus,
+    'leads' | 'decide' | 'readIndex' | 'handOver' | 'logIndexes' | 'waitingFor'
+  > {
     return this.#context.consensus;
   }
   get inputsDropped(): number {
@@ -167,7 +177,7 @@ export class Agent {
     return this.#cores.election.voterReasons(this.configuration, this.#context.environment.nowMs());
   }
 
-  /** Uses this node's state to count the changes that the integrations need but the leader has not yet proposed. */
+  /** Uses this node's state to count the changes that the controllers need but the leader has not yet proposed. */
   decisionsDue(): number {
     return this.#reconciler.due();
   }

@@ -7,7 +7,7 @@ import { isTailnetAddress } from '../api/tailnet-range.ts';
 import { dottedSettings, yamlValue } from '../api/yaml-value.ts';
 import type { FoundingPolicy } from '../election/bootstrap.ts';
 import { defaultSocket } from '../integrations/tailscale/local-api.ts';
-import { tagProblem } from '../membership/claim-codec.ts';
+import { tagProblem } from '../model/members.ts';
 import { nearestName } from '../model/schema.ts';
 import { kinds } from '../model/tags.ts';
 import { portOf } from './address.ts';
@@ -60,12 +60,14 @@ const ownSettings = {
   tags: tags
     .default({})
     .describe(
-      'Labels for this member, such as `{site: north}`. As an environment variable: `site=north,rack=3`.',
+      'The tags with which this member joins, such as `{site: north}`. Later, they are in the configuration. As an environment variable: `site=north,rack=3`.',
     ),
   kind: z
     .enum(['auto', ...kinds], { error: `must be ${kinds.join(', ')} or auto` })
     .default('auto')
-    .describe('`workstation` or `laptop` if somebody sits at this machine. Sets the tag `kind`.'),
+    .describe(
+      '`workstation` or `laptop` if somebody sits at this machine. Sets the tag `kind` when it joins.',
+    ),
   dataDir: path.default('/var/lib/clusteros').describe('Folder for the node identity, log and member table.'),
   clusterKey: path
     .default('/etc/clusteros/cluster.key')

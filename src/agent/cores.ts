@@ -43,7 +43,7 @@ export class Cores {
       version,
       tags,
       services: [],
-      ...(options.integrations.length > 0 && { observedGeneration: 0 }),
+      ...(options.controllers.length > 0 && { observedGeneration: 0 }),
       capabilities,
       ...clusterDescription(election.state),
       clusterId: election.raft.clusterId,
@@ -72,12 +72,12 @@ export class Cores {
 
 /** Detects this machine's hardware and software. */
 export async function capabilitiesOf(
-  { integrations }: CoreOptions,
+  { controllers }: CoreOptions,
   { host }: Pick<Environment, 'host'>,
 ): Promise<string[]> {
   const found = await Promise.all([
     machineCapabilities(host),
-    ...integrations.map(each => each.capabilities(host)),
+    ...controllers.map(each => each.capabilities?.(host) ?? []),
   ]);
   return [...new Set(found.flat())].sort();
 }

@@ -186,8 +186,7 @@ export const keyRetryMs = 2000;
 export const keyPollMs = 200;
 /** How long a node provisionally uses a cluster key received from a peer. If the cluster state has not confirmed the key by then, the node reverts to its previous key. This allows time to join a cluster, which takes a few seconds, or half a minute on slow machines. */
 export const keyTrialMs = 60_000;
-/** Maximum time to wait for another member to replace the only voter. The replacement requires one configuration change and an election. */
-export const voterReplacedMs = 10_000;
+
 /** How long a node with a duplicate identity waits before exiting, so that it can notify the other process. This is enough for one handshake. */
 export const duplicateNoticeMs = 1000;
 /** Maximum number of open connections per address. A machine normally runs one agent, but the limit is high because tests run many agents on one machine. */

@@ -1,4 +1,4 @@
-// Lists all integrations. The agent's settings, the `clusterctl doctor` checks and the member record are derived from this list.
+// Lists all integrations and controllers. The agent's settings, the `clusterctl doctor` checks and the member record are derived from this list.
 
 import { k3s } from '../integrations/k3s/definition.ts';
 import { slurm } from '../integrations/slurm/definition.ts';
@@ -7,54 +7,58 @@ import type { Definition } from '../reconcile/definition.ts';
 export const definitions: readonly Definition[] = [
   slurm,
   k3s,
-  { name: 'shares', create: async () => (await import('../controllers/shares/shares.ts')).sharesIntegration },
+  { name: 'shares', create: async () => (await import('../controllers/shares/shares.ts')).sharesController },
   {
     name: 'users',
-    create: async context => (await import('../controllers/users/users.ts')).usersIntegration(context),
+    create: async context => (await import('../controllers/users/users.ts')).usersController(context),
   },
   {
     name: 'home',
-    create: async context =>
-      (await import('../controllers/homes/homes.ts')).homeIntegration(
-        context,
-        (await import('../controllers/homes/wanted-homes.ts')).wantedHomes,
-      ),
+    create: async context => (await import('../controllers/homes/homes.ts')).homesController(context),
   },
   {
     name: 'logins',
-    create: async context => (await import('../controllers/logins/logins.ts')).loginsIntegration(context),
+    create: async context => (await import('../controllers/logins/logins.ts')).loginsController(context),
   },
   {
     name: 'backup',
-    create: async context => (await import('../controllers/backups/backups.ts')).backupIntegration(context),
+    create: async context => (await import('../controllers/backups/backups.ts')).backupsController(context),
   },
   {
     name: 'notify',
     create: async context =>
-      (await import('../controllers/notifications/notifications.ts')).notifyIntegration(context),
+      (await import('../controllers/notifications/notifications.ts')).notificationsController(context),
   },
   {
     name: 'health',
-    create: async context => (await import('../controllers/health/health.ts')).healthIntegration(context),
+    create: async context => (await import('../controllers/health/health.ts')).healthController(context),
   },
   {
     name: 'packages',
     create: async context =>
-      (await import('../controllers/packages/packages.ts')).packagesIntegration(context),
+      (await import('../controllers/packages/packages.ts')).packagesController(context),
   },
   {
     name: 'upgrade',
-    create: async context => (await import('../operations/upgrade/upgrade.ts')).upgradeIntegration(context),
+    create: async context => (await import('../operations/upgrade/upgrade.ts')).upgradeController(context),
   },
   {
     name: 'console',
-    create: async context => (await import('../controllers/console/console.ts')).consoleIntegration(context),
+    create: async context => (await import('../controllers/console/console.ts')).consoleController(context),
   },
   // After the services, so that a removed member closes their ports before it deletes its firewall.
   {
     name: 'firewall',
     create: async context =>
-      (await import('../controllers/firewall/firewall.ts')).firewallIntegration(context),
+      (await import('../controllers/firewall/firewall.ts')).firewallController(context),
   },
-  { name: 'access', create: async () => (await import('../controllers/access/access.ts')).accessIntegration },
+  {
+    name: 'reboot',
+    create: async context => (await import('../operations/reboot/member.ts')).rebootController(context),
+  },
+  {
+    name: 'members',
+    create: async () => (await import('../controllers/members/members.ts')).membersController,
+  },
+  { name: 'access', create: async () => (await import('../controllers/access/access.ts')).accessController },
 ];

@@ -1,4 +1,4 @@
-// A client for the admin API (admin.proto). The client does not encrypt traffic, so it connects only over a local socket or the tailnet.
+// A client for the admin API (docs/api.md). The client does not encrypt traffic, so it connects only over a local socket or the tailnet.
 import { existsSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
@@ -9,7 +9,7 @@ import type {
   requestCallback,
   ServiceError,
 } from '@grpc/grpc-js';
-import type { AdminServiceClient } from './gen/clusteros/v1/AdminService.ts';
+import type { ApiClient } from './proto.ts';
 
 /** Maximum size of a reply, enough for several thousand members or events. gRPC's default of 4 MiB could be too small. */
 const replyBytesMax = 32 * 1024 * 1024;
@@ -84,26 +84,27 @@ const statusReasons: Readonly<Record<string, AdminErrorReason>> = {
   NOT_FOUND: 'not-found',
   INVALID_ARGUMENT: 'refused',
   FAILED_PRECONDITION: 'refused',
+  ALREADY_EXISTS: 'refused',
   UNIMPLEMENTED: 'unsupported',
 };
 
 /**
- * The methods of AdminService, such as `client.showMember({ member: 'atlas' })`. See `admin.proto` for details. Methods reject only with
+ * The methods of all services, such as `client.getMember({ member: 'atlas' })`. See proto/ for details. Methods reject only with
  * AdminError. A streaming call runs until the caller stops iterating. If the agent shuts down, the call rejects with `no-agent`.
  *
  * The agent's handlers for these methods are in the `requests` table in src/agent/admin/requests.ts.
  */
 export type AdminClient = {
-  // gRPC generates each method under two names, such as `Members` and `members`. Filter out the capitalised names instead of mapping them,
+  // gRPC generates each method under two names, such as `ListMembers` and `listMembers`. Filter out the capitalised names instead of mapping them,
   // so that "go to definition" still works.
-  readonly [Name in keyof AdminServiceClient as Name extends Uncapitalize<Name>
+  readonly [Name in keyof ApiClient as Name extends Uncapitalize<Name>
     ? Name
-    : never]: AdminServiceClient[Name] extends (
+    : never]: ApiClient[Name] extends (
     request: infer Request,
     answer: requestCallback<infer Reply>,
   ) => ClientUnaryCall
     ? (request?: Request) => Promise<Reply>
-    : AdminServiceClient[Name] extends (
+    : ApiClient[Name] extends (
           request: infer Request,
           options?: CallOptions,
         ) => ClientReadableStream<infer Reply>
@@ -115,7 +116,7 @@ export type AdminClient = {
 };
 
 /** The methods that return a stream. */
-const streams: ReadonlySet<string> = new Set(['watchMembers', 'watchOperations', 'events', 'diagnose']);
+const streams: ReadonlySet<string> = new Set(['watchMembers', 'watchOperations', 'streamEvents', 'diagnose']);
 
 /** The gRPC client's methods, keyed by name. */
 type Methods = Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
@@ -164,7 +165,7 @@ export function openAdminClient(
   ): AsyncGenerator<unknown, void> {
     const isEndless = name.startsWith('watch') || request.follow === true;
     // The stream has no timeout because it can be idle for hours. Make an ordinary call first to check that the agent is responding.
-    if (isEndless) await ask('version', {});
+    if (isEndless) await ask('getVersion', {});
     const { client, metadata, errorFrom } = await connected();
     const options = isEndless ? {} : deadline();
     const call = (client as unknown as Methods)[name]?.(
@@ -209,19 +210,23 @@ function followWaiting(call: ClientUnaryCall, onWaiting: (text: string) => void)
 
 async function connect(endpoint: string, user: string, onDelay: () => void) {
   const notice = setTimeout(onDelay, connectNoticeMs);
-  const [grpc, { v1 }] = await Promise.all([import('@grpc/grpc-js'), import('./proto.ts')]);
+  const [grpc, { apiMethods }] = await Promise.all([import('@grpc/grpc-js'), import('./proto.ts')]);
   const local = isViewerAt(endpoint) ? viewerSocketOf(endpoint) : endpoint;
   const address = endpoint.startsWith('tcp:') ? await remoteAddress(endpoint) : local;
-  const client = new v1.AdminService(address, grpc.credentials.createInsecure(), {
-    'grpc.max_receive_message_length': replyBytesMax,
-    'grpc.keepalive_time_ms': keepaliveIntervalMs,
-    'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
-    'grpc.initial_reconnect_backoff_ms': reconnectBackoffMs,
-    'grpc.max_reconnect_backoff_ms': reconnectBackoffMs,
-    'grpc.enable_http_proxy': 0,
-    // With gRPC's shared subchannel pool, this client would inherit the reconnect delay of an earlier client.
-    'grpc.use_local_subchannel_pool': 1,
-  });
+  const client = new (grpc.makeGenericClientConstructor(apiMethods, 'ClusterOS'))(
+    address,
+    grpc.credentials.createInsecure(),
+    {
+      'grpc.max_receive_message_length': replyBytesMax,
+      'grpc.keepalive_time_ms': keepaliveIntervalMs,
+      'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
+      'grpc.initial_reconnect_backoff_ms': reconnectBackoffMs,
+      'grpc.max_reconnect_backoff_ms': reconnectBackoffMs,
+      'grpc.enable_http_proxy': 0,
+      // With gRPC's shared subchannel pool, this client would inherit the reconnect delay of an earlier client.
+      'grpc.use_local_subchannel_pool': 1,
+    },
+  );
   client.waitForReady(Number.POSITIVE_INFINITY, () => clearTimeout(notice));
   const metadata = new grpc.Metadata();
   // gRPC metadata can contain only printable ASCII characters.

@@ -1,7 +1,4 @@
-// The protobuf files and the options for loading them. The options must match the flags of `npm run gen`; otherwise the generated types are
-// wrong.
-export const files = ['clusteros/v1/peer.proto', 'clusteros/v1/admin.proto'] as const;
-
+// How the protobuf files become JavaScript values. `npm run gen` uses the same rules for the types.
 export const options = {
   keepCase: false,
   longs: Number,
@@ -9,3 +6,9 @@ export const options = {
   defaults: true,
   oneofs: true,
 } as const;
+
+/** In TypeScript, an enum value is the model's own word: `OPERATION_KIND_MOVE_DISK` is `move-disk`, and the unspecified value is empty. */
+export function wordOf(enumName: string, value: string): string {
+  const word = value.slice(enumName.replace(/[A-Z]/g, '_$&').length);
+  return word === 'UNSPECIFIED' ? '' : word.toLowerCase().replaceAll('_', '-');
+}

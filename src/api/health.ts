@@ -1,262 +1,32 @@
-// The health checks used by the web page, `status` and `wait --for healthy`. All data comes from one agent.
-import { type AdminClient, AdminError } from './admin-client.ts';
-import type { LeaderReply__Output } from './gen/clusteros/v1/LeaderReply.ts';
+// The health of the cluster as a client sees it, and how to read the reports of a member.
+import type { AdminClient } from './admin-client.ts';
+import type { Check__Output } from './gen/clusteros/v1/Check.ts';
+import type { ClusterStatus__Output } from './gen/clusteros/v1/ClusterStatus.ts';
+import type { Health__Output } from './gen/clusteros/v1/Health.ts';
+import type { Leader__Output } from './gen/clusteros/v1/Leader.ts';
 import type { Member__Output } from './gen/clusteros/v1/Member.ts';
-import type { Operation__Output } from './gen/clusteros/v1/Operation.ts';
 import type { ServiceReport__Output } from './gen/clusteros/v1/ServiceReport.ts';
-import type { StatusReply__Output } from './gen/clusteros/v1/StatusReply.ts';
-import { namesShownMax } from './limits.ts';
-import { operationText, standingFailures } from './operations.ts';
-import { ageText, countText, listed, spanText } from './text.ts';
 
-export interface Check {
-  readonly name: string;
-  readonly ok: boolean;
-  /** A one-word status. `ok`, `running` and `starting` need no action; any other word names the problem. */
-  readonly state: string;
-  readonly detail: string;
-  /** What to do about the problem; empty if nothing is wrong, or if no action is necessary. */
-  readonly fix: string;
-}
+export type Check = Check__Output;
 
-/** The overall result: `settling` means that all problems are expected to resolve on their own shortly. */
-export type Verdict = 'healthy' | 'settling' | 'degraded';
+export type Health = Health__Output & { readonly status: ClusterStatus__Output };
 
-export interface Health {
-  readonly status: StatusReply__Output;
-  readonly members: readonly Member__Output[];
-  readonly operations: readonly Operation__Output[];
-  readonly checks: readonly Check[];
-  readonly healthy: boolean;
-  readonly verdict: Verdict;
-}
-
-/** The API methods that the checks use. */
-export type HealthSource = Pick<AdminClient, 'status' | 'members' | 'operations' | 'leader'>;
-
-/** Queries the agent and runs the checks. @throws AdminError if the agent does not respond */
-export async function askHealth(client: HealthSource): Promise<Health> {
-  const [status, { members }, { operations }, leader] = await Promise.all([
-    client.status(),
-    client.members(),
-    client.operations(),
-    client.leader().catch((error: unknown) => {
-      // `leaderCheck` reports this error.
-      if (error instanceof AdminError && !['no-agent', 'denied'].includes(error.reason)) return error;
-      throw error;
-    }),
-  ]);
-  const checks = [
-    leaderCheck(leader, status),
-    membersCheck(members),
-    votersCheck(status),
-    ...diskChecks(members),
-    ...conflictChecks(status),
-    operationsCheck(status, operations),
-    ...upgradeChecks(status),
-    ...updateChecks(members),
-    ...reportChecks(members),
-    ...serviceChecks(members),
-  ];
-  const healthy = checks.every(({ ok }) => ok);
-  const settles = checks.every(({ state }) => ['ok', 'running', 'starting'].includes(state));
-  const verdict = healthy ? 'healthy' : settles ? 'settling' : 'degraded';
-  return { status, members, operations, checks, healthy, verdict };
-}
-
-function check(name: string, state: string, detail: string, fix = ''): Check {
-  return { name, ok: state === 'ok', state, detail, fix };
-}
+/** @throws AdminError if the agent does not respond */
+export const askHealth = async (client: Pick<AdminClient, 'getHealth'>) =>
+  (await client.getHealth()) as Health;
 
 /**
  * Returns a problem description if this node is the leader but a majority has not confirmed its leadership. Otherwise, returns an empty
  * string. Only the leader reports this problem, because on other nodes the confirmation might just be late.
  */
-export function leaderFault(reply: LeaderReply__Output, ownId: string): string {
+export function leaderFault(reply: Leader__Output, ownId: string): string {
   return reply.confirmed || reply.id !== ownId
     ? ''
     : `${reply.name} is the leader, but a majority of the voters has not confirmed its leadership`;
 }
 
-const startVoters = 'Start machines until a majority of the voters is online.';
-
-function leaderCheck(
-  leader: LeaderReply__Output | AdminError,
-  { id, votersAnswering, quorum }: StatusReply__Output,
-): Check {
-  const fix =
-    votersAnswering < quorum ? startVoters : 'If this lasts, check the disks and the network of the voters.';
-  if (leader instanceof AdminError) return check('leader', 'none', leader.detail, fix);
-  const fault = leaderFault(leader, id);
-  if (fault !== '') return check('leader', 'unconfirmed', fault, fix);
-  return check('leader', 'ok', `${leader.name} (term ${leader.term}, seen for ${spanText(leader.sinceMs)})`);
-}
-
-function membersCheck(members: readonly Member__Output[]): Check {
-  const away = members.filter(
-    ({ admitted, tags, state }) => admitted && tags.kind === 'laptop' && state !== 'alive',
-  );
-  const admitted = members.filter(each => each.admitted && !away.includes(each));
-  if (admitted.length === 0) return check('members', 'none', 'no nodes have been admitted yet');
-  const worst = ['dead', 'suspect', 'left', 'degraded'].find(state =>
-    admitted.some(each => each.state === state),
-  );
-  if (worst !== undefined) {
-    const missing = admitted.filter(({ state }) => state !== 'alive');
-    const name = missing.find(({ state }) => state === worst)?.name;
-    const remove = `If it is permanently lost, run "clusterctl member remove ${name}".`;
-    const fix = {
-      dead: `If ${name} is off, switch it on. If it is on, run "node-agent doctor" there. ${remove}`,
-      left: `If ${name} is off, switch it on. If it is on, run "systemctl start node-agent" there. ${remove}`,
-      suspect: 'Check the machine and its network.',
-      degraded: `Run "clusterctl member show ${name}".`,
-    }[worst];
-    return check('members', worst, someOf(missing.map(silenceOf)), fix);
-  }
-  // It is normal that a laptop leaves, and that an owner uses a workstation.
-  const occupied = admitted.filter(({ drainReasons }) => Object.keys(drainReasons).join() === 'logins');
-  const normal = [
-    ...away.map(({ name }) => `${name} is away`),
-    ...occupied.map(({ name, drain }) => `${name} takes no jobs: ${drain}`),
-  ];
-  const drained = admitted.filter(each => each.drain !== '' && !occupied.includes(each));
-  const [first] = drained;
-  if (!first) return check('members', 'ok', someOf([`${admitted.length} alive`, ...normal]));
-  const phaseOf = ({ drainPhase }: Member__Output) => drainPhase || 'draining';
-  const texts = [...Map.groupBy(drained, each => `${phaseOf(each)}: ${each.drain}`)].map(
-    ([text, all]) => `${listed(all.map(({ name }) => name))} ${all.length === 1 ? 'is' : 'are'} ${text}`,
-  );
-  return check('members', phaseOf(first), someOf(texts), drainFix(first));
-}
-
-function drainFix({ name, drainReasons: { operator, health, slurm } }: Member__Output): string {
-  const resume = `run "clusterctl member resume ${name}"`;
-  if (operator === undefined) {
-    if (health) return `${name} resumes when its checks pass. To use it before then, ${resume}.`;
-    // The other owners, such as a reboot or an upgrade, lift their reasons themselves.
-    return slurm ? `To use ${name} again now, ${resume}.` : '';
-  }
-  return `After maintenance, ${resume}.`;
-}
-
-function silenceOf({ name, state, seenMs }: Member__Output): string {
-  if (state === 'left') return `${name} was shut down`;
-  if (state === 'degraded') return `${name} has high message loss`;
-  return `${name} has not responded ${seenMs > 0 ? `for ${ageText(seenMs)}` : 'since this agent started'}`;
-}
-
-function votersCheck({ voters, votersAnswering, quorum }: StatusReply__Output): Check {
-  if (voters === 0) return check('voters', 'none', 'no voters yet');
-  const detail = `${votersAnswering} of ${voters} reachable, ${quorum} needed`;
-  if (votersAnswering < quorum) return check('voters', 'lost', detail, startVoters);
-  if (votersAnswering === voters) return check('voters', 'ok', detail);
-  return check('voters', 'reduced', detail, 'Run "clusterctl voters", and start the missing voters.');
-}
-
-function diskChecks(members: readonly Member__Output[]): Check[] {
-  const here = members.filter(({ state }) => state !== 'dead' && state !== 'left');
-  const fixes = {
-    full: 'Free some space on the disk that contains /var/lib/clusteros.',
-    slow: 'Run "iostat -x 1" there to see whether the disk is busy, and "dmesg" to see whether it is failing.',
-  };
-  for (const [state, fix] of Object.entries(fixes)) {
-    const affected = here.filter(({ problems }) => problems.includes(`disk-${state}`));
-    if (affected.length > 0)
-      return [
-        check('disks', state, someOf(affected.map(({ name }) => `the disk of ${name} is ${state}`)), fix),
-      ];
-  }
-  return [];
-}
-
-/** Two clusters can end up with the same key if they formed during a network partition, or if the old voters return after a recovery. */
-function conflictChecks({ otherClusters, clusterId }: StatusReply__Output): Check[] {
-  if (otherClusters.length === 0 || clusterId === '') return [];
-  const detail = `another cluster has the same key: ${someOf(otherClusters)}`;
-  const fix =
-    'Stop the agents in one of the two clusters, move their data folders aside, and start the agents again.';
-  return [check('cluster', 'conflict', detail, fix)];
-}
-
-function operationsCheck(status: StatusReply__Output, operations: readonly Operation__Output[]): Check {
-  const { operationsFailed, operationsRunning, decisionsDue } = status;
-  if (operationsFailed > 0) {
-    const texts = standingFailures(operations, ({ member }) => member).map(operationText);
-    return check(
-      'operations',
-      'failed',
-      someOf(texts),
-      'Run "clusterctl operations" to see what failed and why.',
-    );
-  }
-  const running = operations.filter(({ outcome }) => outcome === 'running').map(operationText);
-  if (operationsRunning > 0) return check('operations', 'running', someOf(running));
-  if (decisionsDue > 0) return check('operations', 'starting', `${decisionsDue} about to start`);
-  return check('operations', 'ok', 'none running');
-}
-
-function upgradeChecks({ upgrade }: StatusReply__Output): Check[] {
-  if (!upgrade || upgrade.state === 'done' || upgrade.state === 'aborted') return [];
-  return [check('upgrade', upgrade.state, upgrade.summary, upgrade.fix)];
-}
-
-/** Updates arrive almost every day, so they are shown without making the cluster unhealthy. */
-function updateChecks(members: readonly Member__Output[]): Check[] {
-  const naming = (has: (member: Member__Output) => unknown, text: string) => {
-    const names = members.filter(has).map(({ name }) => name);
-    return names.length === 0 ? [] : [`${text} on ${listed(names)}`];
-  };
-  const most = Math.max(...members.map(({ securityUpdates }) => securityUpdates));
-  const texts = [
-    ...naming(each => each.securityUpdates, `${countText(most, 'security update')} pending`),
-    ...naming(each => each.needsReboot, 'reboot needed'),
-    ...naming(each => each.updatesUnknown, 'cannot check for updates'),
-  ];
-  return texts.length === 0 ? [] : [check('updates', 'ok', `${texts.join('; ')}: run "clusterctl upgrade"`)];
-}
-
-/** An agent that has just started has no reports, which says nothing about its roles. */
-function reportChecks(members: readonly Member__Output[]): Check[] {
-  const names = members
-    .filter(
-      each => each.admitted && each.state === 'alive' && each.bootId !== '' && each.observedGeneration === 0,
-    )
-    .map(({ name }) => name);
-  return names.length === 0
-    ? []
-    : [check('reports', 'starting', `waiting for the first reports of ${listed(names)}`)];
-}
-
-function serviceChecks(members: readonly Member__Output[]): Check[] {
-  // Skip dead members: `membersCheck` already reports them, and their last service reports are stale.
-  const reports = members
-    .filter(({ state }) => state !== 'dead' && state !== 'left')
-    .flatMap(member => activeReports(member).map(report => ({ ...report, member: member.name })));
-  return [...Map.groupBy(reports, ({ service }) => service)].map(([name, all]) => {
-    const worst = ['failing', 'starting', 'warning'].find(state => all.some(each => levelOf(each) === state));
-    if (worst === undefined) {
-      if (name === 'backup') return check(name, 'ok', all[0]?.detail ?? '');
-      const count = (state: string) => all.filter(each => each.state === state).length;
-      const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
-      return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);
-    }
-    // Report a cause that several members share only once.
-    const byText = Map.groupBy(
-      all.filter(each => levelOf(each) === worst),
-      ({ detail, reason, state, step }) => `${detail || reason || state}${step && ` (step ${step})`}`,
-    );
-    const texts = [...byText].map(([text, same]) => `${listed(same.map(each => each.member))}: ${text}`);
-    return check(
-      name,
-      worst,
-      someOf(texts),
-      worst === 'starting' ? '' : `Run "clusterctl service show ${name}".`,
-    );
-  });
-}
-
 /** A newer agent may report states that this version does not recognise. These count as `starting`, never as `ready`. */
-function levelOf({ state, reason }: ServiceReport__Output): string {
+export function levelOf({ state, reason }: ServiceReport__Output): string {
   if (state === 'ready') return reason === '' ? 'ready' : 'warning';
   return ['failing', 'draining', 'drained', 'released', 'absent'].includes(state) ? state : 'starting';
 }
@@ -275,10 +45,5 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   const shown = worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
   // Upgrades and updates have checks of their own.
-  return shown.filter(({ service, state }) => service !== 'upgrade' || state !== 'ready');
-}
-
-function someOf(texts: readonly string[]): string {
-  const shown = texts.slice(0, namesShownMax).join('; ');
-  return texts.length > namesShownMax ? `${shown}; and ${texts.length - namesShownMax} more` : shown;
+  return shown.filter(({ service, state }) => !['upgrade', 'reboot'].includes(service) || state !== 'ready');
 }

@@ -12,6 +12,11 @@ export function operationText(operation: Operation__Output): string {
     leave: `${service} ${role} removal from ${member}`,
     recover: `${service} recovery from ${member}`,
     reboot: `the reboot of ${member}`,
+    remove: `the removal of ${member}`,
+    'move-disk': `the move of the home folders on ${member}`,
+    'first-backup': 'the first backup',
+    restore: 'the restore of the cluster',
+    upgrade: 'the upgrade',
   };
   const subject = subjects[kind] ?? `${service} ${kind} on ${member}`;
   const text = `${subject} ${outcome === 'failed' ? 'failed' : 'is'} at ${stepPhrase(operation)}`;
@@ -47,15 +52,26 @@ const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => sta
 /** Failure reasons that need no attention: for example, the role moved to another member, or the recovery was superseded. */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
+/** These operations change nothing when they fail, or another check shows whether the problem lasts. */
+const leaveNoFault: ReadonlySet<string> = new Set([
+  'reboot',
+  'remove',
+  'move-disk',
+  'first-backup',
+  'upgrade',
+]);
+
 /** Returns the failed operations that still need attention. Considers only the latest operation for each combination of role and member. */
 export function standingFailures<
   Operation extends Pick<Operation__Output, 'id' | 'service' | 'role' | 'outcome' | 'reason'>,
 >(operations: readonly Operation[], memberOf: (operation: Operation) => string): Operation[] {
   const latest = new Map<string, Operation>();
   for (const operation of operations.toSorted((a, b) => a.id - b.id))
-    latest.set(`${operation.service}/${operation.role}/${memberOf(operation)}`, operation);
-  // After a failed reboot, the member's own state shows whether the problem lasts.
+    latest.set(
+      `${operation.service}/${operation.role}/${operation.role === 'restore' ? '' : memberOf(operation)}`,
+      operation,
+    );
   return [...latest.values()].filter(
-    ({ role, outcome, reason }) => outcome === 'failed' && role !== 'reboot' && !noProblem.has(reason),
+    ({ role, outcome, reason }) => outcome === 'failed' && !leaveNoFault.has(role) && !noProblem.has(reason),
   );
 }

@@ -5,8 +5,10 @@ import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
 import type { Member__Output } from './gen/clusteros/v1/Member.ts';
-import type { WorkloadReply__Output } from './gen/clusteros/v1/WorkloadReply.ts';
-import { activeReports, type Check, type Health, type Verdict } from './health.ts';
+import type { Verdict } from './gen/clusteros/v1/Verdict.ts';
+import type { Workload__Output } from './gen/clusteros/v1/Workload.ts';
+import type { Check, Health } from './health.ts';
+import { activeReports } from './health.ts';
 import { operationText } from './operations.ts';
 
 export interface OverviewMember {
@@ -64,7 +66,7 @@ export interface Overview {
 
 export function overviewOf(
   health: Health,
-  { jobs, jobCounts, nodes, problems }: WorkloadReply__Output,
+  { jobs, jobCounts, nodes, problems }: Workload__Output,
   events: readonly Event__Output[],
   atMs: number,
 ): Overview {

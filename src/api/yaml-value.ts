@@ -1,13 +1,13 @@
 // Parses the YAML files that users write for the agent and for clusterctl.
-import { parseDocument, visit } from 'yaml';
+import { type Document, LineCounter, parseDocument, visit } from 'yaml';
 
 /**
  * Parses a YAML document. Keeps a number as a string if parsing would change how it is written. For example, rack 010 must not become
  * rack 10, and version 1.10 must not become 1.1.
  * @throws Error with the line and column if the text is not valid YAML
  */
-export function yamlValue(text: string): unknown {
-  const document = parseDocument(text, { prettyErrors: true });
+export function yamlDocument(text: string, lineCounter = new LineCounter()): Document {
+  const document = parseDocument(text, { prettyErrors: true, lineCounter });
   const [error] = document.errors;
   if (error) throw error;
   visit(document, {
@@ -16,8 +16,10 @@ export function yamlValue(text: string): unknown {
         node.value = node.source;
     },
   });
-  return document.toJS();
+  return document;
 }
+
+export const yamlValue = (text: string): unknown => yamlDocument(text).toJS();
 
 /** Flattens the settings in node.yaml to dotted names: `{http: {bind: X}}` becomes `http.bind`. `tags` is not flattened. */
 export function dottedSettings(value: unknown, prefix = ''): [string, unknown][] {

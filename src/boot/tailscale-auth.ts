@@ -20,7 +20,7 @@ Settings in the file (mode 0600), one NAME=VALUE per line:
                                  scope and this machine's tags
   TAILSCALE_OAUTH_CLIENT_SECRET  secret of that OAuth client
   TAILSCALE_AUTHKEY              auth key, from the admin console or from
-                                 "clusterctl tailnet-key create"
+                                 "clusterctl key tailnet create"
   TAILSCALE_TAGS                 this machine's tags (default: tag:cluster)
   TAILSCALE_HOSTNAME             name in the tailnet (default: the host name)
   TAILSCALE_LOGIN_SERVER         control server (default: Tailscale)

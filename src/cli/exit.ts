@@ -110,3 +110,12 @@ export function agentFailure(
       return new CliError(exitCode.failed, `${agent} returned an error: ${detail}`, seeLog);
   }
 }
+
+/** Converts the expected errors of src/setup. Their exit codes mean the same as those of clusterctl. */
+export function withSetupErrors(work: Promise<void>): Promise<void> {
+  return work.catch((error: NodeJS.ErrnoException & { exitCode?: number; fix?: string }) => {
+    const isExpected =
+      ['BootError', 'StartError', 'ServiceError'].includes(error.name) || error.syscall !== undefined;
+    throw isExpected ? new CliError(error.exitCode ?? exitCode.failed, error.message, error.fix) : error;
+  });
+}

@@ -20,11 +20,12 @@ export const doctorTimeoutMsDefault = 60_000;
 export const snapshotTimeoutMsDefault = 150_000;
 /** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one of them to copy its datastore and restart k3s. */
 export const recoverTimeoutMsDefault = 900_000;
-/** Timeout for querying a server's datastore status or snapshots. The server only has to read a few files. */
-export const serverCheckMs = 10_000;
+
 /** Refresh interval for `top`. */
 export const topIntervalMs = 2000;
 /** Polling interval for commands such as `wait` and `member drain`. Some checks make the leader contact the voters, so polling faster would add load to the cluster. */
 export const progressPollMs = 500;
 /** Minimum interval between progress messages. Without this limit, messages that include an elapsed time would be reprinted every second. */
 export const progressIntervalMs = 5000;
+/** The members continue after this time. Only the command stops waiting. */
+export const installTimeoutMs = 600_000;

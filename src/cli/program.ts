@@ -1,38 +1,29 @@
 // Defines the clusterctl commands, and runs the one given on the command line.
 import { CommanderError } from 'commander';
 import { version } from '../api/version.ts';
-import { addAccess } from './commands/access.ts';
-import { addApproval } from './commands/approval.ts';
 import { addBackup } from './commands/backup.ts';
 import { addCluster } from './commands/cluster.ts';
 import { addCompletion } from './commands/completion.ts';
+import { addConfig } from './commands/config.ts';
 import { addDoctor } from './commands/doctor.ts';
 import { addEvents } from './commands/events.ts';
 import { addGpu } from './commands/gpu.ts';
 import { addHome } from './commands/home.ts';
 import { addK3s } from './commands/k3s.ts';
-import { addKey, addTicket } from './commands/key.ts';
-import { addLeader } from './commands/leader.ts';
+import { addKey } from './commands/key.ts';
 import { addLogs } from './commands/logs.ts';
 import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
-import { addNotify } from './commands/notify.ts';
 import { addOperations } from './commands/operations.ts';
 import { addPackage } from './commands/package.ts';
-import { addSlurm } from './commands/recovered-jobs.ts';
 import { addRun } from './commands/run.ts';
 import { addService } from './commands/service.ts';
 import { addSetup } from './commands/setup.ts';
-import { addShare } from './commands/share.ts';
 import { addStatus } from './commands/status.ts';
-import { addStick } from './commands/stick.ts';
-import { addTailnetKey } from './commands/tailnet-key.ts';
 import { addTop } from './commands/top.ts';
 import { addUpgrade } from './commands/upgrade.ts';
-import { addUsage } from './commands/usage.ts';
 import { addUser } from './commands/user.ts';
 import { addVersion } from './commands/version.ts';
-import { addVoters } from './commands/voters.ts';
 import { addWait } from './commands/wait.ts';
 import { addWorkspace } from './commands/workspace.ts';
 import { CliError, exitCode, exitCodeHelp } from './exit.ts';
@@ -53,23 +44,20 @@ const examples = `Examples:
 `;
 
 const groups = {
-  'Setup commands:': [addSetup, addStick],
+  'Setup commands:': [addSetup],
   'Cluster commands:': [
     addStatus,
     addTop,
     (program: Verb) => addMembers(program, 'members'),
     addMember,
-    addVoters,
-    addApproval,
-    addLeader,
+    addConfig,
+    addCluster,
     addWait,
   ],
-  'Service commands:': [addService, addSlurm, addK3s, addGpu, addShare, addHome],
-  'User commands:': [addUser, addUsage, addWorkspace],
-  'Software commands:': [addPackage, addUpgrade, addRun],
-  'Access commands:': [addAccess, addCluster],
-  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs, addNotify],
-  'Key and backup commands:': [addKey, addTicket, addTailnetKey, addBackup],
+  'User commands:': [addUser, addHome, addWorkspace],
+  'Software commands:': [addPackage, addUpgrade, addRun, addService, addK3s, addGpu],
+  'Key and backup commands:': [addKey, addBackup],
+  'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],
   'Other commands:': [addVersion, addCompletion],
 };
 
@@ -89,7 +77,7 @@ export async function run(argv: readonly string[], shell: Shell): Promise<number
     .addHelpText('before', examples)
     .addHelpText(
       'after',
-      `\nRun "clusterctl COMMAND --help" for the options of a command.\n\n${exitCodeHelp}\n\nDocumentation: /usr/share/doc/clusteros/operations.md`,
+      `\nRun "clusterctl COMMAND --help" for the options of a command.\n\n${exitCodeHelp}\n\nDocumentation: /usr/share/doc/clusteros/reference.md`,
     )
     .commandsGroup('Other commands:')
     .helpCommand('help [COMMAND]', 'Show help for a command.')

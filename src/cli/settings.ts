@@ -1,109 +1,111 @@
-// Shows and changes the settings of a service. Users and the access list are also stored as settings.
+// Previews, confirms and applies a change of the configuration.
+
 import { AdminError } from '../api/admin-client.ts';
-import type { SettingsReply__Output } from '../api/gen/clusteros/v1/SettingsReply.ts';
+import type { ConfigChange__Output } from '../api/gen/clusteros/v1/ConfigChange.ts';
+import type { ClusterConfig } from '../model/config.ts';
 import { exitCode } from './exit.ts';
 import { print } from './output.ts';
 import { withProgress } from './progress.ts';
-import { confirm, hint, note, type Shell } from './shell.ts';
+import type { Shell } from './shell.ts';
+import { confirm, hint, note, plain } from './shell.ts';
 import type { Session } from './verb.ts';
-
-/** Returns a service's settings, which the agent has already validated. */
-export async function settingsOf<Settings>({ client }: Session, service: string): Promise<Settings> {
-  return settingsIn(await client.showSettings({ service }));
-}
-
-export function settingsIn<Settings>({ settings }: Pick<SettingsReply__Output, 'settings'>): Settings {
-  return JSON.parse(settings.toString('utf8')) as Settings;
-}
 
 export interface ChangeFlags {
   /** Only show the changes. */
   readonly dryRun: boolean;
   /** Do not ask for confirmation. */
-  readonly yes: boolean;
-  /** Apply the settings even if doing so terminates running jobs. */
-  readonly force?: boolean;
-  /**
-   * Replace all current settings. The request is not retried after a conflict, because a retry would overwrite another operator's change.
-   */
-  readonly replacesAll?: boolean;
+  readonly yes?: boolean;
+  /** The word that confirms a disruption. */
+  readonly expected?: string;
   /** The caller shows the result of each member. */
   readonly showsResults?: boolean;
 }
 
+/** A request that has lost against this many others gives up. */
+const attemptsMax = 20;
+
+/** Returns the configuration, which the agent has already validated, and its version. */
+export async function configOf({ client }: Session): Promise<{ config: ClusterConfig; version: number }> {
+  const { json, version } = await client.getConfig();
+  return { config: JSON.parse(json), version };
+}
+
+const pendingText = ({ pending }: Pick<ConfigChange__Output, 'pending'>) =>
+  pending.map(({ detail }) => detail).join('; ');
+
 /**
- * Applies `edit` to the settings of a service, and waits until all reachable members are using the new settings.
- * @param what description of the change, shown in the confirmation prompt
- * @param expected the word that the user must type to confirm the change
+ * Shows what a request would change, asks if that disrupts anything, and sends it. Returns exit code 6 if the members do not use the new
+ * settings yet.
+ * @param send gets the version of the configuration that the preview was made from, once there is one
  */
-export async function changeSettings<Settings>(
+export async function applyChange(
   session: Session,
-  service: string,
-  edit: (settings: Settings) => unknown,
-  flags: ChangeFlags,
-  what = `This will apply the changes above to ${service} on all members.`,
-  expected = 'configure',
+  { dryRun, yes = false, expected = 'apply', showsResults }: ChangeFlags,
+  send: (options: { dryRun: boolean; force: boolean }, previewed?: number) => Promise<ConfigChange__Output>,
 ): Promise<number> {
   const { client, shell } = session;
-  const { dryRun, yes, force = false, replacesAll = false } = flags;
-  const before = await client.showSettings({ service });
-  const settings = Buffer.from(JSON.stringify(edit(settingsIn(before))));
   const plan = await withProgress(
     session,
-    client.configure({ service, settings, force, dryRun: true }),
+    send({ dryRun: true, force: false }),
     async () => 'checking the changes',
   );
   if (dryRun || plan.changes.length === 0) {
     if (plan.changes.length > 0) note(shell, 'Planned changes:');
-    await printChanges(session, plan);
-    const same = plan.changes.length === 0 ? 'The service already has these settings. ' : '';
-    note(shell, `${same}Nothing was changed.`);
+    await printChange(session, plan, true);
+    note(
+      shell,
+      `${plan.changes.length === 0 ? 'The cluster already has these settings. ' : ''}Nothing was changed.`,
+    );
     return exitCode.done;
   }
-  // If `yes` is set, skip the preview. The changes are printed after they are applied.
-  if (!yes) for (const line of ['Planned changes:', ...linesOf(plan)]) note(shell, line);
-  await confirm(shell, what, expected, yes);
-  try {
-    const reply = await withProgress(
-      session,
-      client.configure({ service, settings, force, from: before.version }),
-      async () => (await client.showSettings({ service })).detail || 'saving the changes',
-    );
-    await printChanges(session, reply);
-    if (reply.followed && !flags.showsResults) note(shell, 'The changes are in effect.');
-    return reportUse(shell, service, reply);
-  } catch (error) {
-    const isLate = error instanceof AdminError && error.code === 'settings-changed-meanwhile';
-    if (!isLate || !yes || replacesAll) throw error;
-    // Another operator changed the settings concurrently, so retry.
-    return await changeSettings(session, service, edit, flags);
+  const force = plan.disruptions.length > 0;
+  if (force && !yes) for (const line of ['Planned changes:', ...plan.changes]) note(shell, line);
+  if (force)
+    await confirm(shell, plan.disruptions.map(each => `This will ${plain(each)}.`).join('\n'), expected, yes);
+  const change = await withProgress(
+    session,
+    send({ dryRun: false, force }, plan.version),
+    async () => pendingText(await client.getConfig()) || 'saving the changes',
+  );
+  await printChange(session, change, false);
+  if (change.pending.length === 0 && !showsResults) note(shell, 'The changes are in effect.');
+  return reportUse(shell, change);
+}
+
+/** Applies `edit` to the current configuration. If somebody else changes it meanwhile, starts again. */
+export async function changeConfig(
+  session: Session,
+  flags: ChangeFlags,
+  edit: (config: ClusterConfig) => Partial<Record<keyof ClusterConfig, unknown>>,
+  webhook = '',
+): Promise<number> {
+  for (let attempt = 1; ; attempt++) {
+    const { config, version } = await configOf(session);
+    const document = JSON.stringify({ ...config, ...edit(config) });
+    try {
+      return await applyChange(session, flags, options =>
+        session.client.applyConfig({ ...options, document, version, webhook }),
+      );
+    } catch (error) {
+      if (!isStale(error) || attempt === attemptsMax) throw error;
+    }
   }
 }
 
-async function printChanges(session: Session, reply: SettingsReply__Output): Promise<void> {
-  const { settings, ...value } = reply;
-  await print(
-    session,
-    value,
-    linesOf(reply)
-      .map(line => `${line}\n`)
-      .join(''),
-  );
+export const isStale = (error: unknown) =>
+  error instanceof AdminError && error.code === 'settings-changed-meanwhile';
+
+export function printChange(session: Session, change: ConfigChange__Output, isPlan: boolean): Promise<void> {
+  const lines = [...change.changes, ...(isPlan ? change.disruptions.map(each => `this will ${each}`) : [])];
+  return print(session, change, lines.map(line => `${plain(line)}\n`).join(''));
 }
 
-function linesOf({ changes, harms }: SettingsReply__Output): string[] {
-  return [...changes, ...harms.map(harm => `this will terminate ${harm}`)];
-}
-
-/** If the service is not using the settings yet, prints a note and returns exit code 6. Otherwise, returns 0. */
-export function reportUse(
-  shell: Shell,
-  service: string,
-  { followed, detail }: SettingsReply__Output,
-): number {
-  if (followed) return exitCode.done;
+/** If a section is not in use yet, prints a note and returns exit code 6. Otherwise, returns 0. */
+export function reportUse(shell: Shell, { pending }: Pick<ConfigChange__Output, 'pending'>): number {
+  const [first] = pending;
+  if (!first) return exitCode.done;
   note(shell, 'The settings have been saved, but are not in use yet.');
-  note(shell, detail);
-  hint(shell, `run "clusterctl service show ${service}" to see the progress`);
+  note(shell, pendingText({ pending }));
+  hint(shell, `run "clusterctl service show ${first.section}" to see the progress`);
   return exitCode.unhealthy;
 }

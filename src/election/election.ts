@@ -23,6 +23,8 @@ import { SnapshotDownload, sendChunk } from './snapshot-transfer.ts';
 export interface ElectionOptions {
   readonly id: string;
   readonly name: string;
+  /** The tags that this node brings along, if it creates a cluster. */
+  readonly tags?: Readonly<Record<string, string>>;
   /** Name of the cluster, if this node creates one. */
   readonly clusterName: string;
   readonly bootstrap: FoundingPolicy;
@@ -266,11 +268,11 @@ export class Election {
   }
 
   #found(nowMs: number): void {
-    const { id, name, clusterName, random } = this.#options;
+    const { id, name, clusterName, random, tags = {} } = this.#options;
     const clusterId = Array.from({ length: 32 }, () => Math.floor(random() * 16).toString(16)).join('');
     const commands: Command[] = [
       { kind: 'found', clusterId, clusterName, founder: id },
-      { kind: 'admit', node: id, name },
+      { kind: 'admit', node: id, name, ...(Object.keys(tags).length > 0 && { tags }) },
     ];
     this.raft.found(clusterId, commands, nowMs);
     this.#notices.news('founded', `created cluster ${clusterName} (${clusterId})`);

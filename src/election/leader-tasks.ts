@@ -2,7 +2,7 @@
 import { isApproved } from '../model/state/admission.ts';
 import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { Command } from '../model/state/command.ts';
-import { mayRollBack } from '../model/state/upgrade.ts';
+import { mayRaiseVersion } from '../model/state/upgrade.ts';
 import {
   admissionBurst,
   admissionProofMs,
@@ -78,7 +78,7 @@ export class LeaderTasks {
     const admitted = this.#members.filter(({ id }) => Object.hasOwn(state.nodes, id));
     const byName = Map.groupBy(admitted, ({ name }) => name);
     for (const newcomer of this.#newcomers(raft, state)) {
-      const { id: node, name, clusterVersion } = newcomer;
+      const { id: node, name, clusterVersion, tags } = newcomer;
       if (clusterVersion < state.clusterVersion || !isApproved(state, node)) continue;
       const former = byName.get(name)?.find(member => isSameMachine(member, newcomer));
       if (former && !former.gone) {
@@ -89,10 +89,10 @@ export class LeaderTasks {
       }
       if (!this.#mayAdmit(node, nowMs)) continue;
       const replaces = former?.gone ? { replaces: former.id } : {};
-      return { kind: 'propose', command: { kind: 'admit', node, name, ...replaces } };
+      return { kind: 'propose', command: { kind: 'admit', node, name, ...replaces, ...(tags && { tags }) } };
     }
     const clusterVersion = this.#commonVersion(state);
-    if (clusterVersion > state.clusterVersion && !mayRollBack(state))
+    if (clusterVersion > state.clusterVersion && mayRaiseVersion(state))
       return { kind: 'propose', command: { kind: 'raise-version', clusterVersion } };
     if (raft.replica.reconfiguring) return undefined;
     const candidates = this.#candidates(raft, state, nowMs);

@@ -130,7 +130,8 @@ export interface MemberAdvice {
   /** Highest cluster version that the member's agent supports. */
   readonly clusterVersion: number;
   /** IDs of the clusters from which the member's cluster was recovered. */
-  readonly formerClusters: readonly string[];
+  readonly formerClusters: readonly string[] /** The tags that the member brings along when it is admitted; absent if it has none. */;
+  readonly tags?: Readonly<Record<string, string>>;
   /** The operator's `site` tag; empty if it is not set. */
   readonly site: string;
 }

@@ -2,7 +2,7 @@
 // produce the same snapshot on every node.
 
 import { nestingMax } from '../model/limits.ts';
-import { type ClusterState, emptyState, isClusterState } from '../model/state/cluster-state.ts';
+import { type ClusterState, isClusterState } from '../model/state/cluster-state.ts';
 import { isTooDeep } from '../model/state/shapes.ts';
 import { configurationFrom } from './entry.ts';
 import type { Configuration } from './quorum.ts';
@@ -17,9 +17,9 @@ export interface Snapshot {
 
 /**
  * An agent cannot catch up from a snapshot with a higher number, so a new field must be optional and must not change this number
- * (docs/compatibility.md). When an older snapshot is read, missing fields get default values.
+ * (docs/compatibility.md).
  */
-const snapshotVersion = 7;
+const snapshotVersion = 8;
 
 export interface SnapshotContent {
   readonly configuration: Configuration;
@@ -38,16 +38,16 @@ export class NewerFormat extends Error {
 /** Parses a snapshot. @throws Error if the snapshot is malformed or from a newer version of ClusterOS */
 export function snapshotContent(text: string): SnapshotContent {
   const { version, configuration, state } = JSON.parse(text) ?? {};
-  if (typeof version !== 'number' || version < 1)
-    throw new Error('the snapshot version is missing or invalid');
+  if (typeof version !== 'number' || version < snapshotVersion)
+    throw new Error('the snapshot version is missing, or from before ClusterOS 0.3.0');
   if (version > snapshotVersion)
     throw new NewerFormat(
       `the snapshot has version ${version}, but this agent supports only versions up to ${snapshotVersion}`,
     );
   const known = configurationFrom(configuration);
   if (!known) throw new Error('the snapshot does not contain a valid Raft configuration');
-  const completed = version < snapshotVersion ? { ...emptyState, ...state } : state;
-  if (isTooDeep(completed, 2 * nestingMax) || !isClusterState(completed))
+
+  if (isTooDeep(state, 2 * nestingMax) || !isClusterState(state))
     throw new Error('the snapshot does not contain a valid cluster state');
-  return { configuration: known, state: completed };
+  return { configuration: known, state };
 }

@@ -1,6 +1,7 @@
 // The one place where the agent starts processes. A child inherits only what it is given on purpose.
 import { spawn } from 'node:child_process';
 import { outputBytesMax, outputDrainMs } from './limits.ts';
+import { readScript } from './scripts.ts';
 
 export interface Outcome {
   /** 127 if the program does not exist, or -1 if it was killed or timed out. */
@@ -20,12 +21,10 @@ export interface RunOptions {
 }
 
 /**
- * Closes every descriptor above 2, sets the umask $1, and becomes the program $2. LevelDB opens its files without O_CLOEXEC, at any time and
- * on threads of its own, so only the child can close them without a race. Node.js has no way to call close_range(2) there.
+ * LevelDB opens its files without O_CLOEXEC, at any time and on threads of its own, so only the child can close them without a race. Node.js
+ * has no way to call close_range(2) there.
  */
-const launcher =
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: bash expands this
-  'for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < 3)) || exec {fd}>&-; done; [[ -z $1 ]] || umask "$1"; shift; exec -- "$@"';
+const launcher = readScript(new URL('./launcher.sh', import.meta.url));
 /** Without these options, bash runs $BASH_ENV, and also ~/.bashrc because its input is a socket (bash(1), INVOCATION). */
 const bashOptions = ['--norc', '-p', '-O', 'failglob', '-c'];
 

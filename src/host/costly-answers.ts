@@ -5,19 +5,19 @@ import { SerialQueue } from './serial.ts';
 const lifeFactor = 100;
 const questionsMax = 8;
 
-export class CostlyAnswers {
+export class CostlyAnswers<Answer> {
   readonly #queue = new SerialQueue();
-  readonly #kept = new Map<string, { readonly answer: Promise<string>; untilMs: number }>();
+  readonly #kept = new Map<string, { readonly answer: Promise<Answer>; untilMs: number }>();
 
   /** Rejects if `compute` does, or if too many different questions were asked recently. */
-  async get(question: string, compute: () => Promise<string>): Promise<string> {
+  async get(question: string, compute: () => Promise<Answer>): Promise<Answer> {
     for (const [each, { untilMs }] of this.#kept) if (untilMs <= performance.now()) this.#kept.delete(each);
     const known = this.#kept.get(question);
     if (known) return await known.answer;
     if (this.#kept.size >= questionsMax) throw new Error('too many reports were requested: try again later');
     const entry = {
       untilMs: Number.POSITIVE_INFINITY,
-      answer: this.#queue.run((): Promise<string> => {
+      answer: this.#queue.run((): Promise<Answer> => {
         const startMs = performance.now();
         const keep = (factor: number) => () => {
           entry.untilMs = startMs + factor * (performance.now() - startMs);

@@ -7,12 +7,12 @@ import type { Host } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
 import { isActive } from './systemd.ts';
 
-export const unit = 'home.mount';
+export const homeUnit = 'home.mount';
 
 /** True if /home is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
-  return (type === 'fuse.glusterfs' && (await isActive(host, unit))) || /^nfs4?$/.test(type);
+  return (type.startsWith('fuse.') && (await isActive(host, homeUnit))) || /^nfs4?$/.test(type);
 }
 
 /**
@@ -46,3 +46,7 @@ export async function spaceInHome(host: Host): Promise<Space> {
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
 }
+
+export const homeMountUnit = `/etc/systemd/system/${homeUnit}`;
+/** Exists while the agent mounts /home. The kernel lists a mount before its client has reached any server. */
+export const mountingFile = '/run/clusteros/mounting-home';

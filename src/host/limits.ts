@@ -26,3 +26,5 @@ export const portReleaseMs = 5000;
 export const portReleasePollMs = 20;
 /** The home folders are reported as not responding if an access takes longer than this. */
 export const homeAnswerTimeoutMs = 15_000;
+/** Timeout for mounting the home folders. If the NFS server is down, the mount is retried on the next pass. */
+export const mountTimeoutMs = 30_000;

@@ -4,6 +4,7 @@ import { textOf, textOrEmpty } from './file-text.ts';
 import { entriesOf } from './getent.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs, firstUserId, portReleaseMs, portReleasePollMs, portRetakenMs } from './limits.ts';
+import { readScript } from './scripts.ts';
 import { runAsUser } from './systemd.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -36,7 +37,11 @@ export async function evictUsers(host: Host, ports: readonly number[]): Promise<
     if (!isRepeated && (await waitUntil(host, releaseTimes, isFree))) continue;
     // The user's program starts the listener again, or hides its socket.
     await report('all processes');
-    await runAsUser(host, [`--reuid=${uid}`, 'sh', '-c', 'kill -KILL -1'], options);
+    await runAsUser(
+      host,
+      [`--reuid=${uid}`, 'sh', '-c', readScript(new URL('./kill-all.sh', import.meta.url))],
+      options,
+    );
     await waitUntil(host, releaseTimes, async () => (await userSockets(host, [port])).length === 0);
   }
 }

@@ -1,4 +1,4 @@
-// Detects systemd, and runs systemctl.
+// Detects systemd, runs systemctl, and starts commands in units of their own.
 import { randomUUID } from 'node:crypto';
 import { ServiceError } from '../model/service-error.ts';
 import { keepFiles, logEnd, textOf } from './file-text.ts';
@@ -31,6 +31,56 @@ export async function systemctl(host: Host, ...args: readonly string[]): Promise
   throw new ServiceError('unit-failed', false, `"systemctl ${args.join(' ')}" failed: ${stderr}`, true);
 }
 
+export type Command = readonly [program: string, ...args: string[]];
+
+export interface TransientUnit {
+  /** The name of the unit. While it runs, no other can have that name. */
+  readonly unit?: string;
+  /** systemd-run waits for a `oneshot` service to end, for an `exec` service to start, and runs a `scope` itself. */
+  readonly type?: 'oneshot' | 'exec' | 'scope';
+  /** As in a unit file, such as `Nice=10`. */
+  readonly properties?: readonly string[];
+  /** Starts the command only after this many seconds. */
+  readonly delayS?: number;
+}
+
+/**
+ * Returns the command that runs `command` in a unit of its own (systemd-run(1)). It is then outside the agent's sandbox, and outlives the
+ * agent. --wait and --pipe are not offered, because they need D-Bus, which a server may not have.
+ */
+export function inUnit(
+  command: readonly string[],
+  { unit, type, properties = [], delayS }: TransientUnit,
+): Command {
+  const options = [
+    ...(type ? [type === 'scope' ? '--scope' : `--service-type=${type}`] : []),
+    ...(unit ? [`--unit=${unit}`] : []),
+    ...(delayS === undefined ? [] : [`--on-active=${delayS}s`, '--timer-property=AccuracySec=1s']),
+    ...properties.map(each => `--property=${each}`),
+  ];
+  // A service expands variables in its arguments, and replaces "$$" with "$" (systemd.service(5), COMMAND LINES).
+  const literal = type === 'scope' ? command : command.map(each => each.replaceAll('$', () => '$$'));
+  return ['systemd-run', '--quiet', '--collect', ...options, '--', ...literal];
+}
+
+/** Runs the command from {@link inUnit}. */
+export function runInUnit(
+  host: Host,
+  command: readonly string[],
+  unit: TransientUnit,
+  options: RunOptions = { timeoutMs: systemdReloadTimeoutMs },
+): Promise<Outcome> {
+  const [program, ...args] = inUnit(command, unit);
+  return host.run(program, args, options);
+}
+
+/** Starts a task that outlives the agent. @throws ServiceError */
+export async function startTask(host: Host, command: readonly string[], unit: TransientUnit): Promise<void> {
+  const { exitCode, stderr } = await runInUnit(host, command, unit);
+  if (exitCode !== 0)
+    throw new ServiceError('unit-failed', false, `cannot start ${unit.unit}: ${stderr}`, true);
+}
+
 /**
  * Runs a command as a user, outside the agent's unit. The user can take control of any process with their UID, and inside the unit such a
  * process could bind the cluster's ports, use the agent's priority, and tell systemd that the agent hangs.
@@ -42,18 +92,8 @@ export async function runAsUser(
   options: RunOptions,
 ): Promise<Outcome> {
   if (!(await hasSystemd(host))) return host.run('setpriv', command, options);
-  const scope = [
-    '--quiet',
-    '--collect',
-    '--scope',
-    '--slice=user.slice',
-    '--',
-    'choom',
-    '--adjust',
-    '0',
-    '--',
-  ];
-  return host.run('systemd-run', [...scope, 'setpriv', ...command], options);
+  const scope = { type: 'scope', properties: ['Slice=user.slice'] } as const;
+  return runInUnit(host, ['choom', '--adjust', '0', '--', 'setpriv', ...command], scope, options);
 }
 
 /**
@@ -73,15 +113,16 @@ export async function failureUnconfined(
     const { exitCode, stdout, stderr } = await host.run('timeout', limited, options);
     return exitCode === 0 ? undefined : `${stdout}${stderr}`.trim();
   }
-  // --wait and --pipe need D-Bus, which a server may not have. Without them, systemd-run still waits for a oneshot service.
   const output = `/run/${name}.out`;
   await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
-  const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err'].map(each => `--property=${each}`);
-  const unit = ['--quiet', '--collect', `--unit=${name}`, '--service-type=oneshot', ...properties];
-  // systemd would replace variables in the arguments.
-  const literal = limited.map(each => each.replaceAll('$', () => '$$'));
+  const properties = [`StandardOutput=append:${output}`, 'LogLevelMax=err'];
   try {
-    const { exitCode } = await host.run('systemd-run', [...unit, '--', 'timeout', ...literal], options);
+    const { exitCode } = await runInUnit(
+      host,
+      ['timeout', ...limited],
+      { unit: name, type: 'oneshot', properties },
+      options,
+    );
     return exitCode === 0 ? undefined : (await logEnd(host, output)).trim();
   } finally {
     await host.removeFile(output);

@@ -91,7 +91,7 @@ export function evaluateLink(node: LocalNode, id: string, nowMs: number): void {
   const { prober, streams, table } = node;
   // The loss rate of a silent link cannot be measured.
   if (nowMs - prober.heardAtMs(id) > silenceJudgedMs) return;
-  prober.quality(id)?.judge(nowMs);
+  prober.quality(id)?.validate(nowMs);
   const lossy = [...streams.edges()].filter(each => prober.quality(each)?.lossy).sort();
   if (lossy.join() !== table.self().lossy.join()) publish(node, { lossy }, 'alive', nowMs);
 }

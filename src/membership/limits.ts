@@ -180,16 +180,11 @@ export const tombstonesMax = 4096;
 
 /** Maximum size of a claim (a member's signed description of itself), in bytes. */
 export const claimBytesMax = 16 * 1024;
-/** Maximum total size of a member's JSON-encoded tags, in bytes. */
-export const tagBytesMax = 4096;
-/** Maximum length of a string in a claim, in characters. */
-export const textLengthMax = 512;
 /** Maximum number of capabilities in one claim. */
 export const capabilitiesMax = 64;
 /** Maximum number of service reports in one claim. */
 export const servicesMax = 32;
-/** Maximum number of evidence entries in one service report. */
-export const evidenceMax = 16;
+
 /** Maximum number of lossy links a node can report. This equals the maximum number of streams. */
 export const lossyMax = streamsMax;
 /** Maximum number of problems in one claim. */

@@ -119,7 +119,7 @@ export class LinkQuality {
   }
 
   /** Re-evaluates whether the link is lossy. Returns true if the result has changed. */
-  judge(nowMs: number): boolean {
+  validate(nowMs: number): boolean {
     const crossing = this.#lossy ? this.loss < lossyUntil : this.loss > lossyFrom;
     if (!crossing) {
       this.#sinceMs = undefined;

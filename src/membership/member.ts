@@ -1,5 +1,7 @@
 // Defines a member record: a description signed by the member, plus any accusations (reports from other members that it may have failed).
 // Merging records is commutative, associative and idempotent, so the order in which they arrive does not matter.
+
+import type { ServiceReport } from '../model/report.ts';
 import { accusationsMax } from './limits.ts';
 
 /**
@@ -19,25 +21,6 @@ export function isReachable(state: MemberState): boolean {
   return state === 'alive' || state === 'degraded';
 }
 
-/** A member's status report for one of its service roles. */
-export interface ServiceReport {
-  readonly service: string;
-  readonly role: string;
-  readonly token: number;
-  readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
-  readonly step: string;
-  readonly reason: string;
-  readonly detail: string;
-  /** Identifies the service key in use, without revealing it. */
-  readonly keyId?: string;
-  /** Version of the service settings in use. */
-  readonly settingsVersion?: number;
-  /** Machine-readable details for the leader, such as `ca=...`. */
-  readonly evidence?: readonly string[];
-  /** The drain of this node that was in force when the node made the observation; absent if there was none. */
-  readonly drainId?: number;
-}
-
 /** The description that a member publishes. Each change requires a higher incarnation number. */
 export interface MemberDescription {
   readonly name: string;
@@ -51,12 +34,12 @@ export interface MemberDescription {
   readonly clusterSize: number;
   /** Features of the machine, such as `slurm-worker` and `cores=8`. */
   readonly capabilities: readonly string[];
-  /** Labels set by the operator. */
+  /** The tags in node.yaml. The cluster state takes them over when the member is admitted. */
   readonly tags: Readonly<Record<string, string>>;
   readonly services: readonly ServiceReport[];
   /**
    * Every role has been reconciled with the log up to this index, in the run of the agent that `boot` names. This includes the roles that
-   * had nothing to report. 0 until then; absent for an older agent, and for one without roles.
+   * had nothing to report. 0 until then; absent for an agent without roles.
    */
   readonly observedGeneration?: number;
   /** Sorted IDs of the members to which this member has a lossy link. */

@@ -32,20 +32,20 @@ const entry = z.strictObject({
       "The user's account on the cluster machines. The user may cancel jobs that belong to this account.",
     ),
 });
-export const shape = z.strictObject({
+export const accessShape = z.strictObject({
   entries: z
     .array(entry)
     .max(accessEntriesMax)
     .default([])
-    .describe('Who may use the cluster over the tailnet. `clusterctl access` edits this list.'),
+    .describe('Who may use the cluster over the tailnet. `clusterctl user access` edits this list.'),
 });
 
 export type AccessEntry = z.infer<typeof entry>;
-export type AccessSettings = z.infer<typeof shape>;
+export type AccessSettings = z.infer<typeof accessShape>;
 
 /** Parses `value` and returns the settings, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): AccessSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value);
+  const { data, error } = accessShape.safeParse(value);
   if (!data) {
     const why = settingsError(error, ['entries', ...Object.keys(entry.shape)]);
     // Omit the entry's index from the message, because operators never see these indexes.
@@ -58,7 +58,9 @@ export function settingsFrom(value: unknown): AccessSettings | { readonly refuse
 
 /** Returns the settings from the cluster state. If this version of ClusterOS cannot read them, nobody has access. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): AccessSettings {
-  return (decided && readable(settingsFrom(withoutUnknown(shape, decided.settings)))) ?? { entries: [] };
+  return (
+    (decided && readable(settingsFrom(withoutUnknown(accessShape, decided.settings)))) ?? { entries: [] }
+  );
 }
 
 /** The owner of a device, as tailscaled reports it. */

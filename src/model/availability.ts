@@ -1,16 +1,20 @@
-// Combines the integrations' answers about a member, and decides when a drain is complete. Pure.
+// Combines the controllers' answers about a member, and decides when a drain is complete. Pure.
 
-import type { Harm, Work } from './drains.ts';
-import { hasOwners, isHere, quorumHarms } from './drains.ts';
+import type { Disruption, Work } from './drains.ts';
+import { isHere, quorumDisruptions } from './drains.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
-/** What a service says about a member that is to stop. Neither method has side effects. */
+/** What a service says about a member that is to stop. No method has side effects. */
 export interface Availability {
   readonly name: string;
   /** Returns the service's work on a node. Empty only if the node is known to have none, and to accept none. */
   workLeft?(view: ClusterView, node: ViewNode): readonly Work[];
-  /** Returns what would break in the service if a reachable node stopped now. */
-  stopHarms?(view: ClusterView, node: ViewNode): readonly Harm[];
+  /** Returns what would break in the service if a reachable node stopped now. */ disruptions?(
+    view: ClusterView,
+    node: ViewNode,
+  ): readonly Disruption[];
+  /** Explains why the member with this ID should not be removed now, and what to do about it; undefined if that is safe. */
+  removalDisruption?(view: ClusterView, node: string): Disruption | undefined;
 }
 
 export type Services = readonly Availability[];
@@ -29,14 +33,17 @@ export function workLeft(view: ClusterView, services: Services, node: ViewNode):
   return [...services.flatMap(each => each.workLeft?.(view, node) ?? []), ...reported];
 }
 
-export function stopHarms(view: ClusterView, services: Services, node: ViewNode): readonly Harm[] {
+export function disruptions(view: ClusterView, services: Services, node: ViewNode): readonly Disruption[] {
   if (!isHere(node)) return [];
   const voters = {
     members: view.nodes.filter(({ standing }) => standing === 'voter'),
     noun: 'voter',
     loss: 'the cluster would have no leader',
   };
-  return [...quorumHarms(node, voters), ...services.flatMap(each => each.stopHarms?.(view, node) ?? [])];
+  return [
+    ...quorumDisruptions(node, voters),
+    ...services.flatMap(each => each.disruptions?.(view, node) ?? []),
+  ];
 }
 
 /** Returns the phase that the node's drain should have; undefined if the node accepts work. */
@@ -49,10 +56,9 @@ export function phaseOf(view: ClusterView, services: Services, node: ViewNode) {
 }
 
 export function decidePhases(view: ClusterView, services: Services): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.flatMap(node => {
     const phase = phaseOf(view, services, node);
-    if (phase === undefined || phase === node.drain?.phase) return [];
-    return [{ kind: 'advance-drain', node: node.id, id: node.drain?.id ?? 0, phase }];
+    if (!node.drain || phase === undefined || phase === node.drain.phase) return [];
+    return [{ kind: 'advance-drain', node: node.id, id: node.drain.id, phase }];
   });
 }

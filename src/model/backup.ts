@@ -10,7 +10,7 @@ export const service = 'backup';
 const secret = (about: string) =>
   z.string().max(16_000).optional().describe(`${about} It is stored as a secret, and not shown again.`);
 
-export const shape = z.strictObject({
+export const backupSettingsShape = z.strictObject({
   repository: z
     .string()
     .regex(
@@ -41,19 +41,20 @@ export const shape = z.strictObject({
   environment: secret('Lines of NAME=VALUE for restic, such as AWS_ACCESS_KEY_ID.'),
   sshKey: secret('The private key for an sftp repository.'),
 });
-export type BackupSettings = z.infer<typeof shape>;
+export type BackupSettings = z.infer<typeof backupSettingsShape>;
 
 export const secretKeys = ['password', 'environment', 'sshKey'] as const;
 export const secretOf = (view: ClusterView, key: (typeof secretKeys)[number]) =>
   secretText(view, `${service}/${key}`);
 
 export function settingsFrom(value: unknown): BackupSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value ?? {});
-  return data ?? { refused: settingsError(error, Object.keys(shape.shape)) };
+  const { data, error } = backupSettingsShape.safeParse(value ?? {});
+  return data ?? { refused: settingsError(error, Object.keys(backupSettingsShape.shape)) };
 }
 
 export const settingsIn = ({ settings }: ClusterView): BackupSettings =>
-  shape.loose().safeParse(settings[service]?.settings ?? {}).data ?? shape.parse({});
+  backupSettingsShape.loose().safeParse(settings[service]?.settings ?? {}).data ??
+  backupSettingsShape.parse({});
 
 export const candidatesIn = (view: ClusterView) =>
   storageMembers(view).length > 0 ? storageMembers(view) : view.nodes;
@@ -90,3 +91,37 @@ export function ageReport(doneAtMs: number | undefined, sinceMs: number, nowMs: 
     detail: doneAtMs ? `the last backup is ${age} old` : 'there is no backup yet',
   };
 }
+
+/** `cluster` is the ID of the cluster that has made the backup. `isOwn` is false if that is another one. */
+export const backupShape = z.object({
+  id: z.string(),
+  atMs: z.number(),
+  bytes: z.number(),
+  cluster: z.string(),
+  hasHomes: z.boolean(),
+  isOwn: z.boolean(),
+});
+export type Backup = z.infer<typeof backupShape>;
+
+/** An empty `backup` means the newest that has the path. */
+export const restoreRequest = z.object({
+  path: z.string().regex(/^\/[^\0]*$/),
+  backup: z.string(),
+  overwrite: z.boolean(),
+  dryRun: z.boolean(),
+});
+export type ImportStateRequest = z.infer<typeof restoreRequest>;
+
+/** `text` is the progress, the summary or the error. */
+export const taskStatus = z.object({
+  state: z.enum(['none', 'running', 'done', 'failed']),
+  text: z.string(),
+  answer: z.string(),
+});
+export type TaskStatus = z.infer<typeof taskStatus>;
+
+/** The latest success or failure with the present repository. */
+export const recordOf = (view: ClusterView, key: 'done' | 'failed') =>
+  view.serviceRecords.find(
+    each => each.service === service && each.key === key && each.fields.sinceMs === settingsIn(view).sinceMs,
+  );

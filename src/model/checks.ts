@@ -1,6 +1,6 @@
 // Turns the members' check results into drains. Runs on the leader. Pure.
 
-import { hasOwners, isCurrent, isHere, keepReason } from './drains.ts';
+import { isCurrent, isHere, keepReason } from './drains.ts';
 import type { ClusterView, Decision, ViewNode } from './view.ts';
 
 export const service = 'health';
@@ -9,11 +9,9 @@ export const checksRole = 'checks';
 const reportOf = ({ reports }: ViewNode) =>
   reports.find(each => each.service === service && each.role === checksRole);
 
-/** The failing checks with this effect, from evidence such as `drain=disks`. */
+/** The failing checks with this effect. */
 const failuresOf = (node: ViewNode, effect: string) =>
-  (reportOf(node)?.evidence ?? []).flatMap(each =>
-    each.startsWith(`${effect}=`) ? each.slice(effect.length + 1) : [],
-  );
+  (reportOf(node)?.status?.failedChecks ?? []).filter(each => each.effect === effect).map(({ name }) => name);
 
 /**
  * Returns the failing checks that must keep work away from the node. Undefined if that is not known yet: a restarted agent has no verdict, and
@@ -37,7 +35,6 @@ export const passesChecks = (view: ClusterView, node: ViewNode): boolean =>
   blockingChecks(view, node)?.length === 0;
 
 export function decideHealth(view: ClusterView): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.flatMap(node => {
     const names = blockingChecks(view, node);
     if (!names) return [];

@@ -90,9 +90,6 @@ export const unionOf = (a: Share, b: Share): Share => ({
   gpus: a.gpus || b.gpus,
 });
 
-/** Evidence that SLURM offers something that jobs must no longer get. SLURM can change that only on an idle node. */
-export const shrinkMark = 'must-shrink';
-
 /** Describes each share that is not empty, such as `pods: 2 cores, 1024 MiB`. */
 export function sharesText(view: Pick<ClusterView, 'settings'>, node: ViewNode): string[] {
   const gpuCount = numberOf(node, 'gpus');
@@ -107,3 +104,9 @@ export function sharesText(view: Pick<ClusterView, 'settings'>, node: ViewNode):
       return `${name}: ${parts.filter(Boolean).join(', ')}`;
     });
 }
+
+export const shareShape = z.object({
+  cores: z.number().min(0),
+  memoryMib: z.number().min(0),
+  gpus: z.boolean(),
+});

@@ -1,30 +1,27 @@
-// What integrations need in order to take part in drains. Pure.
+// What controllers need in order to take part in drains. Pure.
 
 import { reportOf } from './joins.ts';
-import type { Assignment, ClusterView, Decision, ServiceReport, ViewNode } from './view.ts';
-
-/** Whether the cluster state can hold owners, phases and reboots (`availabilityVersion` in src/model/state/drains.ts). */
-export const hasOwners = ({ clusterVersion }: ClusterView): boolean => clusterVersion >= 3;
+import { drainReasonLengthMax } from './limits.ts';
+import type { ServiceReport } from './report.ts';
+import { hasCondition } from './report.ts';
+import type { Assignment } from './state/cluster-state.ts';
+import type { Decision, ViewNode } from './view.ts';
 
 export const isHere = ({ state }: ViewNode): boolean => state === 'alive' || state === 'degraded';
 
 /** Whether the node is drained for maintenance, and so may stop at any moment. */
 export const isEvacuating = ({ drain }: ViewNode): boolean => drain !== undefined && !drain.isCordonOnly;
 
-export const reasonsOf = ({ drain }: ViewNode): Readonly<Record<string, string>> =>
-  drain ? (drain.reasons ?? { operator: drain.reason }) : {};
+export const reasonsOf = ({ drain }: ViewNode): Readonly<Record<string, string>> => drain?.reasons ?? {};
 
 /** Whether the report describes the node as it is now: the node responds, and it knew of its current drain when it looked. */
 export function isCurrent(node: ViewNode, report: ServiceReport | undefined): report is ServiceReport {
   return report !== undefined && isHere(node) && report.drainId === node.drain?.id;
 }
 
-/** Maximum length of a reason, in characters (`drainReasonLengthMax` in src/election/limits.ts). */
-const reasonLengthMax = 120;
-
 /** Returns the decision that gives `owner` this reason on the node, if one is needed. An empty reason lifts the present one. */
 export function keepReason(node: ViewNode, owner: string, wanted: string, requeueAtMs = 0): Decision[] {
-  const reason = wanted.replace(/[\p{Cc}"]/gu, ' ').slice(0, reasonLengthMax);
+  const reason = wanted.replace(/[\p{Cc}"]/gu, ' ').slice(0, drainReasonLengthMax);
   if (reason === (reasonsOf(node)[owner] ?? '')) return [];
   return [
     reason === ''
@@ -32,9 +29,6 @@ export function keepReason(node: ViewNode, owner: string, wanted: string, requeu
       : { kind: 'drain', node: node.id, owner, reason, requeueAtMs },
   ];
 }
-
-/** Evidence that a role which is not running has left no work behind. */
-export const idleMark = 'idle';
 
 /** Returns the work of a role that runs jobs or pods, according to the node's report. @param title name of the service, for people */
 export function workOf(node: ViewNode, assignment: Assignment, title: string): readonly Work[] {
@@ -44,7 +38,7 @@ export function workOf(node: ViewNode, assignment: Assignment, title: string): r
   const report = reportOf([node], assignment);
   if (!isCurrent(node, report) || report.state === 'ready')
     return unknown(`${title} has not stopped accepting new work yet`);
-  if (report.state === 'drained' || report.evidence?.includes(idleMark)) return [];
+  if (report.state === 'drained' || hasCondition(report, 'idle')) return [];
   if (report.state === 'draining')
     return [{ text: `${title} ${report.detail}`, isKnown: report.reason === '' }];
   return unknown(`${title} may still have work on ${node.name}: ${report.detail}`);
@@ -59,8 +53,11 @@ interface Quorum {
   readonly isWorking?: (member: ViewNode) => boolean;
 }
 
-/** Returns the harm if the members would have no majority without `node`. */
-export function quorumHarms(node: ViewNode, { members, noun, loss, isWorking }: Quorum): readonly Harm[] {
+/** Returns the disruption if the members would have no majority without `node`. */
+export function quorumDisruptions(
+  node: ViewNode,
+  { members, noun, loss, isWorking }: Quorum,
+): readonly Disruption[] {
   const others = members.filter(({ id }) => id !== node.id);
   if (others.length === members.length) return [];
   const needed = Math.floor(members.length / 2) + 1;
@@ -85,7 +82,7 @@ export interface Work {
 }
 
 /** Something that would break if a node stopped now. */
-export interface Harm {
+export interface Disruption {
   readonly text: string;
   /** True if waiting does not help, for example because the node has the only copy. */
   readonly isPermanent: boolean;

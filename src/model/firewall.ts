@@ -6,7 +6,7 @@ import type { ClusterView } from './view.ts';
 
 export const service = 'firewall';
 
-export const shape = z.strictObject({
+export const firewallShape = z.strictObject({
   trustedNetworks: z
     .array(
       z.union([z.cidrv4(), z.cidrv6(), z.ipv4(), z.ipv6()], {
@@ -19,12 +19,12 @@ export const shape = z.strictObject({
       'Addresses and networks that may reach every port on the members, such as a login machine that is not a member.',
     ),
 });
-export type FirewallSettings = z.infer<typeof shape>;
+export type FirewallSettings = z.infer<typeof firewallShape>;
 
 /** The settings in `value`, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): FirewallSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value);
-  return data ?? { refused: settingsError(error, Object.keys(shape.shape)) };
+  const { data, error } = firewallShape.safeParse(value);
+  return data ?? { refused: settingsError(error, Object.keys(firewallShape.shape)) };
 }
 
 /** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
@@ -36,4 +36,4 @@ export function settingsOf(
 
 /** The settings to apply; undefined if this version of ClusterOS cannot read them. */
 export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): FirewallSettings | undefined =>
-  settingsOf({ settings: withoutUnknown(shape, settings[service]?.settings ?? {}) });
+  settingsOf({ settings: withoutUnknown(firewallShape, settings[service]?.settings ?? {}) });

@@ -1,13 +1,15 @@
 // Settings for the `home` service: where the members' home folders are stored. Pure.
 import { z } from 'zod';
+import type { Condition, ServiceReport } from './report.ts';
+import { hasCondition } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
-import type { ClusterView, ServiceReport, ViewNode } from './view.ts';
+import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'home';
 /** The mount point for the home folders on every member. */
 export const homeFolder = '/home';
 
-export const shape = z.strictObject({
+export const homeShape = z.strictObject({
   storage: z
     .string()
     .max(1000)
@@ -16,17 +18,18 @@ export const shape = z.strictObject({
       /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*)$/,
       'must be none, replicated, or an NFS server such as fs1:/export/home',
     )
+    .default('none')
     .describe(
       'Where the home folders are stored: `none` (each member has its own, as in a new cluster), `replicated` (on three members) or `SERVER:/PATH` (on an existing NFS server).',
     ),
 });
-export type HomeSettings = z.infer<typeof shape>;
+export type HomeSettings = z.infer<typeof homeShape>;
 
 export const noStorage: HomeSettings = { storage: 'none' };
 
 /** The settings in `value`, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): HomeSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value);
+  const { data, error } = homeShape.safeParse(value);
   return data ?? { refused: settingsError(error, ['storage']) };
 }
 
@@ -34,11 +37,11 @@ export function settingsFrom(value: unknown): HomeSettings | { readonly refused:
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): HomeSettings | undefined {
   const decided = settings[service];
   if (!decided) return noStorage;
-  return readable(settingsFrom(withoutUnknown(shape, decided.settings)));
+  return readable(settingsFrom(withoutUnknown(homeShape, decided.settings)));
 }
 
 export const foreignHomeText = (home: string, owner: number): string =>
-  `${home} belongs to somebody else (UID ${owner}): move the folder away (see "Repair a home folder" in operations.md)`;
+  `${home} belongs to somebody else (UID ${owner}): move the folder away (see "Repair a home folder" in files.md)`;
 
 /** The folder for Kubernetes volumes, within the shared home folders. */
 export const volumesFolder = '/home/.kubernetes';
@@ -63,25 +66,13 @@ export function storageReport({ reports }: ViewNode): ServiceReport | undefined 
 export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && each.role === 'mount');
 
-/** The evidence in a storage report. */
-export const marks = {
-  /** The member has a copy on its disk, even if GlusterFS is not working at the moment. */
-  copy: 'copy',
-  /** A copy is missing some files, or it is unknown whether one does. */
-  incomplete: 'incomplete',
-  /** The copies contradicted each other when they were last compared. */
-  splitBrain: 'split-brain',
-  /** The copy has just started, so some members may not have connected to it yet. */
-  young: 'young',
-  /** Followed by the size of the system disk in MiB, if the copy is on that disk. */
-  sharedDisk: 'shared-disk-mib=',
-  /** The copy was started by an older agent, without the filter that protects the reserve. */
-  unfiltered: 'unfiltered',
-  /** The copy has a disk of its own. */
-  ownDisk: 'own-disk',
-  /** The system disk is running out of inodes. */
-  fewInodes: 'few-inodes',
-} as const;
+export const copyHas = (node: ViewNode, condition: Condition): boolean =>
+  hasCondition(storageReport(node), condition);
 
-export const hasMark = (node: ViewNode, mark: string): boolean =>
-  storageReport(node)?.evidence?.includes(mark) === true;
+/** The space that the home folders use now, and the space that is left for them, in bytes. The largest folder comes first. */
+export const homeUsage = z.object({
+  usedBytes: z.number(),
+  freeBytes: z.number(),
+  folders: z.array(z.object({ name: z.string(), bytes: z.number() })),
+});
+export type HomeUsage = z.infer<typeof homeUsage>;

@@ -2,7 +2,10 @@
 // reports. The functions in this file are pure: they depend only on the current state, not on earlier events.
 
 import { joinHistoryMin } from './limits.ts';
-import type { Assignment, ClusterView, Decision, OperationView, ServiceReport } from './view.ts';
+import type { OperationView } from './operations.ts';
+import type { ServiceReport } from './report.ts';
+import type { Assignment } from './state/cluster-state.ts';
+import type { ClusterView, Decision } from './view.ts';
 
 /** The parts of a join that differ from service to service. */
 export interface JoinTerms {

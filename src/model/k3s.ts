@@ -38,7 +38,7 @@ const taint = z.strictObject({
     .default('NoSchedule')
     .describe('Effect of the taint.'),
 });
-const names = z.strictObject({
+export const k3sFields = z.strictObject({
   servers: z
     .literal(['auto', 1, 3, 5], 'expected auto, 1, 3 or 5')
     .default('auto')
@@ -147,7 +147,7 @@ function usualDns(serviceCidr: string): string {
   return [24, 16, 8, 0].map(shift => Math.floor(number / 2 ** shift) % 256).join('.');
 }
 
-export const shape = names
+export const k3sShape = k3sFields
   .transform(settings => ({
     ...settings,
     clusterDns: settings.clusterDns ?? usualDns(settings.serviceCidr),
@@ -166,9 +166,9 @@ export const shape = names
   });
 
 export type TaintRule = z.infer<typeof taint>;
-export type K3sSettings = z.infer<typeof shape>;
+export type K3sSettings = z.infer<typeof k3sShape>;
 
-export const defaultSettings: K3sSettings = shape.parse({});
+export const defaultSettings: K3sSettings = k3sShape.parse({});
 
 /**
  * Settings that cannot change once the cluster exists: pods and services already depend on the network settings, and k3s cannot enable
@@ -185,9 +185,9 @@ export const fixedKeys = [
 
 /** Parses settings and fills in the defaults. If validation fails, returns the reason instead. */
 export function settingsFrom(value: unknown): K3sSettings | { readonly refused: string } {
-  const read = shape.safeParse(value ?? {});
+  const read = k3sShape.safeParse(value ?? {});
   if (read.success) return read.data;
-  const known = [names, taint].flatMap(each => Object.keys(each.shape));
+  const known = [k3sFields, taint].flatMap(each => Object.keys(each.shape));
   return { refused: settingsError(read.error, known) };
 }
 
@@ -210,7 +210,9 @@ export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): K3sSett
   const decided = settings[service];
   if (!decided) return defaultSettings;
   const known =
-    parsed.get(decided) ?? readable(settingsFrom(withoutUnknown(shape, decided.settings))) ?? defaultSettings;
+    parsed.get(decided) ??
+    readable(settingsFrom(withoutUnknown(k3sShape, decided.settings))) ??
+    defaultSettings;
   parsed.set(decided, known);
   return known;
 }

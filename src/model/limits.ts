@@ -76,3 +76,12 @@ export const taintsMax = 64;
 
 /** Maximum number of networks that an operator can exempt from the firewall. */
 export const trustedNetworksMax = 64;
+/** Maximum total size of a member's JSON-encoded tags, in bytes. */
+export const tagBytesMax = 4096;
+/** Maximum length of a string in a claim, in characters. */
+export const textLengthMax = 512;
+/** Largest job ID in SLURM (MaxJobId in slurm.conf(5), 0x03ff0000). */
+export const jobIdMax = 67_043_328;
+
+/** Maximum number of entries in each list of a report, so that all reports fit into the member record. */
+export const reportListMax = 16;

@@ -9,7 +9,7 @@ export type Format = (typeof formats)[number];
 export const service = 'notify';
 export const secretName = 'notify/webhook';
 
-export const shape = z.strictObject({
+export const notifyShape = z.strictObject({
   webhook: z
     .url({ protocol: /^https?$/, error: 'must be an http or https address' })
     .optional()
@@ -20,10 +20,10 @@ export const shape = z.strictObject({
     .describe('What the webhook expects. Default: chosen by its host name.'),
 });
 
-export function settingsFrom(value: unknown): z.infer<typeof shape> | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value ?? {});
-  return data ?? { refused: settingsError(error, Object.keys(shape.shape)) };
+export function settingsFrom(value: unknown): z.infer<typeof notifyShape> | { readonly refused: string } {
+  const { data, error } = notifyShape.safeParse(value ?? {});
+  return data ?? { refused: settingsError(error, Object.keys(notifyShape.shape)) };
 }
 
 export const formatIn = ({ settings }: ClusterView) =>
-  shape.loose().safeParse(settings[service]?.settings).data?.format ?? 'off';
+  notifyShape.loose().safeParse(settings[service]?.settings).data?.format ?? 'off';

@@ -1,13 +1,87 @@
-// The operations that the leader runs, and questions about them.
-import type { ClusterView, OperationView } from './view.ts';
+// An operation is a sequence with an end. The leader records its progress in the log, so that the next leader can continue it.
+import { z } from 'zod';
+import { count, text } from './state/shapes.ts';
 
-export const stepNames = ['wait', 'drain', 'reboot', 'check'] as const;
-export type StepName = (typeof stepNames)[number];
+/** What each kind of operation is asked to do. */
+const specs = {
+  /** Assigns a role to a node. */
+  join: z.undefined().optional(),
+  /** Removes a role from a node, once other nodes have finished the prerequisite steps. */
+  leave: z.undefined().optional(),
+  /** Rebuilds a service from a snapshot on the node, or from the node's own data if `snapshot` is empty. */
+  recover: z.object({ snapshot: text }),
+  /** `force`: even if that breaks something. `requeueAfterMs`: when the remaining work moves, from the start of the drain; absent for never. */
+  reboot: z.object({ force: z.boolean(), requeueAfterMs: count.exactOptional() }),
+  /** Removes the member `name`, and then replaces the keys of `rotate`: `cluster` or a service. `waits`: until the services can spare it. */
+  remove: z.object({ name: text, waits: z.boolean(), rotate: z.array(text).readonly() }),
+  /** Moves the node's copy of the home folders to the disk `path`. */
+  'move-disk': z.object({ path: text, force: z.boolean() }),
+  /** Starts the first backup into a new repository. */
+  'first-backup': z.undefined().optional(),
+  /** Restores a lost cluster from this backup. */
+  restore: z.object({ backup: text, hasHomes: z.boolean() }),
+};
 
-export const rebootsIn = ({ operations }: ClusterView): readonly OperationView[] =>
-  operations.filter(({ kind, outcome }) => kind === 'reboot' && outcome === 'running');
+export type OperationKind = keyof typeof specs;
+export type SpecOf<Kind extends OperationKind> = Readonly<z.infer<(typeof specs)[Kind]>>;
+type Spec = NonNullable<SpecOf<OperationKind>>;
 
-export const isForced = ({ argument = '' }: OperationView): boolean => argument.includes('force');
+export const operationKind = z.enum(Object.keys(specs) as OperationKind[]);
+export const spec = z.custom<Spec>().exactOptional();
+export const hasSpecOf = (kind: OperationKind, value: unknown) => specs[kind].safeParse(value).success;
+export const outcome = z.enum(['running', 'done', 'failed']);
+export const step = z.object({
+  name: text,
+  state: z.enum(['pending', 'running', 'done', 'failed']),
+  detail: text,
+});
 
-export const stepOf = ({ steps }: OperationView): StepName =>
-  stepNames[steps.findIndex(({ state }) => state !== 'done')] ?? 'wait';
+export const operationShape = z
+  .object({
+    /** Log index of the entry that opened the operation. */
+    id: count,
+    kind: operationKind,
+    spec,
+    service: text,
+    role: text,
+    node: text,
+    token: count,
+    steps: z.array(step).readonly(),
+    outcome,
+    reason: text,
+    /** Start time, from the leader's wall clock. For display only. */
+    openedAtMs: count,
+    /** Wall-clock end time; 0 while the operation is running. */
+    closedAtMs: count,
+  })
+  .refine(({ kind, spec }) => hasSpecOf(kind, spec));
+
+export type Operation = Readonly<z.infer<typeof operationShape>>;
+export type OperationStep = Readonly<z.infer<typeof step>>;
+/** An operation without its times, on which no decision may depend. */
+export type OperationView = Omit<Operation, 'openedAtMs' | 'closedAtMs'>;
+export type OperationOf<Kind extends OperationKind> = OperationView &
+  (undefined extends SpecOf<Kind> ? unknown : { readonly spec: SpecOf<Kind> });
+
+/** The running operations of one kind. The log accepts an operation only with the spec of its kind. */
+export function runningOperations<Kind extends OperationKind>(
+  { operations }: { readonly operations: readonly OperationView[] },
+  kind: Kind,
+): readonly OperationOf<Kind>[] {
+  return operations.filter(
+    (each): each is OperationOf<Kind> => each.kind === kind && each.outcome === 'running',
+  );
+}
+
+/** The index of the step that is running or has failed; -1 if all are done. */
+export const stepIndexOf = ({ steps }: Pick<Operation, 'steps'>): number =>
+  steps.findIndex(({ state }) => state !== 'done');
+
+export const rebootSteps = ['wait', 'drain', 'reboot', 'check'] as const;
+export type RebootStep = (typeof rebootSteps)[number];
+export type Reboot = OperationOf<'reboot'>;
+
+export const rebootsIn = (view: { readonly operations: readonly OperationView[] }): readonly Reboot[] =>
+  runningOperations(view, 'reboot');
+
+export const stepOf = (reboot: OperationView): RebootStep => rebootSteps[stepIndexOf(reboot)] ?? 'wait';

@@ -36,8 +36,12 @@ const source = z.strictObject({
     .max(40_000, 'the file is too large: use one that contains only the key of this repository')
     .describe('The public key file of the repository, in base64.'),
 });
-export const shape = z.strictObject({
-  packages: z.array(entry).max(500).default([]).describe('Debian packages that members install.'),
+export const packagesShape = z.strictObject({
+  packages: z
+    .array(z.preprocess(each => (typeof each === 'string' ? { name: each } : each), entry))
+    .max(500)
+    .default([])
+    .describe('Debian packages that members install.'),
   sources: z.array(source).max(16).default([]).describe('Additional apt sources of all members.'),
   gpuDrivers: z
     .strictObject({
@@ -48,17 +52,17 @@ export const shape = z.strictObject({
     .describe('If set, each member installs the drivers for its GPUs.'),
 });
 
-export type PackageSettings = z.infer<typeof shape>;
+export type PackageSettings = z.infer<typeof packagesShape>;
 export type Entry = z.infer<typeof entry>;
 export type Source = z.infer<typeof source>;
 
 export function settingsFrom(value: unknown): PackageSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value ?? {});
+  const { data, error } = packagesShape.safeParse(value ?? {});
   return (
     data ?? {
       refused: settingsError(
         error,
-        [shape, entry, source].flatMap(each => Object.keys(each.shape)),
+        [packagesShape, entry, source].flatMap(each => Object.keys(each.shape)),
       ),
     }
   );
@@ -66,7 +70,7 @@ export function settingsFrom(value: unknown): PackageSettings | { readonly refus
 
 /** The settings to apply; undefined if this version of ClusterOS cannot read them. */
 export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): PackageSettings | undefined =>
-  readable(settingsFrom(withoutUnknown(shape, settings[service]?.settings ?? {})));
+  readable(settingsFrom(withoutUnknown(packagesShape, settings[service]?.settings ?? {})));
 
 /** The sorted names of the packages that a member must have. */
 export function namesFor(entries: readonly Entry[], node: Pick<ViewNode, 'tags'>): readonly string[] {

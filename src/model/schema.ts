@@ -10,21 +10,47 @@ export const textual = z
  * Describes the first problem in one line, such as `partitions.0.maxTime: expected a string`.
  * @param known valid setting names, used to suggest a correction for a misspelt name
  */
-export function settingsError({ issues }: z.ZodError, known: readonly string[]): string {
+export function settingsError(error: z.ZodError, known: readonly string[]): string {
+  const { refused, path = [] } = firstIssue(error, () => known);
+  const where = refused.startsWith('unknown setting') ? path.slice(0, -1) : path;
+  return where.length > 0
+    ? `${where.join('.')}: ${refused}`
+    : path.length > 0
+      ? refused
+      : `the settings: ${refused}`;
+}
+
+/** Why settings are invalid. `path` leads to the value at fault. */
+export interface Refused {
+  readonly refused: string;
+  readonly path?: readonly PropertyKey[];
+}
+
+/** @param knownAt returns the valid names in the object at a path */
+export function firstIssue(
+  { issues }: z.ZodError,
+  knownAt: (path: readonly PropertyKey[]) => readonly string[],
+): Refused {
   // A misspelt name also causes a "missing setting" error. Report the misspelling, because that is what appears in the user's file.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
-  if (!issue) return 'invalid settings';
-  const where = issue.path.length === 0 ? '' : `${issue.path.join('.')}: `;
+  if (!issue) return { refused: 'invalid settings' };
+  const { path } = issue;
   if (issue.code !== 'unrecognized_keys') {
+    const { message } = (issue.code === 'invalid_key' && issue.issues[0]) || issue;
     // Zod writes "Invalid input: expected string, received undefined" if a setting is missing.
-    const why = issue.message
-      .replace(/^Invalid input: /, '')
-      .replace(/.* received undefined$/, 'a value is required');
-    return `${where || 'the settings: '}${why}`;
+    return {
+      refused: message
+        .replace(/^Invalid input: /, '')
+        .replace(/.* received undefined$/, 'a value is required'),
+      path,
+    };
   }
   const [name = ''] = issue.keys;
-  const near = nearestName(name, known);
-  return `${where}unknown setting "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`;
+  const near = nearestName(name, knownAt(path));
+  return {
+    refused: `unknown setting "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`,
+    path: [...path, name],
+  };
 }
 
 /** The closest known name within two edits of `name`; undefined if there is none. */

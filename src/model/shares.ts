@@ -26,7 +26,7 @@ const rule = z.strictObject({
     .optional()
     .describe('Whether to offer graphics built into an AMD processor. Default: false.'),
 });
-export const shape = z.strictObject({
+export const sharesShape = z.strictObject({
   rules: z
     .array(rule)
     .max(64)
@@ -36,8 +36,8 @@ export const shape = z.strictObject({
 
 export type Rule = z.infer<typeof rule>;
 
-export function settingsFrom(value: unknown): z.infer<typeof shape> | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value ?? {});
+export function settingsFrom(value: unknown): z.infer<typeof sharesShape> | { readonly refused: string } {
+  const { data, error } = sharesShape.safeParse(value ?? {});
   return data ?? { refused: settingsError(error, ['rules', ...Object.keys(rule.shape)]) };
 }
 
@@ -48,7 +48,7 @@ export function ruleFor(
 ): Omit<Rule, 'tags'> {
   const saved = settings[service]?.settings;
   if (!saved || !node) return {};
-  const { rules = [] } = readable(settingsFrom(withoutUnknown(shape, saved))) ?? {};
+  const { rules = [] } = readable(settingsFrom(withoutUnknown(sharesShape, saved))) ?? {};
   const matching = rules.filter(({ tags }) => hasTags(node, tags));
   return Object.assign(
     {},

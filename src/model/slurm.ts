@@ -74,7 +74,7 @@ const accounting = z.strictObject({
     .default(accountingMonthsDefault)
     .describe('Number of months after which slurmdbd deletes records.'),
 });
-export const shape = z.strictObject({
+export const slurmShape = z.strictObject({
   partitions: z
     .array(partition)
     .min(1)
@@ -85,6 +85,7 @@ export const shape = z.strictObject({
       'two partitions have the same name ("-" and "_" count as the same character)',
     )
     .refine(all => all.filter(each => each.default).length === 1, 'exactly one partition must be the default')
+    .prefault([{ name: 'main', default: true }])
     .describe('Groups of machines, each with its own job limits. A new cluster has one partition, `main`.'),
   memoryPerCpuMib: z
     .int()
@@ -122,21 +123,21 @@ export const shape = z.strictObject({
 });
 
 export type Partition = z.infer<typeof partition>;
-export type SlurmSettings = z.infer<typeof shape>;
+export type SlurmSettings = z.infer<typeof slurmShape>;
 export type Accounting = z.infer<typeof accounting>;
 
-export const defaultSettings = shape.parse({ partitions: [{ name: 'main', default: true }] });
+export const defaultSettings = slurmShape.parse({});
 
 /** Parses `value`. Returns the settings with defaults filled in, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): SlurmSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value);
-  const names = [shape, partition, accounting].flatMap(each => Object.keys(each.shape));
+  const { data, error } = slurmShape.safeParse(value);
+  const names = [slurmShape, partition, accounting].flatMap(each => Object.keys(each.shape));
   return data ?? { refused: settingsError(error, names) };
 }
 
 /** The settings in the cluster state, or the defaults. The defaults also apply if this version of ClusterOS cannot read the settings. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): SlurmSettings {
-  return (decided && readable(settingsFrom(withoutUnknown(shape, decided.settings)))) ?? defaultSettings;
+  return (decided && readable(settingsFrom(withoutUnknown(slurmShape, decided.settings)))) ?? defaultSettings;
 }
 
 /** Returns the settings without the parts that slurmctld might reject: the operator's extra lines and partition options. */

@@ -23,7 +23,7 @@ function isTimeZone(name: string): boolean {
   }
 }
 
-export const shape = z.strictObject({
+export const upgradeSettingsShape = z.strictObject({
   schedule: z
     .string()
     .regex(
@@ -52,7 +52,9 @@ function minuteOfWeek(text: string): number {
 
 /** Returns the wall-clock times of the window that is open now; undefined if it is closed. */
 export function openWindow({ settings, wallMs }: Pick<ClusterView, 'settings' | 'wallMs'>) {
-  const { data } = shape.safeParse(withoutUnknown(shape, settings[service]?.settings));
+  const { data } = upgradeSettingsShape.safeParse(
+    withoutUnknown(upgradeSettingsShape, settings[service]?.settings),
+  );
   if (!data || data.schedule === 'off') return undefined;
   const minutes =
     (minuteOfWeek(clockIn(data.timeZone).format(wallMs)) - minuteOfWeek(data.schedule) + weekMinutes) %
@@ -64,3 +66,23 @@ export function openWindow({ settings, wallMs }: Pick<ClusterView, 'settings' | 
 export const upgradeLog = '/var/log/clusteros-upgrade.log';
 
 export const service = 'upgrade';
+
+const version = z.string().regex(/^(\d[\w.+:~-]*)?$/);
+/** These texts end up in a shell script, so the patterns allow nothing else than Debian does. */
+export const changeShape = z.object({
+  name: z.string().regex(/^[a-z0-9][a-z0-9+.:-]*$/),
+  from: version,
+  to: version,
+});
+
+export const surveyShape = z.object({
+  platform: z.string(),
+  changes: z.array(changeShape),
+  /** Updates that would remove another package. */
+  heldBack: z.array(changeShape),
+  needsReboot: z.boolean(),
+  notes: z.array(z.string()),
+});
+export type Survey = z.infer<typeof surveyShape>;
+
+export const upgradeRoles = { updates: 'updates', step: 'step' } as const;

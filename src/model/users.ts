@@ -10,6 +10,7 @@ import {
   userNumberMax,
   usersMax,
 } from './limits.ts';
+import type { Refused } from './schema.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 import type { ClusterView } from './view.ts';
 
@@ -65,27 +66,37 @@ const user = z
   .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
 const group = z.strictObject({
   name: name.describe('Name of the group.'),
-  gid: id.describe('Group ID. It is used only on members that do not have this group yet.'),
+  gid: id
+    .optional()
+    .describe(
+      'Group ID. Defaults to the next free ID. It is used only on members that do not have this group yet.',
+    ),
 });
-export const shape = z.strictObject({
+export const usersShape = z.strictObject({
   users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
-  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
+  groups: z
+    .array(group)
+    .max(groupsMax)
+    .default([])
+    .describe('Groups that exist on all members.') /** Highest ID that has ever been used. */,
   lastId: z
     .int()
     .min(0)
     .max(userNumberMax)
-    .default(0)
-    .describe(
-      'Highest ID that has ever been used. ClusterOS updates this value. IDs are never reused, because files keep their owner ID after the user is removed.',
-    ),
+    .default(firstSharedId - 1),
+  /** The name that each ID was given to. IDs are never reused, because files keep their owner ID after the user is removed. */
+  issued: z.record(z.string().regex(/^\d+$/), name).default({}),
 });
 
 /** A user account. It has no password, so users log in with SSH keys. */
 export type User = z.infer<typeof user> & { readonly uid: number };
-export type Group = z.infer<typeof group>;
-export type UserSettings = Omit<z.infer<typeof shape>, 'users'> & { readonly users: readonly User[] };
+export type Group = z.infer<typeof group> & { readonly gid: number };
+export type UserSettings = Omit<z.infer<typeof usersShape>, 'users' | 'groups'> & {
+  readonly users: readonly User[];
+  readonly groups: readonly Group[];
+};
 
-export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1 };
+export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1, issued: {} };
 
 /**
  * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. A user or group with no ID in
@@ -97,9 +108,9 @@ export function settingsFrom(
   before: UserSettings = noUsers,
   isSystemGroup: (name: string) => boolean = () => false,
 ): UserSettings | { readonly refused: string } {
-  const { data, error } = shape.safeParse(value);
+  const { data, error } = usersShape.safeParse(value);
   if (!data) return refusalFrom(error);
-  const given = [...data.users.map(({ uid = 0 }) => uid), ...data.groups.map(({ gid }) => gid)];
+  const given = [...data.users.map(({ uid = 0 }) => uid), ...data.groups.map(({ gid = 0 }) => gid)];
   let lastId = Math.max(before.lastId, data.lastId, ...given);
   const nextId = () => {
     do lastId += 1;
@@ -112,27 +123,25 @@ export function settingsFrom(
   }));
   const named = new Set(users.flatMap(each => each.groups));
   const listed = data.groups.map(each => each.name);
-  const groups = [
-    ...data.groups,
-    ...[...named]
-      .filter(each => !listed.includes(each) && !isSystemGroup(each))
-      .map(each => ({
-        name: each,
-        gid: before.groups.find(former => former.name === each)?.gid ?? nextId(),
-      })),
-  ];
+  const added = [...named].filter(each => !listed.includes(each) && !isSystemGroup(each));
+  const groups = [...data.groups, ...added.map(each => ({ name: each, gid: undefined }))].map(each => ({
+    name: each.name,
+    gid: each.gid ?? before.groups.find(former => former.name === each.name)?.gid ?? nextId(),
+  }));
   const sharedName = duplicateIn([...users, ...groups].map(each => each.name));
   if (sharedName !== undefined)
     return { refused: `the name "${sharedName}" is used by more than one user or group` };
   const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
   if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
   // Validate again, because an invalid group or ID added above would make the settings unreadable on every member.
-  const complete = shape.safeParse({ users, groups, lastId });
-  return complete.success ? { users, groups, lastId } : refusalFrom(complete.error);
+  const complete = usersShape.safeParse({ users, groups, lastId });
+  const owners = [...users.map(each => [each.uid, each.name]), ...groups.map(each => [each.gid, each.name])];
+  const issued = { ...before.issued, ...data.issued, ...Object.fromEntries(owners) };
+  return complete.success ? { users, groups, lastId, issued } : refusalFrom(complete.error);
 }
 
 function refusalFrom(error: z.ZodError): { readonly refused: string } {
-  const names = [shape, user.in, group].flatMap(each => Object.keys(each.shape));
+  const names = [usersShape, user.in, group].flatMap(each => Object.keys(each.shape));
   return { refused: settingsError(error, names) };
 }
 
@@ -181,5 +190,20 @@ function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
 
 /** The settings to apply; undefined if there are none, or if this version of ClusterOS cannot read them. */
 export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
-  return users && settingsOf({ settings: withoutUnknown(shape, users.settings) });
+  return users && settingsOf({ settings: withoutUnknown(usersShape, users.settings) });
+}
+
+/** Finds a user or group that would get the ID, and so the files, of somebody else. */
+export function reusedId({ issued }: UserSettings, { users, groups }: UserSettings): Refused | undefined {
+  const owners = [
+    ...users.map(({ name, uid }, at) => ({ name, id: uid, path: ['users', at, 'uid'] })),
+    ...groups.map(({ name, gid }, at) => ({ name, id: gid, path: ['groups', at, 'gid'] })),
+  ];
+  const found = owners.find(({ name, id }) => (issued[id] ?? name) !== name);
+  return (
+    found && {
+      refused: `ID ${found.id} was given to ${issued[found.id]}, whose files ${found.name} would get: leave the ID out, or choose another`,
+      path: found.path,
+    }
+  );
 }

@@ -1,39 +1,14 @@
-// Types for the cluster view that integrations read and the decisions they can request. The agent builds a new view after
+// Types for the cluster view that controllers read and the decisions they can request. The agent builds a new view after
 // every change.
+
+import type { OperationView } from './operations.ts';
+import type { ServiceReport } from './report.ts';
+import type { Assignment, ClusterState, Drain, SavedRecord } from './state/cluster-state.ts';
+import type { CommandOf } from './state/command.ts';
+import type { Upgrade, UpgradeProgress } from './state/upgrade.ts';
 
 /** A member's state as seen by this agent. */
 export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
-
-/** A node's own report on one of its roles. Gossiped in the node's member record. */
-export interface ServiceReport {
-  readonly service: string;
-  readonly role: string;
-  /** Fencing token (log index) of the role assignment being reported on. */
-  readonly token: number;
-  /**
-   * `draining`: the node accepts no new work, and some work is still running. `drained`: no work is left. `released`: this node has
-   * stopped all work for the role, because the assignment with this `token` moved the role away, or because its agent stops. `absent`: the software for the role
-   * is not installed, which is not an error. An absent role has no assignment, so its `token` is 0.
-   */
-  readonly state: 'starting' | 'ready' | 'draining' | 'drained' | 'failing' | 'released' | 'absent';
-  /** The step that is running or has failed; empty when the role is ready. */
-  readonly step: string;
-  /**
-   * Reason code, such as `slurmctld-missing`; empty if there is no problem. A ready role can also have a reason code, which then indicates
-   * a non-fatal problem.
-   */
-  readonly reason: string;
-  /** One-line description of the problem and how to fix it; may be empty. */
-  readonly detail: string;
-  /** Public ID of the service key in use. The ID reveals nothing about the key. */
-  readonly keyId?: string;
-  /** Version of the settings in use (`ClusterView.settings`); 0 for the defaults. */
-  readonly settingsVersion?: number;
-  /** Machine-readable facts, such as `ca=...`, that this node reports for the leader to use in its decisions. */
-  readonly evidence?: readonly string[];
-  /** The drain of this node that was in force when the node made the observation; absent if there was none. */
-  readonly drainId?: number;
-}
 
 /** An admitted node, with its current membership state. */
 export interface ViewNode {
@@ -57,36 +32,13 @@ export interface ViewNode {
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];
   /** Set while the node accepts no new work. */
-  readonly drain?: Drain;
+  readonly drain?: ViewDrain;
 }
 
-/** Why a node accepts no new work, and how far it has come (availability/README.md). */
-export interface Drain {
-  /** Identifies the drain; absent before cluster version 3. */
-  readonly id?: number;
-  /** All reasons in one line. */
-  readonly reason: string;
-  /** The reasons, keyed by owner: `operator`, `reboot`, or the name of an integration. Absent if only an operator has a reason. */
-  readonly reasons?: Readonly<Record<string, string>>;
+/** Why a node accepts no new work, and how far it has come (src/operations/reboot/README.md). */
+export interface ViewDrain extends Drain {
   /** Set if the node is not going to stop. It then keeps its pods and its exclusive roles. */
   readonly isCordonOnly?: true;
-  /** Wall-clock time at which work that is still running moves to other nodes; 0 for never. */
-  readonly requeueAtMs: number;
-  /** As committed by the leader; absent before cluster version 3. */
-  readonly phase?: 'draining' | 'drained';
-}
-
-/** A committed assignment of a service role to a node. */
-export interface Assignment {
-  readonly service: string;
-  readonly role: string;
-  readonly node: string;
-  /** Fencing token: the log index of the assignment, so a newer assignment has a larger token. */
-  readonly token: number;
-  /** Set for an exclusive role, which only one node holds at a time. */
-  readonly exclusive?: true;
-  /** The previous holder and the token of its assignment; absent if the role had no holder before. */
-  readonly former?: { readonly node: string; readonly token: number };
 }
 
 /**
@@ -104,74 +56,7 @@ export interface RoleLeaseView {
   hasReleased(assignment: Assignment): boolean;
 }
 
-/** A committed record of an operation that the leader coordinates on one node. A new leader can resume the operation. */
-export interface OperationView {
-  /** Log index of the entry that opened the operation. */
-  readonly id: number;
-  readonly kind: 'join' | 'leave' | 'recover' | 'reboot';
-  readonly service: string;
-  readonly role: string;
-  readonly node: string;
-  readonly token: number;
-  /** A parameter of the operation, such as the name of a snapshot. */
-  readonly argument?: string;
-  readonly steps: readonly {
-    readonly name: string;
-    readonly state: 'pending' | 'running' | 'done' | 'failed';
-    readonly detail: string;
-  }[];
-  readonly outcome: 'running' | 'done' | 'failed';
-  readonly reason: string;
-}
-
-/** One member's part in an upgrade. upgrade/README.md describes the steps. */
-export interface UpgradeProgress {
-  readonly step:
-    | 'download'
-    | 'queued'
-    | 'busy'
-    | 'drain'
-    | 'evacuate'
-    | 'install'
-    | 'reboot'
-    | 'check'
-    | 'confirm'
-    | 'rollback'
-    | 'failed'
-    | 'done';
-  /** Whether the member's turn includes a drain and a reboot. */
-  readonly reboots: boolean;
-  /** Why the member has failed, or was skipped. */
-  readonly detail: string;
-  /** The leader's wall-clock time when the step began. */
-  readonly atMs: number;
-  /** Log index of the entry that began the latest download or installation. The member's reports name it. */
-  readonly token: number;
-}
-
-export interface UpgradeView {
-  /** Log index of the entry that started the upgrade. */
-  readonly id: number;
-  readonly atMs: number;
-  readonly state: 'running' | 'paused' | 'failed' | 'aborted' | 'done';
-  /** The frozen versions. `from` is empty for a new package. `members` are the names of the members that found this change. */
-  readonly changes: readonly {
-    readonly name: string;
-    readonly from: string;
-    readonly to: string;
-    /** Such as `debian 13 amd64`. */
-    readonly platform: string;
-    readonly members: readonly string[];
-  }[];
-  /** Where the services have saved their state, for people. */
-  readonly saved: readonly string[];
-  /** Wall-clock time at which the window of a scheduled upgrade closes; otherwise 0. */
-  readonly untilMs: number;
-  /** Keyed by node ID. */
-  readonly members: Readonly<Record<string, UpgradeProgress>>;
-}
-
-/** The only source of cluster state for an integration. The committed parts are identical on all nodes at the same log index. */
+/** The only source of cluster state for a controller. The committed parts are identical on all nodes at the same log index. */
 export interface ClusterView {
   readonly clusterId: string;
   /**
@@ -200,17 +85,11 @@ export interface ClusterView {
    */
   readonly isCurrent: boolean;
   readonly operations: readonly OperationView[];
-  readonly upgrade?: UpgradeView;
+  readonly upgrade?: Upgrade;
   /** The latest committed requests of `clusterctl run`. */
-  readonly runs?: readonly {
-    readonly id: string;
-    readonly script: string;
-    readonly nodes: readonly string[];
-    readonly timeoutS: number;
-    readonly atMs: number;
-  }[];
+  readonly runs: ClusterState['runs'];
   /** The most recent records of all services, each with the wall-clock time at which it was saved. */
-  readonly serviceRecords: readonly (ServiceRecord & { readonly service: string; readonly atMs: number })[];
+  readonly serviceRecords: readonly SavedRecord[];
   /** Names of the encrypted secrets in the log. */
   readonly secretNames: readonly string[];
   readonly roleLease: RoleLeaseView;
@@ -221,7 +100,7 @@ export interface ClusterView {
 }
 
 /**
- * A change to the cluster state that an integration requests while running on the leader. The agent writes each decision as one log entry.
+ * A change to the cluster state that a controller requests while running on the leader. The agent writes each decision as one log entry.
  */
 export type Decision =
   /**
@@ -268,17 +147,8 @@ export type Decision =
       readonly node: string;
       readonly from: number;
     }
-  | {
-      readonly kind: 'open-operation';
-      readonly operation: OperationView['kind'];
-      readonly service: string;
-      readonly role: string;
-      readonly node: string;
-      readonly token: number;
-      readonly steps: readonly string[];
-      readonly argument?: string;
-    }
-  | { readonly kind: 'steer-upgrade'; readonly id: number; readonly state: UpgradeView['state'] }
+  | Omit<CommandOf<'open-operation'>, 'atMs'>
+  | { readonly kind: 'steer-upgrade'; readonly id: number; readonly state: Upgrade['state'] }
   | ({ readonly kind: 'advance-upgrade'; readonly id: number; readonly node: string } & Pick<
       UpgradeProgress,
       'step' | 'reboots' | 'detail'
@@ -291,16 +161,6 @@ export type Decision =
       readonly outcome: OperationView['outcome'];
       readonly reason: string;
     };
-
-/** A record that a service publishes to all members. Only the most recent records are kept in the cluster state. */
-export interface ServiceRecord {
-  /** A later record with the same key replaces this one. */
-  readonly key: string;
-  /** Name and message of the event that each member reports when the record is added. */
-  readonly event: string;
-  readonly message: string;
-  readonly fields: Readonly<Record<string, string | number>>;
-}
 
 /** An agent that listens on localhost, such as one in a test, runs no jobs and leaves its machine alone. */
 export const isOnLoopback = ({ self }: ClusterView) => /^(127\.|::1$|localhost$)/.test(self.ip);

@@ -2,8 +2,6 @@
 // response to a `workload` request. The data appears on the web page, in `clusterctl top` and in the metrics.
 import { z } from 'zod';
 
-export const workloadQuestion = 'workload';
-
 const count = z.int().min(0);
 const job = z.object({
   /** Job ID, such as `17`, or `17_4` for an array task. */
@@ -27,7 +25,7 @@ const job = z.object({
 const allocation = z.object({ name: z.string(), cores: count, memoryMib: count, gpus: count });
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
 const jobCount = z.object({ partition: z.string(), state: z.string(), count });
-const workload = z.object({
+export const workloadShape = z.object({
   /** Running jobs are listed first. */
   jobs: z.array(job).default([]),
   /** Counts of all jobs, including those that `jobs` omits. */
@@ -42,11 +40,18 @@ const workload = z.object({
 
 export type Job = z.infer<typeof job>;
 export type Allocation = z.infer<typeof allocation>;
-export type Workload = z.infer<typeof workload>;
+export type Workload = z.infer<typeof workloadShape>;
 
-/** Parses another member's response. @throws Error if it is invalid */
-export function workloadFrom(text: string): Workload {
-  const { data, error } = workload.safeParse(JSON.parse(text));
-  if (!data) throw new Error(`invalid workload: ${error.issues[0]?.message}`);
-  return data;
-}
+export const hoursShape = z.array(
+  z.object({ user: z.string(), coreHours: z.number(), gpuHours: z.number() }),
+);
+export const finishedShape = z.array(
+  z.object({
+    id: z.string(),
+    name: z.string(),
+    user: z.string(),
+    state: z.string(),
+    exitCode: z.string(),
+    endedAtMs: z.number(),
+  }),
+);

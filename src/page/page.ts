@@ -1,7 +1,8 @@
 // The web page. Renders the cluster state that the agent sends every two seconds.
+
+import type { GetMemberResponse } from '../api/gen/clusteros/v1/GetMemberResponse.ts';
+import type { GetUsageResponse__Output } from '../api/gen/clusteros/v1/GetUsageResponse.ts';
 import type { Link } from '../api/gen/clusteros/v1/Link.ts';
-import type { PastUseReply__Output } from '../api/gen/clusteros/v1/PastUseReply.ts';
-import type { ShowMemberReply } from '../api/gen/clusteros/v1/ShowMemberReply.ts';
 import type { Overview, OverviewMember } from '../api/overview.ts';
 import { html, nodesOf, update, type Value } from './elements.ts';
 import { ago, gib, plural, reasonText, toneOf } from './texts.ts';
@@ -22,7 +23,7 @@ const dialog = find('dialog') as HTMLDialogElement;
 let overview: Overview | undefined;
 /** The current user. `account` is their account on the cluster machines, or an empty string if the account is unknown. */
 let me = { name: '', role: 'viewer', account: '' };
-let past: PastUseReply__Output = { people: [], finished: [], problems: [] };
+let past: GetUsageResponse__Output = { people: [], finished: [], problems: [] };
 let isMineOnly = false;
 let heardAtMs = Date.now();
 
@@ -329,12 +330,12 @@ function showMember(name: string): void {
   );
   const links = dialog.querySelector('.scroll');
   ask('/api/member', { member: name }).then(
-    reply => links?.replaceChildren(nodesOf(linksView(reply as ShowMemberReply))),
+    reply => links?.replaceChildren(nodesOf(linksView(reply as GetMemberResponse))),
     fail,
   );
 }
 
-function linksView({ links = [] }: ShowMemberReply): View {
+function linksView({ links = [] }: GetMemberResponse): View {
   const linkText = ({ state = 'unknown', rttMs = 0 }: Link) =>
     `${state}${Number(rttMs) > 0 ? `, ${Number(rttMs).toFixed(1)} ms` : ''}`;
   return html`

@@ -1,9 +1,12 @@
-// The interface between the agent and a service that it runs.
+// The interface between the agent and the controllers and integrations that it runs.
 
 import type { Host } from '../host/host.ts';
-import type { Harm, Work } from '../model/drains.ts';
-import type { ClusterView, Decision, ServiceReport, ViewNode } from '../model/view.ts';
-import type { ServiceCommands } from './service-commands.ts';
+import type { Availability } from '../model/availability.ts';
+import type { ServiceReport } from '../model/report.ts';
+import type { Refused } from '../model/schema.ts';
+import type { Assignment } from '../model/state/cluster-state.ts';
+import type { ClusterView, Decision } from '../model/view.ts';
+import type { RequestHandlers } from './counterparts.ts';
 
 /** A group of a service's roles that a node reconciles sequentially. */
 export interface RoleGroup {
@@ -39,95 +42,98 @@ export interface SecretKey {
   readonly roles?: readonly string[];
 }
 
-export const newerSettings =
-  'the current settings were written by a newer version of ClusterOS: run this command on a member with that version';
-
-/** Checks an operator's settings for a service. */
-export interface SettingsChecker {
+/** Checks a section of the configuration before it is committed. */
+export interface SettingsValidator {
   /** Set if every member applies the settings. Otherwise, only the holder of the exclusive role applies them. */
   readonly onEveryMember?: true;
-  /**
-   * Returns the settings from the log with defaults filled in, or undefined if this version of ClusterOS cannot read them. Unreadable
-   * settings must not be edited, because changing one setting would reset all the others.
-   */
-  inForce(decided: { readonly settings: unknown } | undefined): Readonly<Record<string, unknown>> | undefined;
-  /**
-   * Validates the requested settings as far as possible on this machine. Returns the effects of applying the settings, or the reason for
-   * rejecting them.
-   */
-  judge(
+  /** Validates `wanted` as far as possible on this machine. `view` has the present settings. Has no side effects. */
+  validate(
     host: Host,
     view: ClusterView,
     wanted: unknown,
-    options?: { readonly isRestored: boolean },
-  ): Promise<Judgement | { readonly refused: string }>;
+    context?: ChangeContext,
+  ): Promise<Validated | Refused>;
 }
 
-export interface Judgement {
+export interface ChangeContext {
+  /** Whether the settings come from a backup. */
+  readonly isRestored: boolean;
+  /** The packages that every member will have after the change. */
+  readonly packages: readonly string[];
+}
+
+export interface Validated {
   /** The settings to save in the log. */
   readonly settings: Readonly<Record<string, unknown>>;
   /** The settings that must be encrypted instead, keyed by the name of the secret. */
   readonly secrets?: Readonly<Record<string, string>>;
   /** Human-readable list of changes. */
   readonly changes: readonly string[];
-  /** Human-readable list of what the changes would destroy, such as running jobs. */
-  readonly harms: readonly string[];
+  /** What the operator must confirm first. Each text continues "This will", such as `terminate 2 jobs`. */
+  readonly disruptions?: readonly string[];
 }
 
-/** The request that asks an integration on a member to give up its reason for a drain, because an operator has resumed the member. */
-export const resumeQuestion = 'resume';
-
-/** A service that the agent can run, such as SLURM or k3s. */
-export interface Integration {
-  readonly name: string;
-  /** Returns this machine's capabilities for the service, such as `slurm-worker`. The result is gossiped. */
-  capabilities(host: Host): Promise<string[]>;
-  /** The service's secrets in the log that can be replaced while the service runs. */
-  readonly keys: readonly SecretKey[];
-  readonly settings: SettingsChecker;
+/** Keeps one thing true. A controller implements only what it needs. */
+export interface Controller extends Availability {
+  /** The groups are reconciled in parallel, so a role that is waiting delays only its own group. */
+  readonly roleGroups?: readonly RoleGroup[];
+  /** Validates the section of the configuration that has the controller's name. */
+  readonly settings?: SettingsValidator;
+  readonly requests?: RequestHandlers;
   /** Names of secrets that are never restored from a backup, because they must match data stored on the machines. */
   readonly boundSecrets?: readonly string[];
+  /** Returns what this machine can do, such as `slurm-worker`. The result is gossiped. */
+  capabilities?(host: Host): Promise<string[]>;
   /** Returns the pending decisions; empty if there are none. Runs only on the leader. Has no side effects. */
-  decide(view: ClusterView): Decision[];
+  decide?(view: ClusterView): Decision[];
+  /** Gives up the reason for draining this member, because an operator has resumed it. Rejects with an Error for the operator. */
+  resume?(host: Host): Promise<void>;
   /**
-   * Pauses the service's exclusive role on this node immediately, without waiting for the current pass to finish. Called when the role lease
-   * has expired. Resolves with true if anything was running. Services without an exclusive role omit this method and `renew`.
+   * Stops all of the controller's processes on this node, and deletes its keys and settings. Called after the node has been removed from the
+   * cluster, when no pass is running. Resolves with a description of anything left behind, or with an empty string.
    */
-  lapse?(host: Host): Promise<boolean>;
-  /**
-   * Allows this node to run the exclusive role of the assignment `token` for another `leftMs()` milliseconds. Called repeatedly while the
-   * role lease is valid.
-   */
-  renew?(host: Host, leftMs: () => number, token: number): Promise<void>;
-  /**
-   * Called before the agent stops, when no pass is running. Stops the exclusive role on this node, unless the agent is only restarting.
-   * Resolves with a `released` report if the role should move at once.
-   */
-  stop?(host: Host, view: ClusterView): Promise<ServiceReport | undefined>;
-  /**
-   * Stops all of the service's processes on this node, and deletes its keys and settings. Called after the node has been removed from the
-   * cluster, when no pass is running. Resolves with a description of anything left behind, or with an empty string if the clean-up was
-   * complete.
-   */
-  withdraw(host: Host): Promise<string>;
-  /**
-   * Handles a request from this integration's counterpart on the node `asker` (counterparts.ts). On failure, rejects with an Error that can
-   * be shown to the operator.
-   */
-  answer?(host: Host, question: string, asker: string): Promise<string>;
-  /** Absent if the service has no operator commands. */
-  readonly commands?: ServiceCommands;
-  /**
-   * Explains why a member should not be removed now and what to do about it. Returns an empty string if removal is safe. Has no side
-   * effects.
-   */
-  removalHarm?(view: ClusterView, node: string): string;
-  /** Whether the present `removalHarm` ends without an operator, so that a removal can wait for that. */
-  isRemovalHarmPassing?(view: ClusterView, node: string): boolean;
-  /** Returns the service's work on a node. Empty only if the node is known to have none, and to accept none. Has no side effects. */
-  workLeft?(view: ClusterView, node: ViewNode): readonly Work[];
-  /** Returns what would break in the service if a reachable node stopped now. Has no side effects. */
-  stopHarms?(view: ClusterView, node: ViewNode): readonly Harm[];
-  /** The groups are reconciled in parallel, so a role that is waiting delays only its own group. */
+  withdraw?(host: Host): Promise<string>;
+}
+
+/** A scheduler that the leader joins the members to: SLURM or k3s. */
+export interface Integration extends Controller {
   readonly roleGroups: readonly RoleGroup[];
+  readonly settings: SettingsValidator;
+  readonly requests: RequestHandlers;
+  capabilities(host: Host): Promise<string[]>;
+  decide(view: ClusterView): Decision[];
+  withdraw(host: Host): Promise<string>;
+  /** The secrets in the log that can be replaced while the service runs. */
+  readonly keys: readonly SecretKey[];
+  /** Absent unless a daemon must stop the moment the role lease expires. */
+  readonly exclusiveRole?: ExclusiveRole;
+  /** Absent unless the service keeps a datastore of its own. */
+  readonly datastore?: Datastore;
+}
+
+export const isIntegration = (controller: Controller): controller is Integration => 'keys' in controller;
+
+export interface ExclusiveRole {
+  /** Lets this node run the role of the assignment `token` for another `leftMs()` milliseconds. Called repeatedly while the lease is valid. */
+  renew(host: Host, leftMs: () => number, token: number): Promise<void>;
+  /** Pauses the role at once, without waiting for the current pass, because the lease has expired. Resolves with true if it was running. */
+  pause(host: Host): Promise<boolean>;
+  /**
+   * Called before the agent stops, when no pass is running. Stops the role on this node, unless the agent is only restarting. Resolves with
+   * a `released` report if the role should move at once.
+   */
+  stop(host: Host, view: ClusterView): Promise<ServiceReport | undefined>;
+}
+
+/** The rules for `clusterctl k3s recover` and `forget`. All methods are pure. */
+export interface Datastore {
+  /** Returns the assignment and steps for recovering the service from the data on `node`; undefined if recovery is not possible. */
+  recoverable(
+    view: ClusterView,
+    node: string,
+  ): { readonly assignment: Assignment; readonly steps: readonly string[] } | undefined;
+  /** Explains why the service's data must not be discarded now; empty if it is safe to discard. */
+  forgetRefusal(view: ClusterView): string;
+  /** Explains why no member has a role in the service and how to fix that; empty if any member has a role. */
+  idleReason(view: ClusterView): string;
 }

@@ -1,22 +1,23 @@
-// What an integration declares about itself, and what it receives from the agent.
+// What a controller declares about itself, and what it receives from the agent.
 
 import type { Host } from '../host/host.ts';
-import type { ClusterView, ServiceRecord } from '../model/view.ts';
-import type { Integration } from './controller.ts';
+import type { ServiceRecord } from '../model/state/command.ts';
+import type { ClusterView } from '../model/view.ts';
+import type { Controller } from './controller.ts';
 import type { Copies, FolderRules } from './copies.ts';
 import type { Counterparts } from './counterparts.ts';
 import type { Retry } from './reconciler.ts';
 
 export interface Definition {
   readonly name: string;
-  /** Absent if the integration always runs. */
+  /** Absent if the controller always runs. */
   readonly software?: Software;
   /** Maps each flag to its description. A flag is set with `integrations.NAME.FLAG` in node.yaml, and is false by default. */
   readonly flags?: Readonly<Record<string, string>>;
   /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
-  /** Imports the integration's code lazily, because every `node-agent` command loads the definitions. */
-  create(context: Context): Promise<Integration>;
+  /** Imports the controller's code lazily, because every `node-agent` command loads the definitions. */
+  create(context: Context): Promise<Controller>;
 }
 
 /**
@@ -58,7 +59,7 @@ export interface Context {
   readonly wallMs: () => number;
   /** Available only to the integration that declares `copiedState`. */
   readonly copies: Copies;
-  /** Sends requests to this integration on any node, including this one. */
+  /** Sends requests to this controller on any node, including this one. */
   readonly counterparts: Counterparts;
   /** Resolves with the current view, for an answer that cannot wait for the next pass. */
   readonly view: () => Promise<ClusterView>;
@@ -69,7 +70,7 @@ export interface Context {
   /** Resolves with the ID of the leader; empty if there is none. */
   readonly leader: () => Promise<string>;
   readonly health: () => Promise<readonly HealthResult[]>;
-  /** Resolves with the text that `clusterctl restore` reads. */
+  /** Resolves with the text that `clusterctl backup export` writes. */
   readonly stateBackup: () => Promise<string>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;

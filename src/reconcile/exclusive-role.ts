@@ -1,6 +1,7 @@
 // Calculates when the new holder of an exclusive role can safely start. The new holder must wait until the previous holder is certain to
 // have stopped. Has no side effects.
-import type { Assignment, ClusterView } from '../model/view.ts';
+import type { Assignment } from '../model/state/cluster-state.ts';
+import type { ClusterView } from '../model/view.ts';
 import { roleLeaseMarginMs, roleLeaseMs } from './limits.ts';
 
 /**

@@ -6,7 +6,7 @@ import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';
 import { ServiceError } from '../model/service-error.ts';
-import type { Assignment } from '../model/view.ts';
+import type { Assignment } from '../model/state/cluster-state.ts';
 
 export interface Fence {
   /**

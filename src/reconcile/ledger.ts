@@ -1,19 +1,10 @@
-// Hands cores, memory and GPUs from one scheduler to the other, so that both never offer them at once. A scheduler claims its share before it
-// offers it, and releases the rest only after it was seen not to use it. The claims are on disk, because jobs and pods outlive the agent.
-import { z } from 'zod';
 import { textOf } from '../host/file-text.ts';
 import type { Host } from '../host/host.ts';
 import { SerialQueue } from '../host/serial.ts';
-import { noShare, type Share, sharesOf, unionOf } from '../model/division.ts';
+import { noShare, type Share, shareShape, sharesOf, unionOf } from '../model/division.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 
 type Side = 'jobs' | 'pods';
-
-export const shareShape = z.object({
-  cores: z.number().min(0),
-  memoryMib: z.number().min(0),
-  gpus: z.boolean(),
-});
 
 const queues = new WeakMap<Host, SerialQueue>();
 

@@ -1,8 +1,10 @@
 // Brings one role on this machine into its desired state. Runs one step at a time, and observes the machine again after each step.
 import pRetry from 'p-retry';
 import type { Host } from '../host/host.ts';
+import type { ServiceReport } from '../model/report.ts';
 import { messageOf, oneLine, ServiceError, serviceErrorFrom } from '../model/service-error.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../model/view.ts';
+import type { Assignment } from '../model/state/cluster-state.ts';
+import type { ClusterView } from '../model/view.ts';
 import type { Fence } from './fencing.ts';
 import { attemptsMax, attemptWaitMs, stepsPerPassMax } from './limits.ts';
 import type { MaintenanceStep, Step } from './step.ts';

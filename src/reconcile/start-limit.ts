@@ -1,7 +1,7 @@
 // Slows down a step that a role needs again and again, such as the start of a daemon that keeps exiting.
 
+import type { ServiceReport } from '../model/report.ts';
 import { ServiceError } from '../model/service-error.ts';
-import type { ServiceReport } from '../model/view.ts';
 import { failure, type Step } from './step.ts';
 
 const firstDelayMs = 5000;

@@ -1,8 +1,9 @@
 // The steps that a reconciler takes to reach the desired state.
 
 import type { Host } from '../host/host.ts';
+import type { ServiceReport } from '../model/report.ts';
 import type { ServiceError } from '../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../model/view.ts';
+import type { ClusterView } from '../model/view.ts';
 
 export interface Step {
   /** The stage of the join operation that this step belongs to, as shown by `clusterctl operations`. */

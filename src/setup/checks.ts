@@ -88,7 +88,7 @@ function overlapsOf({ networks }: Machine, cluster: ClusterFacts | undefined): r
         why: `this machine's network ${network} overlaps ${range}, the range for Kubernetes pods or services`,
         fix: hasKubernetes
           ? 'move the machine to another network'
-          : 'before "clusterctl k3s enable", change clusterCidr and serviceCidr with "clusterctl service configure k3s"',
+          : 'before "clusterctl k3s enable", change clusterCidr and serviceCidr with "clusterctl config edit"',
         isWarning: !hasKubernetes,
       })),
   );

@@ -73,7 +73,7 @@ step('three machines run jobs, and get through a network gap', async () => {
 });
 
 step('the leader loses power, and a command waits for the next one', async () => {
-  await asRoot(login, `clusterctl leader transfer ${leader.name} --timeout 1m`);
+  await asRoot(login, `clusterctl cluster leader transfer ${leader.name} --timeout 1m`);
   await lab.powerOff(leader.name);
   const [early] = await Promise.all([
     login.run(['clusterctl', 'wait', '--for', 'healthy', '--timeout', '2s']),
@@ -104,7 +104,7 @@ step(
 step('every acknowledged job has run, and no synced write is lost', async t => {
   await endLoad();
   await atHome(login, 'touch /tmp/end');
-  // "Release jobs after a failover" in operations.md. SLURM delays a requeued job by two minutes.
+  // "Release jobs after a failover" in slurm.md. SLURM delays a requeued job by two minutes.
   const release = `squeue -h --states PENDING --format '%i %k' | awk '/recovered job/ { print $1 }' | xargs -r scontrol release`;
   const queue = () => atHome(login, `${release}; squeue -h`);
   await waitFor(async () => (await queue()) === '', {
@@ -114,7 +114,7 @@ step('every acknowledged job has run, and no synced write is lost', async t => {
   });
   const lines = (await atHome(login, 'cat runs/*')).trim().split('\n');
   const runs = Map.groupBy(lines, line => line.split(' ')[0] ?? '');
-  const recovered = await atHome(login, 'clusterctl slurm recovered');
+  const recovered = await atHome(login, 'clusterctl service recovered-jobs');
   t.diagnostic(`${acknowledged.size} jobs, ${lines.length} runs\n${recovered}`);
   assert.deepEqual(
     [...acknowledged].filter(([name]) => !runs.has(name)),

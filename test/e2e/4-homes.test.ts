@@ -103,12 +103,12 @@ step('a user restores a deleted file from the backup, and keeps her newer work',
   assert.match(await asRoot(c, 'clusterctl status'), /backup +ok +the last backup is less than an hour old/);
   await atHome(b, 'chmod o+x data');
   const before = await homeListing(b);
-  await atHome(b, "rm -f data/a*; clusterctl home restore 'data/a [1] $x*'");
+  await atHome(b, "rm -f data/a*; clusterctl backup restore 'data/a [1] $x*'");
   assert.equal(await homeListing(b), before);
   await atHome(b, 'rm -r thesis.tex data/planted; echo new >notes');
   await guide.follow('Restore files', shellOn(c, '/root'));
   assert.equal(await atHome(b, 'cat thesis.tex data/planted notes'), 'thesis\ncode\nnew\n');
-  await atHome(b, 'clusterctl home restore notes --overwrite --yes; chmod o+x data');
+  await atHome(b, 'clusterctl backup restore notes --overwrite --yes; chmod o+x data');
   assert.equal(await homeListing(c), before);
   guide.assertFinished();
 });

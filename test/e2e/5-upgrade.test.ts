@@ -92,7 +92,7 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
     if (halts.length !== 2) return;
     const [leader = ''] =
       /node-./.exec(
-        await untilOutput(login, 'clusterctl leader -o json', new RegExp(`"name": "(?!${name})`)),
+        await untilOutput(login, 'clusterctl cluster leader -o json', new RegExp(`"name": "(?!${name})`)),
       ) ?? [];
     await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
   };

@@ -14,6 +14,7 @@ import {
   sockets,
 } from '../harness/cluster/documented-ports.ts';
 import { control } from '../harness/cluster/systemd-cluster.ts';
+import { configureLine } from '../harness/configure.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
@@ -233,10 +234,7 @@ step(
       return String(await openPorts(member, betweenMembers, ports)) === '8080,8888,40000';
     });
     const configure = (networks: string) =>
-      shell(
-        a,
-        `echo 'trustedNetworks: [ ${networks} ]' | clusterctl service configure firewall --file - --yes`,
-      );
+      shell(a, configureLine('firewall', `{ trustedNetworks: [ ${networks} ] }`));
     await configure('192.168.4.0/24, 192.168.4.4');
     assert.equal(await fromLan(), String(ports));
     await configure('');
@@ -335,36 +333,29 @@ step("a user who takes the agent's port while two agents restart does not keep t
   for (const each of restarted) await each.run(['pkill', '--uid', 'eve']);
 });
 
-step(
-  'a new agent closes a cluster that an older agent left open, and root can repair the homes',
-  async () => {
-    const b = lab.host('node-b');
-    await shell(b, 'useradd --uid 1500 --no-create-home admin');
-    for (const each of members) await shell(each, 'systemctl stop node-agent');
-    await shell(
-      a,
-      'systemctl start srv-clusteros-repair.mount; chmod 1777 /srv/clusteros/repair; systemctl stop srv-clusteros-repair.mount',
-    );
-    await shell(
-      a,
-      'chmod 755 /srv/clusteros; systemd-run --uid=eve --unit=inside --working-directory=/srv/clusteros/home/eve sleep 1000',
-    );
-    const plant = 'for name in admin bea; do mkdir /home/$name && echo id > /home/$name/.profile; done';
-    await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
-    for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
-    await waitForHealthy(a);
-    assert.equal(await exists(b, '/home/admin'), false);
-    assert.equal(await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']), '755\n700\n');
-    assert.notEqual((await a.run(['systemctl', 'is-active', 'inside'])).exitCode, 0);
-    const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
-    assert.match(refusal.stderr, /\/home\/bea belongs to somebody else/);
-    const guide = new Guide('e2e/6-attacks.test.ts');
-    assert.match(await guide.follow('Repair a home folder', shellOn(a, '/root')), /\.profile/);
-    guide.assertFinished();
-    await control(a, 'user', 'add', 'bea', '--ssh-key', '/root/key.pub');
-    assert.equal(await login('bea', b, 'stat --format="%U %a" . .profile'), 'bea 710\nbea 600\n');
-  },
-);
+step('the agents close folders that somebody has opened, and root can repair the homes', async () => {
+  const b = lab.host('node-b');
+  await shell(b, 'useradd --uid 1500 --no-create-home admin');
+  for (const each of members) await shell(each, 'systemctl stop node-agent');
+  await shell(
+    a,
+    'systemctl start srv-clusteros-repair.mount; chmod 1777 /srv/clusteros/repair; systemctl stop srv-clusteros-repair.mount',
+  );
+  await shell(a, 'chmod 755 /srv/clusteros');
+  const plant = 'for name in admin bea; do mkdir /home/$name && echo id > /home/$name/.profile; done';
+  await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
+  for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
+  await waitForHealthy(a);
+  assert.equal(await exists(b, '/home/admin'), false);
+  assert.equal(await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']), '755\n700\n');
+  const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
+  assert.match(refusal.stderr, /\/home\/bea belongs to somebody else/);
+  const guide = new Guide('e2e/6-attacks.test.ts');
+  assert.match(await guide.follow('Repair a home folder', shellOn(a, '/root')), /\.profile/);
+  guide.assertFinished();
+  await control(a, 'user', 'add', 'bea', '--ssh-key', '/root/key.pub');
+  assert.equal(await login('bea', b, 'stat --format="%U %a" . .profile'), 'bea 710\nbea 600\n');
+});
 
 const tablesOn = (host: Host) => done(host, ['nft', 'list', 'tables']);
 

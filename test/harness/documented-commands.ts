@@ -8,7 +8,19 @@ export interface DocumentedCommand {
   readonly task?: string;
 }
 
-const sections = ['getting-started', 'operations']
+export const taskPages = [
+  'getting-started',
+  'cluster',
+  'machines',
+  'users',
+  'files',
+  'software',
+  'slurm',
+  'kubernetes',
+  'boot',
+];
+
+const sections = taskPages
   .flatMap(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8').split(/^## /m))
   .map(text => ({ task: text.slice(0, text.indexOf('\n')), text }));
 
@@ -49,7 +61,8 @@ export const runBy = {
     'node-agent doctor',
     'clusterctl wait --for healthy --timeout 5m',
     'Give people access from their own computers',
-    'clusterctl access grant tag:monitoring viewer',
+    'clusterctl user access grant tag:monitoring viewer',
+    'Keep the configuration in git',
     'Label machines',
     'Drain a machine for maintenance',
     'Change SLURM settings',
@@ -79,11 +92,11 @@ export const runBy = {
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
-  'e2e/1-install.test.ts': ['clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
+  'e2e/1-install.test.ts': ['clusterctl invite stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
   'faults/fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],
   'e2e/5-upgrade.test.ts': ['Upgrade', "clusterctl upgrade --schedule 'Sun 03:00'"],
   'e2e/3-kubernetes.test.ts': ['clusterctl k3s enable'],
-  'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl share set --tag use=course --gpu-shards 4'],
+  'faults/gpu/cards.test.ts': ['Use GPUs', 'clusterctl member share set --tag use=course --gpu-shards 4'],
   'faults/people/sharing.test.ts': [
     'Share the cluster fairly',
     'Add a workstation or a laptop',
@@ -140,7 +153,7 @@ export const runBy = {
     'clusterctl cluster add lab atlas',
     'clusterctl cluster use NAME',
   ],
-  'faults/tailnet/agents.test.ts': ['clusterctl tailnet-key create --ttl 15m'],
+  'faults/tailnet/agents.test.ts': ['clusterctl key tailnet create --ttl 15m'],
   'vm/image/nfs.test.ts': ['clusterctl home set fs1:/export/home'],
   'vm/image/wifi.test.ts': [
     'node-agent wifi apply',

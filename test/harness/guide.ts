@@ -1,4 +1,4 @@
-// Runs commands from docs/getting-started.md and docs/operations.md, so that a test fails if a documented command stops working.
+// Runs commands from the pages in docs/, so that a test fails if a documented command stops working.
 // tidy/documented-commands.ts assigns the commands to the test files.
 import assert from 'node:assert/strict';
 import { type DocumentedCommand, documentedCommands, runBy, testOf } from './documented-commands.ts';

@@ -67,8 +67,8 @@ export async function newFullLab(hosts: number): Promise<Lab> {
   const started = await newLab(hosts);
   await asRoot(
     started.host('node-a'),
-    `clusterctl service settings slurm -o json | jq '.settings | .accounting.enabled = true' >slurm.json
-clusterctl service configure slurm --file slurm.json --yes --timeout 3m
+    `clusterctl config show -o json | jq '.slurm.accounting.enabled = true' >cluster.json
+clusterctl config apply -f cluster.json --yes --timeout 3m
 clusterctl home set replicated --yes
 ssh-keygen -q -t ed25519 -N '' -f key
 clusterctl user add ${user} --ssh-key key.pub

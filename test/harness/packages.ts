@@ -9,6 +9,8 @@ const compiler = ['gcc', 'libc6-dev'];
 const k3sCompiler = [...compiler, 'libsqlite3-dev'];
 const virtualMachines = [...debianBuilder, ...diskTools, 'qemu-system-x86', 'qemu-utils', 'socat'];
 
+const pythonClient = ['protobuf-compiler', 'protobuf-compiler-grpc', 'python3-grpcio', 'python3-protobuf'];
+
 const journeys = [
   ...clusterPackages,
   ...debianBuilder,
@@ -24,7 +26,16 @@ const journeys = [
 
 /** The packages of each suite. `quick` is "make test". */
 export const suitePackages: Readonly<Record<string, readonly string[]>> = {
-  quick: [...clusterPackages, ...diskTools, 'fish', 'netplan.io', 'wpasupplicant', 'zsh'],
+  quick: [
+    ...clusterPackages,
+    ...diskTools,
+    ...pythonClient,
+    'fish',
+    'netplan.io',
+    'shellcheck',
+    'wpasupplicant',
+    'zsh',
+  ],
   e2e: journeys,
   faults: [...journeys, 'chromium', 'iptables'],
   vm: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

@@ -148,7 +148,7 @@ function rolesBy(any: <Thing>(things: readonly Thing[]) => Thing | undefined, na
 async function configure(kube: K3sWorld, settings: Readonly<Record<string, unknown>>): Promise<void> {
   await kube.until(() => kube.world.leader() !== undefined, 20_000, 'a leader is elected');
   const from = stateOf(kube).settings.k3s?.version ?? 0;
-  await decideThrough(kube.world, { kind: 'configure', service: 'k3s', from, settings });
+  await decideThrough(kube.world, { kind: 'configure', from: { k3s: from }, sections: { k3s: settings } });
 }
 
 async function drain(kube: K3sWorld, node: string, wanted: boolean): Promise<void> {

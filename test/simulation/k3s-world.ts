@@ -4,12 +4,14 @@
 import assert from 'node:assert/strict';
 import type { Outcome, Ownership } from '../../src/host/host.ts';
 import { k3sIntegration } from '../../src/integrations/k3s/k3s.ts';
+import type { AnswerTo } from '../../src/model/requests.ts';
 import { type ClusterState, clusterVersionMax } from '../../src/model/state/cluster-state.ts';
 import type { Integration, RoleGroup } from '../../src/reconcile/controller.ts';
 import type { Counterparts } from '../../src/reconcile/counterparts.ts';
 import { clientOn } from '../unit/integrations/k3s/memory-kube.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
 import { MemoryK3s, type MemoryMachine } from '../unit/integrations/memory-k3s.ts';
+import { request } from '../unit/integrations/requests.ts';
 import { leaderOf } from './acts.ts';
 import type { Machine } from './machine.ts';
 import { World } from './world.ts';
@@ -299,10 +301,10 @@ export class K3sWorld {
     const { world } = this;
     const travel = (run: () => void) => world.timeline.after(0.5 + world.random() * 4, run);
     return {
-      ask: ({ id }, question) =>
+      ask: ({ id }, requestName, input) =>
         new Promise(resolve => {
           let isOver = false;
-          const end = (text: string | undefined) => {
+          const end = (text: AnswerTo<typeof requestName> | undefined) => {
             if (!isOver) resolve(text);
             isOver = true;
           };
@@ -312,7 +314,7 @@ export class K3sWorld {
             const asker = world.machines.find(each => each.name === name);
             const integration = asked?.agent && this.#answering.get(asked.name);
             if (!asked?.host || !asker || !integration || world.network.isCut(asked.id, asker.id)) return;
-            integration.answer?.(asked.host, question, asker.id).then(
+            request(integration, asked.host, requestName, input, asker.id).then(
               text => travel(() => end(text)),
               () => travel(() => end(undefined)),
             );

@@ -139,7 +139,7 @@ export class RegisterClient {
   }
 
   /**
-   * Reads in the same way as `clusterctl backup`: confirms that the machine is the leader, and then reads its state if it has applied all
+   * Reads in the same way as `clusterctl backup export`: confirms that the machine is the leader, and then reads its state if it has applied all
    * entries up to the returned read index.
    */
   async #read(machine: Machine, key: string): Promise<boolean> {

@@ -2,7 +2,8 @@
 // connections.
 import assert from 'node:assert/strict';
 import { roleLeaseAloneMs } from '../../src/agent/limits.ts';
-import type { Assignment, ClusterView } from '../../src/model/view.ts';
+import type { Assignment } from '../../src/model/state/cluster-state.ts';
+import type { ClusterView } from '../../src/model/view.ts';
 import type { Integration } from '../../src/reconcile/controller.ts';
 import { beginsInMs } from '../../src/reconcile/exclusive-role.ts';
 import { MemoryHost } from '../unit/integrations/memory-host.ts';
@@ -121,12 +122,17 @@ function exclusiveIntegration(
       const next = able.find(({ id }) => id === view.self.id) ?? able[0];
       return next ? [{ kind: 'move', service, role, node: next.id, from: assignment?.token ?? 0 }] : [];
     },
-    lapse: async () => end(),
+
     keys: [],
-    settings: { inForce: () => ({}), judge: async () => ({ refused: 'this service has no settings' }) },
+    settings: { validate: async () => ({ refused: 'this service has no settings' }) },
+    requests: {},
     withdraw: async () => '',
-    async renew(_host, leftMs) {
-      if (reachableUntilMs.has(name)) begin(leftMs());
+    exclusiveRole: {
+      pause: async () => end(),
+      stop: async () => undefined,
+      async renew(_host, leftMs) {
+        if (reachableUntilMs.has(name)) begin(leftMs());
+      },
     },
     roleGroups: [
       {

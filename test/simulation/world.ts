@@ -113,7 +113,7 @@ export class World {
       tags: {},
       peers: machine.peers ?? others,
       bootstrap: this.#options.bootstrap ?? { kind: 'auto' },
-      integrations: this.#options.integrations?.(machine.name) ?? [],
+      controllers: this.#options.integrations?.(machine.name) ?? [],
       ...(machine.clusterVersion === undefined ? {} : { clusterVersion: machine.clusterVersion }),
       sealer: sealerFrom(new TextEncoder().encode(machine.key), environment.secretBytes),
       onFatal: error => {

@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey, viewerSocketOf } from '../../api/admin-client.ts';
-import { v1 } from '../../api/proto.ts';
+import { apiMethods } from '../../api/proto.ts';
 import { makeFolders } from '../../host/host.ts';
 import { guardedServer } from '../guarded-server.ts';
 import { userMessageBytesMax, viewerCallIntervalMs, viewerSocketsMax, viewerWaitMsMax } from '../limits.ts';
@@ -53,7 +53,7 @@ export async function serveAdmin(admin: AdminContext, path: string): Promise<() 
   const server = new Server();
   const { name } = admin.agent.options;
   server.addService(
-    v1.AdminService.service,
+    apiMethods,
     adminHandlers(admin, async ({ metadata }) => {
       const [user = 'root'] = metadata.get(userKey);
       return { name: `${user} on ${name}`, grantee: '', role: 'administrator', account: '' };
@@ -92,7 +92,7 @@ async function serveViewers(admin: AdminContext, path: string): Promise<() => vo
     },
   });
   server.addService(
-    v1.AdminService.service,
+    apiMethods,
     adminHandlers(admin, async () => caller()),
   );
   const listener = createServer(injectConnection);

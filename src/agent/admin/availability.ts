@@ -1,13 +1,13 @@
-// Drains, resumes and reboots members. The rules are in src/integrations/availability.
+// Drains, resumes and reboots members. The rules are in src/operations/reboot.
 
 import { isReachable } from '../../membership/member.ts';
-import { stopHarms } from '../../model/availability.ts';
+import { disruptions } from '../../model/availability.ts';
 import { drainReasonLengthMax } from '../../model/limits.ts';
 import { rebootsIn } from '../../model/operations.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { reasonsOf } from '../../model/state/drains.ts';
 import { rebootOperation } from '../../operations/reboot/reboot.ts';
-import { resumeQuestion } from '../../reconcile/controller.ts';
+import { serviceCallTimeoutMs } from '../limits.ts';
 import { checked, decide, memberNamed } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { Refusal, rejected, unavailable } from './refusal.ts';
@@ -34,10 +34,10 @@ export const resumeMember: Handler<'ResumeMember'> = async (admin, { member }) =
   const record = memberNamed(admin, member);
   const { id } = record;
   const name = agent.nameOf(id);
-  // An integration would set its reason again at once, unless it knows that an operator has overruled it.
+  // A controller would set its reason again at once, unless it knows that an operator has overruled it.
   for (const owner of Object.keys(reasonsOf(agent.state.drains[id])))
     if (isReachable(record.state) && record.services.some(({ service }) => service === owner))
-      await peers.callService(record, owner, resumeQuestion).catch(error => {
+      await peers.ask(record, 'member.resume', { owner }, serviceCallTimeoutMs).catch(error => {
         throw unavailable('not-resumed', `cannot resume ${name} in ${owner}: ${messageOf(error)}`);
       });
   await decide(admin, { kind: 'resume', node: id, atMs: Math.round(agent.wallMs) }).catch((error: Error) => {
@@ -54,15 +54,16 @@ export const rebootMember: Handler<'RebootMember'> = async (admin, request) => {
   const { id } = memberNamed(admin, request.member);
   const view = agent.view();
   const queued = rebootsIn(view).find(({ node }) => node === id);
-  const operation = rebootOperation({ force, requeueAfterMs: requeue ? request.requeueAfterMs : undefined });
-  if (queued?.argument === operation.argument) return { operation: queued.id };
+  const operation = rebootOperation({ force, ...(requeue && { requeueAfterMs: request.requeueAfterMs }) });
+  if (queued && JSON.stringify(queued.spec) === JSON.stringify(operation.spec))
+    return { operation: queued.id };
   if (queued) {
     const cancel = `cancel it with "clusterctl member resume ${agent.nameOf(id)}", and try again`;
     throw rejected('already-running', `a reboot with other options is already queued: ${cancel}`);
   }
   const node = view.nodes.find(each => each.id === id);
-  const harms = node ? stopHarms(view, agent.options.integrations, node) : [];
-  const lasting = harms.filter(({ isPermanent }) => isPermanent).map(({ text }) => text);
+  const all = node ? disruptions(view, agent.options.controllers, node) : [];
+  const lasting = all.filter(({ isPermanent }) => isPermanent).map(({ text }) => text);
   if (lasting.length > 0 && !force)
     throw rejected('needed', `during the reboot, ${lasting.join('; ')}. To reboot anyway, use --force`);
   await decide(admin, { kind: 'open-operation', ...operation, node: id, atMs: Math.round(agent.wallMs) });

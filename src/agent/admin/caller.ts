@@ -5,7 +5,7 @@ import { denied } from './refusal.ts';
 export interface Caller {
   /** Name shown in the history, such as `ada@example.com`; empty for ClusterOS itself. */
   readonly name: string;
-  /** The name to pass to `clusterctl access grant`, such as `ada@example.com` or a tag; empty if the caller cannot be granted a role. */
+  /** The name to pass to `clusterctl user access grant`, such as `ada@example.com` or a tag; empty if the caller cannot be granted a role. */
   readonly grantee: string;
   readonly role: AccessRole;
   /** The caller's account on the cluster machines; empty if it is unknown. */
@@ -21,7 +21,7 @@ export function authorise({ name, grantee, role }: Caller, needed: AccessRole): 
   const fix =
     grantee === ''
       ? 'run clusterctl with sudo on a member, or connect from your own computer'
-      : `ask an administrator to run "clusterctl access grant ${grantee} ${needed}"`;
+      : `ask an administrator to run "clusterctl user access grant ${grantee} ${needed}"`;
   throw denied(`${name} has the ${role} role, but this action requires the ${needed} role: ${fix}`);
 }
 

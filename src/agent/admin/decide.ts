@@ -2,7 +2,10 @@
 // number, so it takes effect only once, even if it is retried with a new leader.
 import { randomUUID } from 'node:crypto';
 import type { MemberRecord } from '../../membership/member.ts';
+import type { OperationKind, SpecOf } from '../../model/operations.ts';
 import { type OperatorCommand, operatorCommandFrom } from '../../model/state/command.ts';
+import type { Sequence } from '../../operations/operation.ts';
+import { opening } from '../../operations/operation.ts';
 import type { Agent } from '../agent.ts';
 import {
   decisionRetryMs,
@@ -27,7 +30,8 @@ export const refusalTexts = {
   'no-upgrade': 'no upgrade is in progress',
   'not-drained': 'the node is not drained',
   'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
-  'settings-changed-meanwhile': 'the settings have changed in the meantime: check them and try again',
+  'settings-changed-meanwhile':
+    'somebody else has changed the configuration in the meantime: check it and try again',
   'key-changed-meanwhile':
     'the cluster key has been replaced in the meantime: check "clusterctl events", and try again if necessary',
   'member-removed-meanwhile': 'a member that has the new key was removed in the meantime: try again',
@@ -160,4 +164,20 @@ export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string
   const record = named.find(({ id }) => !agent.isRemoved(id)) ?? named[0];
   if (record) return record;
   throw notFound('no-such-member', `member ${name} not found`);
+}
+
+/** Starts an operation on `node`, and resolves with its ID. If it is running already, resolves with that one. @throws Refusal */
+export async function openOperation<Kind extends OperationKind>(
+  admin: AdminContext,
+  sequence: Sequence<Kind>,
+  node: string,
+  spec: SpecOf<Kind>,
+): Promise<number> {
+  const { agent } = admin;
+  const latest = () =>
+    agent.state.operations.findLast(each => each.kind === sequence.kind && each.node === node);
+  const isRepeated =
+    latest()?.outcome === 'running' && JSON.stringify(latest()?.spec) === JSON.stringify(spec);
+  if (!isRepeated) await decide(admin, opening(sequence, node, spec, Math.round(agent.wallMs)));
+  return latest()?.id ?? 0;
 }

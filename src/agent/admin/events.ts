@@ -37,7 +37,7 @@ export function watch<Request, Reply>(
 }
 
 /** Sends the cluster history or, with `local`, this agent's recent events. */
-export const sendEvents: Handler<'Events'> = ({ agent }, call) => {
+export const sendEvents: Handler<'StreamEvents'> = ({ agent }, call) => {
   const { request } = call;
   let last: ClusterEvent | HistoryEntry | undefined;
   let fromMs = request.sinceMs > 0 ? agent.wallMs - request.sinceMs : 0;

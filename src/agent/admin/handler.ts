@@ -1,7 +1,7 @@
 // Types for admin API handlers and their context.
 import type { handleUnaryCall } from '@grpc/grpc-js';
-import type { AdminServiceHandlers } from '../../api/gen/clusteros/v1/AdminService.ts';
-import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
+import type { Workload } from '../../api/gen/clusteros/v1/Workload.ts';
+import type { ApiHandlers } from '../../api/proto.ts';
 import type { Host } from '../../host/host.ts';
 import type { Agent } from '../agent.ts';
 import type { Finding } from '../doctor/finding.ts';
@@ -18,7 +18,7 @@ export interface AdminContext {
   readonly diagnose: () => AsyncIterable<Finding>;
   readonly copies: StateCopies;
   /** Returns the cluster's current workload. */
-  readonly workload: () => Promise<WorkloadReply>;
+  readonly workload: () => Promise<Workload>;
   /** The tag of the cluster's devices; absent if this agent does not use a tailnet. */
   readonly tailnetTag?: string;
   /** Sender of the current request. */
@@ -37,7 +37,7 @@ export interface Deadline {
 
 /** Admin API method names, excluding the index signature that gRPC adds. */
 export type AdminMethod = keyof {
-  [Method in keyof AdminServiceHandlers as string extends Method ? never : Method]: unknown;
+  [Method in keyof ApiHandlers as string extends Method ? never : Method]: unknown;
 };
 
 /**
@@ -45,6 +45,6 @@ export type AdminMethod = keyof {
  * @throws Refusal
  */
 export type Handler<Method extends AdminMethod> =
-  AdminServiceHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
+  ApiHandlers[Method] extends handleUnaryCall<infer Request, infer Reply>
     ? (admin: AdminContext, request: Request) => Promise<Reply>
-    : (admin: AdminContext, call: Parameters<AdminServiceHandlers[Method]>[0]) => void;
+    : (admin: AdminContext, call: Parameters<ApiHandlers[Method]>[0]) => void;

@@ -1,5 +1,6 @@
 // Creates invitations, and tells an invited machine what it must check before it joins.
 
+import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
@@ -45,7 +46,9 @@ function factsOf(view: ClusterView): ClusterFacts {
 /** The control server of this machine's tailnet; empty for Tailscale's own. */
 async function loginServerOf(host: Host): Promise<string> {
   const { stdout } = await host.run('tailscale', ['debug', 'prefs'], { timeoutMs: commandTimeoutMs });
-  const [, url = ''] = /"ControlURL": "([^"\s]+)"/.exec(stdout) ?? [];
+  const { ControlURL: url } = z
+    .object({ ControlURL: z.string() })
+    .parse(JSON.parse(stdout || '{"ControlURL":""}'));
   return url.endsWith('.tailscale.com') ? '' : url;
 }
 

@@ -7,7 +7,7 @@ import type { AdminContext, Handler } from './handler.ts';
 import { rejected, unavailable } from './refusal.ts';
 
 /** Returns the leader and whether a majority has just confirmed its leadership. @throws Refusal when there is no leader */
-export const showLeader: Handler<'Leader'> = async admin => {
+export const showLeader: Handler<'GetLeader'> = async admin => {
   const { agent } = admin;
   const { leader, role } = agent.leadership;
   const { refused } = await confirmed(admin);
@@ -100,13 +100,13 @@ export const transferLeader: Handler<'TransferLeader'> = async (admin, { member 
 };
 
 /** Returns this agent's view of each node's voting role and the reason for that role. */
-export const showVoting: Handler<'Voting'> = async ({ agent }) => {
+export const showVoting: Handler<'GetVoting'> = async ({ agent }) => {
   const { wanted, overrides } = agent.state.voting;
   const nodes = [...agent.voterReasons()].map(([id, why]) => ({
     id,
     name: agent.nameOf(id),
     why,
-    override: overrides[id] ?? '',
+    override: overrides[id] ?? ('' as const),
     role: roleOf(id, agent.leadership.leader, agent.configuration),
   }));
   return { wanted, nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)) };

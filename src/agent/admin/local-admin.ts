@@ -1,22 +1,22 @@
 // In-process admin API client for the web server. Returns the same replies that clusterctl receives over the admin socket.
 import { AdminError } from '../../api/admin-client.ts';
 import type { Event__Output } from '../../api/gen/clusteros/v1/Event.ts';
-import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
-import type { HealthSource } from '../../api/health.ts';
-import { v1 } from '../../api/proto.ts';
+import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
+import { apiMethods } from '../../api/proto.ts';
 import { wireEvent } from './events.ts';
 import type { AdminContext } from './handler.ts';
+import type { HealthSource } from './health-checks.ts';
 import { showLeader } from './leader.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 
 export interface LocalAdmin extends HealthSource {
-  workload(): Promise<WorkloadReply__Output>;
+  getWorkload(): Promise<Workload__Output>;
   /** The most recent history entries, oldest first. */
   history(max: number): readonly Event__Output[];
 }
 
-const { service } = v1.AdminService;
+const service = apiMethods;
 
 /** Fills in default values for the fields that a reply omits, as gRPC does for a client. */
 function complete<Reply, Output>(
@@ -29,19 +29,19 @@ function complete<Reply, Output>(
 export function localAdmin(admin: AdminContext): LocalAdmin {
   const { agent } = admin;
   return {
-    status: async () => complete(service.Status, statusOf(agent)),
-    members: async () => complete(service.Members, membersOf(agent)),
-    operations: async () => complete(service.Operations, operationsOf(agent)),
-    leader: async () => {
+    getStatus: async () => complete(service.GetStatus, statusOf(agent)),
+    listMembers: async () => complete(service.ListMembers, membersOf(agent)),
+    listOperations: async () => complete(service.ListOperations, operationsOf(agent)),
+    getLeader: async () => {
       try {
-        return complete(service.Leader, await showLeader(admin, {}));
+        return complete(service.GetLeader, await showLeader(admin, {}));
       } catch (error) {
         if (error instanceof Refusal) throw new AdminError('unavailable', error.message, error.reason);
         throw error;
       }
     },
-    workload: async () => complete(service.Workload, await admin.workload()),
+    getWorkload: async () => complete(service.GetWorkload, await admin.workload()),
     history: max =>
-      (agent.state.history ?? []).slice(-max).map(each => complete(service.Events, wireEvent(each))),
+      agent.state.history.slice(-max).map(each => complete(service.StreamEvents, wireEvent(each))),
   };
 }

@@ -1,22 +1,27 @@
-// Shows, changes, drains and removes members, and handles the approval of new machines.
-import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { sharesText } from '../../model/division.ts';
+import type { Tags } from '../../model/members.ts';
+import { tagProblem } from '../../model/members.ts';
+import { runningOperations } from '../../model/operations.ts';
 import { isApproved } from '../../model/state/admission.ts';
+import { removeMember as removal, removalDisruption } from '../../operations/remove-member.ts';
 import type { Agent } from '../agent.ts';
-import { decisionSeenMs, directSilenceMs, voterReplacedMs } from '../limits.ts';
-import { decide, memberNamed, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { invalid, rejected, unavailable } from './refusal.ts';
+import { decisionSeenMs, directSilenceMs } from '../limits.ts';
+import { askMember, onlineMember } from './ask.ts';
+import { changeConfig } from './config.ts';
+import { decide, memberNamed, openOperation, refusalTexts } from './decide.ts';
+import type { Handler } from './handler.ts';
+import { invalid, rejected } from './refusal.ts';
 import { memberOf } from './replies.ts';
 
 /**
  * Returns a member and its links to the peers that monitor it. Queries the member and its peers in parallel, waiting at most
  * `linkTimeoutMs`.
  */
-export const showMember: Handler<'ShowMember'> = async (admin, request) => {
+export const showMember: Handler<'GetMember'> = async (admin, request) => {
   const { agent, peers } = admin;
   const member = memberNamed(admin, request.member);
   const monitoring = agent.watchersOf(member.id);
@@ -60,65 +65,64 @@ export function linkTo(agent: Agent, member: string): Link__Output {
   };
 }
 
-/** Changes a member's tags. Each member stores its own tags. */
-export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remove }) => {
-  const { id, address } = memberNamed(admin, member);
-  try {
-    return { tags: { ...(await admin.peers.tag({ id, address }, set, remove)) } };
-  } catch (error) {
-    const { code, message } = error as ServiceError;
-    if (code === status.INVALID_ARGUMENT) throw invalid('bad-tag', message);
-    throw unavailable('unreachable', `cannot reach ${member} at ${address}: ${message}`);
-  }
+/** Changes a member's tags in the configuration. */
+export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remove, dryRun }) => {
+  const { agent } = admin;
+  const { id } = memberNamed(admin, member);
+  if (!agent.isAdmitted(id)) throw rejected('unknown-node', refusalTexts['unknown-node']);
+  const name = agent.nameOf(id);
+  let tags: Tags = {};
+  const edit = (config: ClusterConfig) => {
+    const all = Object.entries({ ...config.members[name]?.tags, ...set }).filter(
+      ([key]) => !remove.includes(key),
+    );
+    tags = Object.fromEntries(all.sort(([a], [b]) => (a < b ? -1 : 1)));
+    const problem = tagProblem(tags);
+    if (problem !== undefined) throw invalid('bad-tag', problem);
+    return { ...config, members: { ...config.members, [name]: { tags } } };
+  };
+  await changeConfig(admin, edit, { dryRun });
+  return { tags };
 };
 
-/** Removes a member permanently. Removing a reachable member requires `force`. */
-export const removeMember: Handler<'RemoveMember'> = async (admin, { member, force }) => {
+/** Starts the removal of a member. Removing a reachable member requires `force`. */
+export const removeMember: Handler<'RemoveMember'> = async (admin, { member, force, rotate }) => {
   const { agent } = admin;
   const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
-  const view = agent.view();
-  const objector = agent.options.integrations.find(each => each.removalHarm?.(view, id));
-  const harm = objector?.removalHarm?.(view, id);
-  if (harm && force && isReachable(state) && objector?.isRemovalHarmPassing?.(view, id))
-    throw rejected('not-yet', harm);
+  const running = runningOperations(agent.state, 'remove').find(({ node }) => node === id);
+  if (running) return { id, name, operation: running.id };
+  const isOn = isReachable(state);
+  const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
-  if (harm && (isReachable(state) || !force))
-    throw rejected('needed', isReachable(state) ? harm : `${harm}; use --force to remove it anyway`);
-  if (isReachable(state) && !force)
+  if (disruption && (!force || (isOn && disruption.isPermanent)))
+    throw rejected('needed', isOn ? disruption.text : `${disruption.text}; use --force to remove it anyway`);
+  if (isOn && !force)
     throw rejected(
       'still-alive',
       `cannot remove ${name} while it is online: drain it first if its jobs must finish, then use --force`,
     );
-  const { voters } = agent.configuration;
-  if (voters.length === 1 && voters[0] === id) await replaceOnlyVoter(admin, id);
-  await decide(admin, { kind: 'remove', node: id, atMs: Math.round(agent.wallMs) });
-  return { id, name };
+  if (agent.isAdmitted(id) && Object.keys(agent.state.nodes).length === 1)
+    throw rejected('last-node', refusalTexts['last-node']);
+  // A machine that is offline may have been stolen.
+  const keys = { '': isEnded(state) ? ['cluster', 'slurm'] : [], none: [], all: ['cluster', 'slurm', 'k3s'] }[
+    rotate
+  ];
+  return {
+    id,
+    name,
+    operation: await openOperation(admin, removal, id, { name, waits: isOn, rotate: keys }),
+  };
 };
 
-/** Makes another member a voter before the only voter is removed. Without a voter, the cluster could not commit changes. */
-async function replaceOnlyVoter(admin: AdminContext, id: string): Promise<void> {
-  const { agent } = admin;
-  if (Object.keys(agent.state.nodes).length === 1) throw rejected('last-node', refusalTexts['last-node']);
-  await decide(admin, { kind: 'override-voter', node: id, override: 'never' });
-  const isReplaced = () => {
-    const { voters, outgoing } = agent.configuration;
-    if (outgoing.length > 0 || agent.leadership.leader === '') return false;
-    return voters.length > 1 || (!voters.includes(id) && agent.leadership.leader !== id);
-  };
-  await agent.until(isReplaced, voterReplacedMs);
-  if (isReplaced()) return;
-  await decide(admin, { kind: 'override-voter', node: id, override: 'none' });
-  throw rejected(
-    'only-voter',
-    `${agent.nameOf(id)} is the only voter, and no other member can replace it: start or add another member and try again`,
-  );
-}
+export const acceptGpus: Handler<'AcceptGpus'> = async (admin, { member }) => {
+  await askMember(admin, onlineMember(admin, member), 'health.acceptGpus', null);
+  return {};
+};
 
 /** Turns approval on or off (`mode`), approves a machine (`member`), or both. */
-export const changeApproval: Handler<'Approval'> = async (admin, { mode, member }) => {
+export const changeApproval: Handler<'ChangeApproval'> = async (admin, { mode, member }) => {
   const { agent } = admin;
-  if (!['', 'on', 'off'].includes(mode)) throw invalid('bad-request', 'invalid mode: use on or off');
   const joining = mode === 'off' ? unapproved(agent) : [];
   if (mode !== '') await decide(admin, { kind: 'require-approval', required: mode === 'on' });
   if (member !== '') {
@@ -128,13 +132,13 @@ export const changeApproval: Handler<'Approval'> = async (admin, { mode, member 
       throw rejected(
         'no-such-machine',
         machine
-          ? `${found.length} machines named ${member} are waiting for approval: run "clusterctl approval" to list their IDs, then approve one by ID`
-          : `no machine named ${member} is waiting for approval: run "clusterctl approval" to list the waiting machines`,
+          ? `${found.length} machines named ${member} are waiting for approval: run "clusterctl invite approval" to list their IDs, then approve one by ID`
+          : `no machine named ${member} is waiting for approval: run "clusterctl invite approval" to list the waiting machines`,
       );
     await decide(admin, { kind: 'approve', node: machine.id });
     await agent.until(() => agent.isAdmitted(machine.id), decisionSeenMs);
   }
-  return { required: agent.state.approval?.required ?? false, waiting: unapproved(agent), joining };
+  return { required: agent.state.approval.required, waiting: unapproved(agent), joining };
 };
 
 /** Returns the machines that are waiting for approval, sorted by name. */

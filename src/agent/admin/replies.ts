@@ -1,18 +1,20 @@
 // Converts the agent's state to admin API replies.
+
+import type { ClusterStatus } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
 import type { Member } from '../../api/gen/clusteros/v1/Member.ts';
-import type { MembersReply } from '../../api/gen/clusteros/v1/MembersReply.ts';
-import type { OperationsReply } from '../../api/gen/clusteros/v1/OperationsReply.ts';
-import type { StatusReply } from '../../api/gen/clusteros/v1/StatusReply.ts';
+import type { MemberList } from '../../api/gen/clusteros/v1/MemberList.ts';
+import type { Operation as WireOperation } from '../../api/gen/clusteros/v1/Operation.ts';
+import type { OperationList } from '../../api/gen/clusteros/v1/OperationList.ts';
 import { standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
-import { phaseOf, stopHarms, workLeft } from '../../model/availability.ts';
+import { disruptions, workLeft } from '../../model/availability.ts';
 import { reasonsOf } from '../../model/drains.ts';
+import type { Operation } from '../../model/operations.ts';
 import type { ClusterView } from '../../model/view.ts';
-import { pendingOf } from '../../operations/upgrade/marks.ts';
 import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import type { Agent } from '../agent.ts';
-import { roleOf } from '../runtime/cluster-view.ts';
+import { roleOf, tagsOf } from '../runtime/cluster-view.ts';
 
 export function votersOf(agent: Agent): { voters: number; votersAnswering: number; quorum: number } {
   const { voters } = agent.configuration;
@@ -23,7 +25,7 @@ export function votersOf(agent: Agent): { voters: number; votersAnswering: numbe
   };
 }
 
-export function statusOf(agent: Agent): StatusReply {
+export function statusOf(agent: Agent): ClusterStatus {
   const { options, state } = agent;
   const { id } = options;
   const { term, leader, sinceMs } = agent.leadership;
@@ -48,7 +50,7 @@ export function statusOf(agent: Agent): StatusReply {
     operationsRunning: state.operations.filter(({ outcome }) => outcome === 'running').length,
     operationsFailed: standingFailures(state.operations, ({ node }) => node).length,
     decisionsDue: agent.decisionsDue(),
-    upgrade: upgradeStatus(agent.view(), options.integrations) ?? null,
+    upgrade: upgradeStatus(agent.view(), options.controllers) ?? null,
     waitingFor: agent.consensus.waitingFor,
     otherClusters: agent
       .otherClusters()
@@ -71,7 +73,7 @@ export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()
     services: [...record.services],
     observedGeneration: record.observedGeneration ?? -1,
     bootId: record.boot,
-    tags: record.tags,
+    tags: tagsOf(agent.state, record),
     capabilities: [...record.capabilities],
     problems: [...record.problems],
     name: agent.nameOf(id),
@@ -80,27 +82,26 @@ export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()
     loss: rttMs === undefined ? 0 : loss,
     // If this agent has never heard from the member, report the time since the agent started.
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
-    ...pendingOf(record.services),
+    ...record.services.find(({ status }) => status?.updates)?.status?.updates,
     admitted: agent.isAdmitted(id),
     ...availabilityOf(agent, view, id),
   };
 }
 
-function availabilityOf({ options: { integrations } }: Agent, view: ClusterView, id: string): Member {
+function availabilityOf({ options: { controllers } }: Agent, view: ClusterView, id: string): Member {
   const node = view.nodes.find(each => each.id === id);
   if (!node) return { drain: '' };
-  // Before cluster version 3, the leader cannot commit the phase.
-  const drainPhase = node.drain?.phase ?? phaseOf(view, integrations, node) ?? '';
+  const drainPhase = node.drain?.phase ?? '';
   return {
     drain: node.drain?.reason ?? '',
     drainReasons: reasonsOf(node),
     drainPhase,
-    workLeft: drainPhase === 'drained' ? [] : workLeft(view, integrations, node).map(({ text }) => text),
-    stopHarms: stopHarms(view, integrations, node).map(({ text }) => text),
+    workLeft: drainPhase === 'drained' ? [] : workLeft(view, controllers, node).map(({ text }) => text),
+    disruptions: disruptions(view, controllers, node).map(({ text }) => text),
   };
 }
 
-export function membersOf(agent: Agent): MembersReply {
+export function membersOf(agent: Agent): MemberList {
   const { leader, term } = agent.leadership;
   const view = agent.view();
   const members = agent
@@ -110,12 +111,42 @@ export function membersOf(agent: Agent): MembersReply {
   return { members, leader: leader === '' ? '' : agent.nameOf(leader), term, ...votersOf(agent) };
 }
 
-export function operationsOf(agent: Agent): OperationsReply {
+export function operationsOf(agent: Agent): OperationList {
   return {
-    operations: agent.state.operations.map(({ node, steps, ...rest }) => ({
-      ...rest,
-      member: agent.nameOf(node),
-      steps: [...steps],
-    })),
+    operations: [
+      ...agent.state.operations.map(each => wireOperation(agent, each)),
+      ...upgradeOperation(agent),
+    ].sort((a, b) => Number(a.id) - Number(b.id)),
   };
+}
+
+function wireOperation(agent: Agent, { node, spec, ...rest }: Operation): WireOperation {
+  return { ...rest, member: spec && 'name' in spec ? spec.name : agent.nameOf(node) };
+}
+
+/** The latest upgrade, with a step for each member. */
+function upgradeOperation(agent: Agent): WireOperation[] {
+  const { upgrade } = agent.state;
+  if (!upgrade) return [];
+  const { id, atMs, state } = upgrade;
+  const members = Object.entries(upgrade.members);
+  const isRunning = state === 'running' || state === 'paused';
+  const states = { done: 'done', failed: 'failed', rollback: 'failed', queued: 'pending' } as const;
+  return [
+    {
+      id,
+      kind: 'upgrade',
+      service: 'machine',
+      role: 'upgrade',
+      outcome: isRunning ? 'running' : state === 'done' ? 'done' : 'failed',
+      reason: state === 'paused' || state === 'aborted' ? state : '',
+      openedAtMs: atMs,
+      closedAtMs: isRunning ? 0 : Math.max(atMs, ...members.map(([, each]) => each.atMs)),
+      steps: members.map(([node, { step, detail }]) => ({
+        name: agent.nameOf(node),
+        state: states[step as keyof typeof states] ?? 'running',
+        detail: detail || step,
+      })),
+    },
+  ];
 }

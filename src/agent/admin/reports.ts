@@ -8,7 +8,7 @@ export const checkReports: Handler<'CheckReports'> = async (admin, request) => {
   const { index, refused } = await catchUp(admin);
   if (refused !== undefined) throw notCaughtUp(admin, refused);
   const generation = request.generation || index;
-  // The health checks name the members that are known to be away. An older agent cannot say what it has seen.
+  // The health checks name the members that are known to be away. An agent without roles has nothing to report.
   const members = agent
     .records()
     .filter(

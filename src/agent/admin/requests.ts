@@ -1,4 +1,4 @@
-// Handles admin API requests (admin.proto) if the caller has the required role.
+// Handles admin API requests (proto/) if the caller has the required role.
 
 import {
   Metadata,
@@ -12,34 +12,43 @@ import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../model/access.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { sendAll } from '../send-all.ts';
+import { askMember, onlineMember } from './ask.ts';
 import { drainMember, rebootMember, resumeMember } from './availability.ts';
-import { backup, restore } from './backup.ts';
+import {
+  getBackupStatus,
+  getPassword,
+  getRestoreStatus,
+  listBackups,
+  restoreCluster,
+  restoreFiles,
+  setRepository,
+  startBackup,
+} from './backups.ts';
 import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
+import { applyConfig, getConfig } from './config.ts';
+import { getRunResult, getSupportFiles, readLog, runCommand } from './console.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
+import { healthOf } from './health-checks.ts';
+import { checkDisk, getDiskMove, homeUsageOf, moveDisk } from './homes.ts';
 import { invite } from './invite.ts';
+import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
-import { changeApproval, removeMember, showMember, tagMember } from './members.ts';
-import { pastUse } from './past-use.ts';
+import { localAdmin } from './local-admin.ts';
+import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from './members.ts';
+import { addPackages, listPackages, removePackages } from './packages.ts';
 import { Ration } from './rations.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 import { checkReports } from './reports.ts';
-import { runCommand } from './run.ts';
-import { configure, showSettings } from './service-settings.ts';
-import {
-  callService,
-  callServiceAsUser,
-  forgetService,
-  moveService,
-  recoverService,
-  rotateKey,
-  showService,
-} from './services.ts';
+import { forgetService, moveService, recoverService, rotateKey, showService } from './services.ts';
 import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
+import { backup, restore } from './state-backup.ts';
 import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
 import { planUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
+import { pastUse } from './usage.ts';
+import { addUser, listUsers, removeUser } from './users.ts';
 
 const forwards = new Ration(viewerForwardsMax);
 const watches = new Ration(viewerWatchesMax);
@@ -51,7 +60,7 @@ const watches = new Ration(viewerWatchesMax);
 export const requests: {
   readonly [Method in AdminMethod]: readonly [needed: AccessRole, answer: Handler<Method>];
 } = {
-  Version: [
+  GetVersion: [
     'viewer',
     async ({ agent: { options } }) => ({
       version: options.version,
@@ -59,23 +68,29 @@ export const requests: {
       protocol: protocolVersion,
     }),
   ],
-  Status: ['viewer', async ({ agent }) => statusOf(agent)],
-  Members: ['viewer', async ({ agent }) => membersOf(agent)],
+  GetStatus: ['viewer', async ({ agent }) => statusOf(agent)],
+  ListMembers: ['viewer', async ({ agent }) => membersOf(agent)],
   WatchMembers: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, membersOf))],
-  ShowMember: ['viewer', showMember],
-  Leader: ['viewer', showLeader],
+  GetMember: ['viewer', showMember],
+  GetLeader: ['viewer', showLeader],
   CheckReports: ['viewer', forwards.calls(checkReports)],
-  Voting: ['viewer', showVoting],
-  ShowService: ['viewer', showService],
-  ShowSettings: ['viewer', showSettings],
-  RecoveredJobs: ['viewer', recoveredJobs],
-  Workload: ['viewer', ({ workload }) => workload()],
-  PastUse: ['viewer', forwards.calls(pastUse)],
-  CallServiceAsUser: ['viewer', forwards.calls(callServiceAsUser)],
+  GetVoting: ['viewer', showVoting],
+  GetService: ['viewer', showService],
+  GetHealth: ['viewer', admin => healthOf(localAdmin(admin))],
+  GetConfig: ['viewer', getConfig],
+  ListUsers: ['viewer', listUsers],
+  ListPackages: ['viewer', listPackages],
+  ListRecoveredJobs: ['viewer', recoveredJobs],
+  GetWorkload: ['viewer', ({ workload }) => workload()],
+  GetUsage: ['viewer', forwards.calls(pastUse)],
+  // The member that makes the backups checks who is asking.
+  ListBackups: ['viewer', forwards.calls(listBackups)],
+  RestoreFiles: ['viewer', forwards.calls(restoreFiles)],
+  GetRestoreStatus: ['viewer', forwards.calls(getRestoreStatus)],
   CancelJob: ['viewer', cancelJob],
-  Operations: ['viewer', async ({ agent }) => operationsOf(agent)],
+  ListOperations: ['viewer', async ({ agent }) => operationsOf(agent)],
   WatchOperations: ['viewer', watches.streams(({ agent }, call) => watch(agent, call, operationsOf))],
-  Events: ['viewer', watches.streams(sendEvents)],
+  StreamEvents: ['viewer', watches.streams(sendEvents)],
   Diagnose: ['viewer', ({ diagnose }, call) => sendAll(call, diagnose())],
   TagMember: ['operator', tagMember],
   DrainMember: ['operator', drainMember],
@@ -85,16 +100,43 @@ export const requests: {
   MoveService: ['operator', moveService],
   ChangeVoting: ['administrator', changeVoting],
   RemoveMember: ['administrator', removeMember],
-  Backup: ['administrator', backup],
-  Restore: ['administrator', restore],
-  RotateKey: ['administrator', rotateKey],
+  ExportState: ['administrator', backup],
+  ImportState: ['administrator', restore],
+  RotateServiceKey: ['administrator', rotateKey],
   RotateClusterKey: ['administrator', rotateClusterKey],
   CreateTicket: ['administrator', createTicket],
   Invite: ['administrator', invite],
-  Approval: ['administrator', changeApproval],
-  Configure: ['administrator', configure],
-  CallService: ['administrator', callService],
-  Run: ['administrator', runCommand],
+  ChangeApproval: ['administrator', changeApproval],
+  ApplyConfig: ['administrator', applyConfig],
+  AddUser: ['administrator', addUser],
+  RemoveUser: ['administrator', removeUser],
+  AddPackages: ['administrator', addPackages],
+  RemovePackages: ['administrator', removePackages],
+  SetRepository: ['administrator', setRepository],
+  GetPassword: ['administrator', getPassword],
+  StartBackup: ['administrator', startBackup],
+  GetBackupStatus: ['administrator', getBackupStatus],
+  RestoreCluster: ['administrator', restoreCluster],
+  CheckDisk: ['administrator', checkDisk],
+  MoveDisk: ['administrator', moveDisk],
+  GetDiskMove: ['administrator', getDiskMove],
+  CreateKubeconfig: ['administrator', createKubeconfig],
+  SaveSnapshot: ['administrator', saveSnapshot],
+  ListSnapshots: ['administrator', listSnapshots],
+  ListDatastores: ['administrator', listDatastores],
+  AcceptGpus: ['administrator', acceptGpus],
+  GetRunResult: ['administrator', getRunResult],
+  ReadLog: ['administrator', readLog],
+  GetSupportFiles: ['administrator', getSupportFiles],
+  GetHomeUsage: ['administrator', admin => homeUsageOf(admin, false)],
+  TestNotification: [
+    'administrator',
+    async admin => {
+      await askMember(admin, onlineMember(admin, admin.agent.options.id), 'notify.test', null);
+      return {};
+    },
+  ],
+  StartRun: ['administrator', runCommand],
   PlanUpgrade: ['administrator', planUpgrade],
   StartUpgrade: ['administrator', startUpgrade],
   SteerUpgrade: ['administrator', steerUpgrade],

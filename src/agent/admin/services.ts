@@ -1,31 +1,40 @@
-// Admin API handlers for services: showing roles, moving the exclusive role, rotating keys and running operator commands.
-import { type ServiceError, status } from '@grpc/grpc-js';
-import type { RotateKeyReply } from '../../api/gen/clusteros/v1/RotateKeyReply.ts';
+import type { KeyRotation } from '../../api/gen/clusteros/v1/KeyRotation.ts';
 import type { ServicePart } from '../../api/gen/clusteros/v1/ServicePart.ts';
-import { isReachable, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
+import type { MemberRecord } from '../../membership/member.ts';
+import { isReachable } from '../../membership/member.ts';
 import { serviceRecordsMax } from '../../model/limits.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import type { ServiceRecord } from '../../model/state/command.ts';
 import type { Integration, SecretKey } from '../../reconcile/controller.ts';
+import { isIntegration } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
 import { isNewer } from '../replication/manifest.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
-import { authorise } from './caller.ts';
-import { decide, memberNamed, peerNamed } from './decide.ts';
+import { decide, memberNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
-export function integrationNamed({ options }: Agent, service: string): Integration {
-  const found = options.integrations.find(({ name }) => name === service);
-  if (found) return found;
-  const names = options.integrations.map(({ name }) => name).join(', ');
+function integrationNamed({ options: { controllers } }: Agent, service: string): Integration | undefined {
+  const found = controllers.find(({ name }) => name === service);
+  if (found) return isIntegration(found) ? found : undefined;
+  const names = controllers.map(({ name }) => name).join(', ');
   throw notFound(
     'no-such-service',
     `service "${service}" is unknown or not enabled on this agent (enabled: ${names || 'none'})`,
   );
+}
+
+/** Explains why no member has a role in a service; empty if that is unknown. */
+function idleReasonOf(agent: Agent, service: string): string {
+  const fixes: Readonly<Record<string, string>> = {
+    home: 'the home folders are not stored on the members: run "clusterctl home set replicated"',
+    backup: 'run "clusterctl backup set" as root',
+  };
+  return integrationNamed(agent, service)?.datastore?.idleReason(agent.view()) ?? fixes[service] ?? '';
 }
 
 export function exclusiveOf({ state }: Agent, service: string): Assignment | undefined {
@@ -43,7 +52,7 @@ export function reportOf(
 }
 
 /** Returns the state of each service role. The exclusive role comes first; the rest are sorted by role and name. */
-export const showService: Handler<'ShowService'> = async (admin, { service }) => {
+export const showService: Handler<'GetService'> = async (admin, { service }) => {
   const { agent, peers, copies } = admin;
   const exclusive = exclusiveOf(agent, service);
   const copyOn = async ({ id, address, state }: MemberRecord): Promise<DatedCopy | undefined> =>
@@ -69,7 +78,7 @@ export const showService: Handler<'ShowService'> = async (admin, { service }) =>
         .map(report => partOf(record, report)),
     );
   if (parts.length === 0 && !agent.state.assignments.some(each => each.service === service)) {
-    const idle = integrationNamed(agent, service).commands?.idleReason(agent.view());
+    const idle = idleReasonOf(agent, service);
     throw notFound('no-role', `${service} is not running: ${idle || 'no member has been assigned a role'}`);
   }
   const order = ({ holds, report, member }: ServicePart) => `${holds ? 0 : 1} ${report?.role} ${member}`;
@@ -125,20 +134,32 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
   );
 };
 
-/** Replaces a service's key, and waits until all reachable members use the new key. */
-export const rotateKey: Handler<'RotateKey'> = async (admin, { service, dryRun, noWait }) => {
+/** The key of a service; undefined if it has none yet. */
+export const keyOf = ({ options, state }: Agent, service: string): SecretKey | undefined =>
+  options.controllers
+    .filter(isIntegration)
+    .find(({ name }) => name === service)
+    ?.keys.find(({ name }) => Object.hasOwn(state.secrets, name));
+
+/** @param waits whether to wait until all reachable members use the new key */
+export async function replaceKey(
+  admin: AdminContext,
+  service: string,
+  key: SecretKey,
+  waits: boolean,
+): Promise<void> {
   const { agent } = admin;
-  const { keys, commands } = integrationNamed(agent, service);
-  const key = keys.find(({ name }) => Object.hasOwn(agent.state.secrets, name));
-  const idle = key ? '' : commands?.idleReason(agent.view());
+  await decide(admin, { kind: 'replace-secret', name: key.name, sealed: agent.newSecret(key.bytes) });
+  if (waits) await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keySwitchTimeoutMs);
+}
+
+export const rotateKey: Handler<'RotateServiceKey'> = async (admin, { service, dryRun }) => {
+  const { agent } = admin;
+  const key = keyOf(agent, service);
+  const idle = key ? '' : integrationNamed(agent, service)?.datastore?.idleReason(agent.view());
   if (idle) throw notFound('no-role', `${service} is not running: ${idle}`);
   if (!key) throw notFound('no-such-service', `service ${service} has no key to replace`);
-  if (!dryRun) {
-    const sealed = agent.newSecret(key.bytes);
-    await decide(admin, { kind: 'replace-secret', name: key.name, sealed });
-    if (!noWait)
-      await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keySwitchTimeoutMs);
-  }
+  if (!dryRun) await replaceKey(admin, service, key, true);
   return { key: key.name, ...usersOf(agent, service, key) };
 };
 
@@ -150,7 +171,7 @@ function usersOf(
   agent: Agent,
   service: string,
   { name, roles }: SecretKey,
-): Required<Omit<RotateKeyReply, 'key'>> {
+): Required<Omit<KeyRotation, 'key'>> {
   const present = secretIdOf(agent.state, name);
   const using: string[] = [];
   const awaited: string[] = [];
@@ -171,42 +192,11 @@ function usersOf(
   return { using: using.sort(), awaited: awaited.sort(), away: away.sort() };
 }
 
-/** Forwards an operator's command to the first reachable member that can run it. */
-export const callService: Handler<'CallService'> = async (admin, { service, verb, argument, member }) => {
-  const { agent, peers } = admin;
-  const integration = integrationNamed(agent, service);
-  const callees = integration.commands?.callees(agent.view(), verb, argument);
-  if (!callees) throw notFound('no-such-verb', `${service} has no command "${verb}" on this agent`);
-  const wanted = member === '' ? undefined : memberNamed(admin, member).id;
-  let problem = `${member === '' ? 'no member can' : `${member} cannot`} run "${verb}" for ${service}`;
-  for (const id of callees.nodes.filter(each => wanted === undefined || each === wanted)) {
-    const name = agent.nameOf(id);
-    try {
-      const answer = await peers.callService(peerNamed(agent, id), service, callees.question);
-      return { answer, member: name };
-    } catch (error) {
-      const { code, message } = error as ServiceError;
-      problem = `${name}: ${message}`;
-      // Try the next member only if this one is unreachable. Any other error is final.
-      if (code !== status.UNAVAILABLE) throw rejected('member-failed', problem);
-    }
-  }
-  const idle = integration.commands?.idleReason(agent.view());
-  if (idle) throw rejected('no-role', `${service} is not running: ${idle}`);
-  throw unavailable('nobody-answers', `${problem}: run "clusterctl service show ${service}"`);
-};
-
-export const callServiceAsUser: Handler<'CallServiceAsUser'> = async (admin, request) => {
-  if (!integrationNamed(admin.agent, request.service).commands?.openVerbs?.includes(request.verb))
-    authorise(admin.caller, 'administrator');
-  return await callService(admin, request);
-};
-
 /** Recovers a service from one member's data, or from a snapshot on that member. */
-export const recoverService: Handler<'RecoverService'> = async (admin, { service, member, argument }) => {
+export const recoverService: Handler<'RecoverService'> = async (admin, { service, member, snapshot }) => {
   const { agent } = admin;
   const { id: node } = memberNamed(admin, member);
-  const found = integrationNamed(agent, service).commands?.recoverable?.(agent.view(), node);
+  const found = integrationNamed(agent, service)?.datastore?.recoverable(agent.view(), node);
   if (!found)
     throw rejected(
       'no-server',
@@ -223,7 +213,7 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
     token,
     steps: found.steps,
     atMs: Math.round(agent.wallMs),
-    ...(argument === '' ? {} : { argument }),
+    spec: { snapshot },
   });
   const opened = agent.state.operations.findLast(
     each => each.id > former && each.kind === 'recover' && each.service === service && each.node === node,
@@ -234,10 +224,10 @@ export const recoverService: Handler<'RecoverService'> = async (admin, { service
 /** Discards a service's stored state, so that the service starts empty. */
 export const forgetService: Handler<'ForgetService'> = async (admin, { service }) => {
   const { agent } = admin;
-  const harm =
-    integrationNamed(agent, service).commands?.forgetHarm?.(agent.view()) ??
+  const disruption =
+    integrationNamed(agent, service)?.datastore?.forgetRefusal(agent.view()) ??
     `${service} has no stored state to discard`;
-  if (harm !== '') throw rejected('needed', harm);
+  if (disruption !== '') throw rejected('needed', disruption);
   await decide(admin, { kind: 'forget-service', service, atMs: Math.round(agent.wallMs) });
   return {};
 };

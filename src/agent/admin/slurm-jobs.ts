@@ -1,13 +1,13 @@
 // Handles the admin API requests that are specific to SLURM jobs.
-import { cancelQuestion } from '../../integrations/slurm/controller/workload.ts';
+
 import { service } from '../../integrations/slurm/names.ts';
 import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';
 import type { Handler } from './handler.ts';
 import { denied, rejected } from './refusal.ts';
 import { askHolder } from './workload.ts';
 
-export const recoveredJobs: Handler<'RecoveredJobs'> = async ({ agent }, request) => ({
-  jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === request.service)),
+export const recoveredJobs: Handler<'ListRecoveredJobs'> = async ({ agent }) => ({
+  jobs: recoveredJobsIn(agent.state.serviceRecords.filter(each => each.service === service)),
 });
 
 /** Cancels a SLURM job. A viewer can cancel only their own jobs. */
@@ -18,9 +18,9 @@ export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
     throw denied(
       grantee === ''
         ? `${name} cannot cancel jobs: run "scancel ${id}" as the job's owner`
-        : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl access grant ${grantee} viewer --account USER"`,
+        : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl user access grant ${grantee} viewer --account USER"`,
     );
-  await askHolder(admin, service, cancelQuestion(id, isLimited ? account : '')).catch(
+  await askHolder(admin, service, 'slurm.cancelJob', { id, account: isLimited ? account : '' }).catch(
     ({ message }: Error) => {
       throw rejected('not-cancelled', message);
     },

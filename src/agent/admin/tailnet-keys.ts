@@ -71,6 +71,6 @@ function keptClient({ state, options: { sealer } }: AdminContext['agent']): z.in
   if (text !== '') return shape.parse(JSON.parse(text));
   throw rejected(
     'no-client',
-    'the OAuth client is missing or cannot be decrypted: store one with "clusterctl tailnet-key keep-client --id ID --secret-file FILE"',
+    'the OAuth client is missing or cannot be decrypted: store one with "clusterctl key tailnet keep-client --id ID --secret-file FILE"',
   );
 }

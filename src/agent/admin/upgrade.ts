@@ -1,14 +1,16 @@
 // Plans, starts and steers upgrades, for an operator or on schedule. The rules are in src/operations/upgrade.
 import type { UpgradePlan__Output } from '../../api/gen/clusteros/v1/UpgradePlan.ts';
 import { readyServers } from '../../integrations/k3s/view.ts';
-import { saveQuestion } from '../../integrations/slurm/controller/saved-state.ts';
+
 import { controllerNode } from '../../integrations/slurm/plan/candidates.ts';
 import { isHere } from '../../model/drains.ts';
+import type { RequestName, RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
-import { openWindow, service } from '../../model/upgrade.ts';
+import { changeShape, openWindow } from '../../model/upgrade.ts';
 import type { ViewNode } from '../../model/view.ts';
-import { changeShape, planFrom, surveyShape } from '../../operations/upgrade/plan.ts';
+import { planFrom } from '../../operations/upgrade/plan.ts';
 import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
+import { serviceCallTimeoutMs } from '../limits.ts';
 import { noCaller } from './caller.ts';
 import { decide, memberNamed, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
@@ -18,16 +20,17 @@ const scheduleCheckMs = 20_000;
 /** Time between attempts within one window. */
 const scheduleRetryMs = 3_600_000;
 
-const statusOf = ({ agent }: AdminContext) => upgradeStatus(agent.view(), agent.options.integrations) ?? {};
+const statusOf = ({ agent }: AdminContext) => upgradeStatus(agent.view(), agent.options.controllers) ?? {};
 
-function askMember(
+/** @param what completes "cannot" in the error */
+function askFor<Name extends RequestName>(
   { peers }: AdminContext,
   node: ViewNode,
-  name: string,
-  question: string,
+  name: Name,
+  request: RequestOf<Name>,
   what: string,
-): Promise<string> {
-  return peers.callService(node, name, question).catch(error => {
+) {
+  return peers.ask(node, name, request, serviceCallTimeoutMs).catch(error => {
     throw rejected('member-failed', `cannot ${what} on ${node.name}: ${messageOf(error)}`);
   });
 }
@@ -47,16 +50,12 @@ export async function planUpgrade(
     .view()
     .nodes.filter(isHere)
     .map(async node => {
-      const json = await askMember(
-        admin,
-        node,
-        service,
-        securityOnly ? 'survey security' : 'survey',
-        'look for updates',
-      );
-      return [node.name, surveyShape.parse(JSON.parse(json))] as const;
+      return [
+        node.name,
+        await askFor(admin, node, 'upgrade.survey', { securityOnly }, 'look for updates'),
+      ] as const;
     });
-  const plan = planFrom(agent.view(), agent.options.integrations, new Map(await Promise.all(surveys)));
+  const plan = planFrom(agent.view(), agent.options.controllers, new Map(await Promise.all(surveys)));
   if (plan.refused !== undefined) throw rejected('version-rule', plan.refused);
   return plan;
 }
@@ -66,18 +65,22 @@ async function saveServices(admin: AdminContext): Promise<readonly string[]> {
   const [controller, [server]] = [controllerNode(view), readyServers(view)];
   const saved: string[] = [];
   if (controller) {
-    const path = await askMember(admin, controller, 'slurm', saveQuestion, "save SLURM's state");
+    const path = await askFor(admin, controller, 'slurm.saveState', null, "save SLURM's state");
     saved.push(`SLURM's queue and accounting: ${path} on ${controller.name}`);
   }
   if (server) {
-    await askMember(admin, server, 'k3s', 'operator snapshot-save before-upgrade', 'save an etcd snapshot');
+    await askFor(admin, server, 'k3s.saveSnapshot', { name: 'before-upgrade' }, 'save an etcd snapshot');
     saved.push(`Kubernetes: the snapshot before-upgrade on ${server.name}`);
   } else if (view.assignments.some(each => each.service === 'k3s'))
     saved.push('nothing of Kubernetes, because no server is ready');
   return saved;
 }
 
-async function start(admin: AdminContext, { changes, members }: UpgradePlan__Output, untilMs: number) {
+async function start(
+  admin: AdminContext,
+  { changes, members }: Pick<UpgradePlan__Output, 'changes' | 'members'>,
+  untilMs: number,
+) {
   refuseWhileRunning(admin);
   if (!changes.every(each => changeShape.safeParse(each).success))
     throw invalid('bad-request', 'the plan contains an invalid name or version');

@@ -3,14 +3,15 @@
 
 import { freemem, loadavg } from 'node:os';
 import { type ServiceError, status } from '@grpc/grpc-js';
+import type { DiskKind } from '../../api/gen/clusteros/v1/DiskKind.ts';
+import type { NodeUse } from '../../api/gen/clusteros/v1/NodeUse.ts';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
-import type { WorkloadReply } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
-import { files as homeFiles } from '../../integrations/gluster/names.ts';
+import type { Workload } from '../../api/gen/clusteros/v1/Workload.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { isReachable } from '../../membership/member.ts';
-import { service as homeService } from '../../model/home.ts';
+import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import { scratchFolder } from '../../model/scratch.ts';
-import { workloadFrom, workloadQuestion } from '../../model/workload.ts';
 import { peerNamed } from './decide.ts';
 import type { AdminContext } from './handler.ts';
 import { unavailable } from './refusal.ts';
@@ -29,16 +30,20 @@ export async function ownUsage({ agent, host }: Pick<AdminContext, 'agent' | 'ho
 }
 
 async function disksOn(host: AdminContext['host']) {
-  const disks: { name: string; sizeMib: number; freeMib: number }[] = [];
+  const disks: { name: DiskKind; sizeMib: number; freeMib: number }[] = [];
   for (const [name, folder] of Object.entries({
     system: '/',
     scratch: scratchFolder,
-    homes: homeFiles.copy,
+    homes: storageFacts.copyFolder,
   })) {
     const sizeMib = Math.floor(((await host.sizeOf(folder))?.bytes ?? 0) / 2 ** 20);
     // Folders on one file system report the same size.
     if (sizeMib > 0 && sizeMib !== disks[0]?.sizeMib)
-      disks.push({ name, sizeMib, freeMib: Math.floor(((await host.roomIn(folder)) ?? 0) / 2 ** 20) });
+      disks.push({
+        name: name as DiskKind,
+        sizeMib,
+        freeMib: Math.floor(((await host.roomIn(folder)) ?? 0) / 2 ** 20),
+      });
   }
   return disks;
 }
@@ -53,29 +58,27 @@ export function reused<Result>(lifeMs: number, collect: () => Promise<Result>): 
   };
 }
 
-export async function collectWorkload({ agent, peers }: Asking): Promise<WorkloadReply> {
+export async function collectWorkload({ agent, peers }: Asking): Promise<Workload> {
   const members = agent.records().filter(({ id, state }) => isReachable(state) && agent.isAdmitted(id));
   const problems: string[] = [];
-  const services = agent.state.assignments
-    .filter(each => each.exclusive && each.service !== homeService)
-    .map(({ service }) => service);
+  const services = agent.state.assignments.flatMap(({ exclusive, service }) =>
+    exclusive && (service === 'slurm' || service === 'k3s') ? service : [],
+  );
   const [usages, workloads] = await Promise.all([
     Promise.all(members.map(member => peers.usage(member))),
     Promise.all(
       services.map(service =>
-        askHolder({ agent, peers }, service, workloadQuestion)
-          .then(workloadFrom)
-          .catch((error: Error) => {
-            problems.push(`${service}: ${error.message}`);
-            return undefined;
-          }),
+        askHolder({ agent, peers }, service, `${service}.workload`, null).catch((error: Error) => {
+          problems.push(`${service}: ${error.message}`);
+          return undefined;
+        }),
       ),
     ),
   ]);
   const known = workloads.filter(each => each !== undefined);
   const allocations = known.flatMap(each => each.allocations);
   const kubernetesNodes = known.flatMap(each => each.kubernetesNodes);
-  const nodes = members.map(({ id }, at) => {
+  const nodes = members.map(({ id }, at): NodeUse => {
     const member = agent.nameOf(id);
     const allocated = allocations.find(({ name }) => name === member);
     const node = kubernetesNodes.find(({ name }) => name === member);
@@ -99,14 +102,16 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
 }
 
 /** Queries the member that holds the exclusive role for `service`. @throws Error with a message for the operator */
-export async function askHolder(
+export async function askHolder<Name extends RequestName>(
   { agent, peers }: Asking,
   service: string,
-  question: string,
-): Promise<string> {
+  name: Name,
+  request: RequestOf<Name>,
+  timeoutMs?: number,
+): Promise<AnswerTo<Name>> {
   const holder = exclusiveOf(agent, service)?.node;
   if (holder === undefined) throw unavailable('no-role', `${service} is not running`);
-  return await peers.ask(peerNamed(agent, holder), service, question).catch((error: ServiceError) => {
+  return await peers.ask(peerNamed(agent, holder), name, request, timeoutMs).catch((error: ServiceError) => {
     const isSilent = error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED;
     throw isSilent ? unavailable('unreachable', `${agent.nameOf(holder)} is not responding`) : error;
   });

@@ -15,6 +15,7 @@ import type { AdminContext } from '../admin/handler.ts';
 import { recordHistory } from '../admin/history.ts';
 import { describerOf } from '../admin/invite.ts';
 import { KeyFollower } from '../admin/key-follower.ts';
+import { runOperations } from '../admin/operation-runner.ts';
 import { peerHandlers } from '../admin/peer-requests.ts';
 import { followSchedule } from '../admin/upgrade.ts';
 import { collectWorkload, reused } from '../admin/workload.ts';
@@ -38,13 +39,12 @@ import { exitCode, IdentityConflict, StartError } from '../start-error.ts';
 import { ensureDataFolder, openStores } from '../storage/data-folder.ts';
 import { readIfThere, writeDurably } from '../storage/durable-file.ts';
 import { logDiskOf, makeRoom } from '../storage/log-disk.ts';
-import { openTags } from '../storage/tags.ts';
 import { detectTailnet, waitForAddress } from '../tailnet/detect.ts';
 import { followTailnet } from '../tailnet/follow.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
+import { enabledControllers, openCopies } from './controllers.ts';
 import { findings } from './doctor.ts';
 import { foundingMarker } from './init.ts';
-import { enabledIntegrations, openCopies } from './integrations.ts';
 import { systemdNotifierFrom } from './systemd-notify.ts';
 
 const nowMs = () => performance.now();
@@ -77,7 +77,7 @@ export async function start(config: Config): Promise<number> {
   const { promise: started, resolve: onStarted } = Promise.withResolvers<Started>();
   const whenAdmin = started.then(({ admin }) => admin);
   const copies = await openCopies(values.dataDir, { admin: whenAdmin, log, clocks });
-  const integrations = await enabledIntegrations(config, { admin: whenAdmin, copies, wallMs });
+  const controllers = await enabledControllers(config, { admin: whenAdmin, copies, wallMs });
   const pages = started.then(({ admin, transport }) => openPages(admin, transport, tailnet));
   const routes = pages.then(opened => opened.routes);
   await takeBackPort(node.host, bind, httpPortOf(values));
@@ -88,7 +88,7 @@ export async function start(config: Config): Promise<number> {
     ...ownOptions(config, node),
     address: bind,
     epoch,
-    integrations,
+    controllers,
     onFatal: failure.reject,
   };
   const parts = await startAgent(config, node, options, { tailnet, copies, started });
@@ -98,6 +98,7 @@ export async function start(config: Config): Promise<number> {
   if (tailnet) followTailnet(tailnet, agent, follows, portOf(bind));
   recordHistory(agent);
   followSchedule(admin);
+  runOperations(admin);
   onStarted(parts);
   const closeAdmin = await serveAdmin(admin, values['admin.socket']);
   const { close: closePages } = await pages;
@@ -140,7 +141,7 @@ interface AgentInputs {
 /** Creates the cores, the keys, the transport and the agent, in that order, then starts listening for peers. @throws StartError */
 async function startAgent(
   config: Config,
-  { identity, keyFiles, tagStore, logStore, logDisk, tableStore, host }: Node,
+  { identity, keyFiles, logStore, logDisk, tableStore, host }: Node,
   options: CoreOptions,
   { tailnet, copies, started }: AgentInputs,
 ): Promise<Started> {
@@ -153,7 +154,7 @@ async function startAgent(
     identity,
     keys,
     members,
-    handlers: started.then(({ admin }) => peerHandlers(admin, tagStore)),
+    handlers: started.then(({ admin }) => peerHandlers(admin)),
     keyHandlers: started.then(({ admin, follower }) => ({
       check: keyCheckOf(admin),
       describe: describerOf(admin),
@@ -197,7 +198,7 @@ function ownOptions({ values, sources }: Config, node: Node) {
     clusterName: values.clusterName,
     version,
     peers: values.peers,
-    tags: node.tagStore.tags(),
+    tags: { ...values.tags, ...(values.kind !== 'auto' && { kind: values.kind }) },
     bootstrap: node.marker && !node.keyFiles.isTicket ? ({ kind: 'found' } as const) : policy,
   };
 }
@@ -217,17 +218,13 @@ async function closeAfter(error: unknown, dataDir: string, transport: GrpcPeerTr
 
 type Node = Awaited<ReturnType<typeof openNode>>;
 
-/** Opens the keys, identity, tags, log and member table on this node's disk. @throws StartError */
+/** Opens the keys, identity, log and member table on this node's disk. @throws StartError */
 async function openNode({ values }: Config) {
   const { dataDir } = values;
   // A missing key is the most common mistake, so report it before anything is created.
   if (!hasOwnKeys(dataDir)) await readClusterKey(values.clusterKey);
   await ensureDataFolder(dataDir);
   await refuseAfterConflict(dataDir);
-  const tagStore = await openTags(dataDir, {
-    ...values.tags,
-    ...(values.kind !== 'auto' && { kind: values.kind }),
-  });
   const identity = await loadIdentity(dataDir);
   const log = openLog(values.name);
   const keyFiles = await openKeyFiles({ path: values.clusterKey, dataDir }, (text, isProblem) =>
@@ -238,7 +235,7 @@ async function openNode({ values }: Config) {
   const stores = await openStores(dataDir, what => log.warn({ event: 'table.rebuilt' }, what));
   await clearAdminSocket(values['admin.socket']);
   const marker = await foundingMarker(dataDir);
-  return { keyFiles, tagStore, identity, log, logDisk, ...stores, marker, host: realHost() };
+  return { keyFiles, identity, log, logDisk, ...stores, marker, host: realHost() };
 }
 
 /** Returns the address on which this node listens. By default, waits for the node's tailnet address. */

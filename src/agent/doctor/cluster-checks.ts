@@ -1,17 +1,17 @@
 // Doctor checks that need a running agent: port, peers, leader and services.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
+import type { ClusterStatus__Output } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
-import type { StatusReply__Output } from '../../api/gen/clusteros/v1/StatusReply.ts';
 import type { Host } from '../../host/host.ts';
 import type { Definition } from '../../reconcile/definition.ts';
 import { hostOf, portOf } from '../address.ts';
 import { doctorTimeoutMs } from '../limits.ts';
 import { broken, type Finding, note, ok, skipped } from './finding.ts';
 
-export type AgentInputs = Pick<AdminClient, 'status' | 'members' | 'leader'>;
+export type AgentInputs = Pick<AdminClient, 'getStatus' | 'listMembers' | 'getLeader'>;
 
 /** @param status the agent's response, or the error if the request failed */
-export function agentFinding(status: StatusReply__Output | AdminError): Finding {
+export function agentFinding(status: ClusterStatus__Output | AdminError): Finding {
   if (!(status instanceof AdminError))
     return ok('agent', `${status.name} is running version ${status.version}`);
   const { reason, detail } = status;
@@ -52,7 +52,7 @@ export async function portFinding(host: Host, address: string, isRunning: boolea
 }
 
 export function peersFinding(
-  { id, waitingFor }: StatusReply__Output,
+  { id, waitingFor }: ClusterStatus__Output,
   members: readonly Member__Output[],
 ): Finding {
   const others = members.filter(each => each.id !== id && each.state !== 'left');
@@ -80,17 +80,17 @@ export async function leaderFinding(agent: AgentInputs, waitingFor: string): Pro
     return broken(
       'leader',
       `this machine is not a member yet: ${waitingFor}`,
-      'run "clusterctl approval" on a member to see whether this machine is waiting for approval',
+      'run "clusterctl invite approval" on a member to see whether this machine is waiting for approval',
     );
   try {
-    const { name, term } = await agent.leader();
+    const { name, term } = await agent.getLeader();
     return ok('leader', `${name}, term ${term}`);
   } catch (error) {
     if (!(error instanceof AdminError)) throw error;
     return broken(
       'leader',
       error.detail,
-      'start the missing voters (see "clusterctl voters"); if a majority is permanently lost, run "node-agent recover --from-this-node"',
+      'start the missing voters (see "clusterctl cluster voters"); if a majority is permanently lost, run "node-agent recover --from-this-node"',
     );
   }
 }

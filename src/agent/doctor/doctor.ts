@@ -40,10 +40,10 @@ async function* walk(machine: MachineInputs, agent: AgentInputs): AsyncGenerator
   yield* tailnetFindings(machine, stage);
   yield await keyFinding(machine);
   try {
-    const status = await agent.status();
+    const status = await agent.getStatus();
     yield agentFinding(status);
     yield await portFinding(machine.host, status.address, true);
-    const { members } = await agent.members();
+    const { members } = await agent.listMembers();
     yield peersFinding(status, members);
     yield await leaderFinding(agent, status.waitingFor);
     const own = members.find(({ id }) => id === status.id);

@@ -3,10 +3,12 @@
 import type { MemberAdvice } from '../../election/messages.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
+import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { failedTogetherMin, failedTogetherMs, stallReportMs } from '../limits.ts';
 import type { ServiceReconciler } from '../loops/service-reconciler.ts';
 import { reportMember } from '../runtime/change-events.ts';
+import { tagsOf } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import type { PeerProblems } from '../runtime/peer-problems.ts';
 import type { EffectHandler } from '../runtime/work-queue.ts';
@@ -45,7 +47,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     if (this.#isChanged || awaitsStrangers !== this.#awaitedStrangers) {
       this.#isChanged = false;
       this.#awaitedStrangers = awaitsStrangers;
-      const members = membership.records().map(adviceFrom);
+      const members = membership.records().map(record => adviceFrom(record, this.#context.consensus.state));
       // Sort the members, so that an unchanged list always serialises to the same JSON.
       members.sort((a, b) => (a.id < b.id ? -1 : 1));
       const text = JSON.stringify([members, awaitsStrangers]);
@@ -124,7 +126,6 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     if (
       isDead !== wasDead ||
       before?.address !== after.address ||
-      JSON.stringify(before.tags) !== JSON.stringify(after.tags) ||
       this.#hasHolderReportChanged(before, after)
     )
       this.#reconciler.poke();
@@ -171,19 +172,10 @@ const weakLinks: Readonly<Record<string, string>> = {
 };
 
 /** Converts a member record into the summary that the election core uses to admit nodes and choose voters. */
-function adviceFrom(record: MemberRecord): MemberAdvice {
-  const {
-    id,
-    name,
-    address,
-    state,
-    clusterId,
-    clusterSize,
-    tags,
-    clusterVersion,
-    formerClusters,
-    capabilities,
-  } = record;
+function adviceFrom(record: MemberRecord, cluster: ClusterState): MemberAdvice {
+  const tags = tagsOf(cluster, record);
+  const { id, name, address, state, clusterId, clusterSize, clusterVersion, formerClusters, capabilities } =
+    record;
   return {
     id,
     name,
@@ -194,7 +186,8 @@ function adviceFrom(record: MemberRecord): MemberAdvice {
     formerClusters,
     isServing: record.services.some(({ token, state: its }) => token > 0 && its !== 'released'),
     site: tags.site ?? '',
-    isTransient: isLaptop(record),
+    isTransient: isLaptop({ tags }),
+    ...(Object.keys(record.tags).length > 0 && { tags: record.tags }),
     alive: isReachable(state),
     gone: state === 'dead' || state === 'left',
     machine: capabilities.find(each => each.startsWith('machine='))?.slice(8) ?? '',

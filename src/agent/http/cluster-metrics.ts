@@ -2,15 +2,15 @@
 // holder of a service's exclusive role exports that service's metrics. The `node` label is the machine name.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { NodeUse__Output } from '../../api/gen/clusteros/v1/NodeUse.ts';
-import { askHealth } from '../../api/health.ts';
 import { capabilityOf } from '../../api/overview.ts';
+import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { exclusiveOf } from '../admin/services.ts';
 import type { Agent } from '../agent.ts';
 import type { Metric } from './metrics.ts';
 
 export async function clusterMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly Metric[]> {
-  const { healthy, members } = await askHealth(admin);
+  const { healthy, members } = await healthOf(admin);
   return [
     ['healthy', '1 if all cluster health checks pass, 0 otherwise.', Number(healthy)],
     ...leaderMetrics(agent, members),
@@ -57,7 +57,7 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
 
 async function serviceMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly Metric[]> {
   const workloadOf = async (service: string) =>
-    exclusiveOf(agent, service)?.node === agent.options.id ? admin.workload() : undefined;
+    exclusiveOf(agent, service)?.node === agent.options.id ? admin.getWorkload() : undefined;
   const [slurm, kubernetes] = await Promise.all(['slurm', 'k3s'].map(workloadOf));
   const { waitingSinceMs = 0 } = slurm ?? {};
   const waitS = waitingSinceMs === 0 ? 0 : Math.max(0, (agent.wallMs - waitingSinceMs) / 1000);

@@ -1,9 +1,9 @@
 // Sends the cluster state to open web pages. Collects the state once for all pages, and only while a page is open.
 import type { ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { WorkloadReply__Output } from '../../api/gen/clusteros/v1/WorkloadReply.ts';
-import { askHealth } from '../../api/health.ts';
+import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { type Overview, overviewOf } from '../../api/overview.ts';
+import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { reused } from '../admin/workload.ts';
 import { overviewEventsMax, overviewIntervalMs } from '../limits.ts';
@@ -11,7 +11,7 @@ import { overviewEventsMax, overviewIntervalMs } from '../limits.ts';
 export class OverviewFeed {
   readonly #admin: LocalAdmin;
   readonly #message: () => Promise<string>;
-  #workload: WorkloadReply__Output | undefined;
+  #workload: Workload__Output | undefined;
   #pages = 0;
 
   constructor(admin: LocalAdmin) {
@@ -48,14 +48,14 @@ export class OverviewFeed {
   }
 
   async #collect(): Promise<Overview> {
-    const asked = this.#admin.workload().then(workload => {
+    const asked = this.#admin.getWorkload().then(workload => {
       this.#workload = workload;
       return workload;
     });
     // Handle the rejection so that it does not crash the agent. If the request fails, the page keeps the previous job list.
     asked.catch(() => {});
     // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that report its failure.
-    const [health, workload] = await Promise.all([askHealth(this.#admin), this.#workload ?? asked]);
+    const [health, workload] = await Promise.all([healthOf(this.#admin), this.#workload ?? asked]);
     return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
   }
 }

@@ -1,12 +1,12 @@
 // Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
 // `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
-// are needed. Browsers and clusterctl share one port. The agent can distinguish between them because only clusterctl sends the HTTP/2
+// are needed. Browsers and clusterctl member share one port. The agent can distinguish between them because only clusterctl sends the HTTP/2
 // preface (RFC 9113, section 3.4).
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, type Socket } from 'node:net';
 import { remotePort } from '../../api/limits.ts';
-import { v1 } from '../../api/proto.ts';
+import { apiMethods } from '../../api/proto.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { accessRoles, grantFor, service, settingsOf } from '../../model/access.ts';
 import { hostOf } from '../address.ts';
@@ -73,7 +73,7 @@ export class RemoteAccess {
     const grantee = owner.login || owner.tags[0] || owner.name;
     if (grant) return { name, grantee, role: grant.role, account: grant.account ?? '' };
     throw denied(
-      `${name} does not have access to this cluster: ask an administrator to run "clusterctl access grant ${grantee} viewer"`,
+      `${name} does not have access to this cluster: ask an administrator to run "clusterctl user access grant ${grantee} viewer"`,
     );
   }
 
@@ -127,7 +127,7 @@ export class RemoteAccess {
     const forAdministrators = guardedServer({ messageBytesMax, check });
     const forOthers = guardedServer({ messageBytesMax: userMessageBytesMax, check });
     const servers = [forAdministrators.server, forOthers.server];
-    for (const server of servers) server.addService(v1.AdminService.service, handlers);
+    for (const server of servers) server.addService(apiMethods, handlers);
     const sockets = new Map<Socket, number>();
     const accept = async (socket: Socket) => {
       const remote = socket.remoteAddress;

@@ -72,8 +72,8 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
       await feed.send(response, mayWatch);
       return undefined;
     },
-    'POST /api/member': api('ShowMember'),
-    'POST /api/past-use': api('PastUse'),
+    'POST /api/member': api('GetMember'),
+    'POST /api/past-use': api('GetUsage'),
     'POST /api/drain': api('DrainMember'),
     'POST /api/resume': api('ResumeMember'),
     'POST /api/cancel': api('CancelJob'),

@@ -3,8 +3,9 @@
 import { SerialQueue } from '../../host/serial.ts';
 import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';
 import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { reconcileIntervalMs, reconcileSoonMs } from '../limits.ts';
 import type { AgentContext } from '../runtime/context.ts';
@@ -117,7 +118,7 @@ export class Executor {
     else this.#rest(Math.min(crashDelayMsMax, reconcileSoonMs * 2 ** this.#crashes), undefined);
   }
 
-  /** Returns the group's reports after a pass has thrown. They keep their evidence, such as that the machine has a copy of some data. */
+  /** Returns the group's reports after a pass has thrown. They keep their conditions, such as that the machine has a copy of some data. */
   #failed({ assignments, self }: ClusterView, error: unknown): readonly ServiceReport[] {
     const [service, role] = [this.#service, this.#group.name];
     const { token = 0 } =

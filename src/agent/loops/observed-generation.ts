@@ -14,7 +14,7 @@ export class ObservedGeneration {
 
   constructor(context: AgentContext) {
     this.#context = context;
-    const groups = context.options.integrations.flatMap(({ roleGroups }) => roleGroups);
+    const groups = context.options.controllers.flatMap(({ roleGroups = [] }) => roleGroups);
     this.#seen = new Map(groups.filter(each => !each.isBackground).map(each => [each, 0]));
   }
 

@@ -5,11 +5,13 @@
 import { SerialQueue } from '../../host/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { decidePhases } from '../../model/availability.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
-import type { ClusterView, Decision, ServiceReport } from '../../model/view.ts';
+import type { ClusterView, Decision } from '../../model/view.ts';
 import { decideReboots } from '../../operations/reboot/reboot.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
+import { isIntegration } from '../../reconcile/controller.ts';
 import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
@@ -44,18 +46,18 @@ export class ServiceReconciler {
       self: options.id,
       onLapse: service => this.#onLapse(service),
       onRenewed: tokens => {
-        for (const integration of options.integrations) {
-          const token = tokens.get(integration.name);
+        for (const controller of options.controllers.filter(isIntegration)) {
+          const token = tokens.get(controller.name);
           if (token === undefined) continue;
           // The role can move before the integration has renewed the lease.
           const leftMs = () => (this.#roleLease.stands(token) ? this.#roleLease.leftMs() : 0);
-          integration.renew?.(environment.host, leftMs, token).catch(onFatal);
+          controller.exclusiveRole?.renew(environment.host, leftMs, token).catch(onFatal);
         }
       },
     });
     const { assignments, nodes } = consensus.state;
     this.#roleLease.decided(assignments, isAlone(nodes));
-    this.#executors = options.integrations.flatMap(({ name, roleGroups }) =>
+    this.#executors = options.controllers.flatMap(({ name, roleGroups = [] }) =>
       roleGroups.map(
         group =>
           new Executor(
@@ -108,7 +110,7 @@ export class ServiceReconciler {
   /** Notifies the role groups that another member's reports have changed. */
   hear(before: readonly ServiceReport[], after: readonly ServiceReport[]): void {
     if (this.#context.consensus.state.clusterId === '') return;
-    for (const { name } of this.#context.options.integrations) {
+    for (const { name } of this.#context.options.controllers) {
       const [was, is] = [before, after].map(all => JSON.stringify(all.filter(each => each.service === name)));
       if (was !== is) for (const executor of this.#executors) executor.hear(name);
     }
@@ -119,13 +121,13 @@ export class ServiceReconciler {
   }
 
   #pending(): readonly Decision[] {
-    const { integrations } = this.#context.options;
+    const { controllers } = this.#context.options;
     const view = this.view();
     return [
-      ...integrations.flatMap(integration => integration.decide(view)),
-      ...decidePhases(view, integrations),
-      ...decideReboots(view, integrations),
-      ...decideUpgrade(view, integrations),
+      ...controllers.flatMap(controller => controller.decide?.(view) ?? []),
+      ...decidePhases(view, controllers),
+      ...decideReboots(view, controllers),
+      ...decideUpgrade(view, controllers),
     ];
   }
 
@@ -133,9 +135,10 @@ export class ServiceReconciler {
   async withdraw(): Promise<void> {
     const { options, environment, log } = this.#context;
     await this.#closeExecutors();
-    for (const integration of options.integrations) {
-      const stayed = await integration.withdraw(environment.host);
-      const message = `stopped the cluster's ${integration.name} service and removed its configuration`;
+    for (const controller of options.controllers) {
+      const stayed = await controller.withdraw?.(environment.host);
+      if (stayed === undefined) continue;
+      const message = `stopped the cluster's ${controller.name} service and removed its configuration`;
       if (stayed === '') log.report('service.withdrawn', message);
       else log.report('service.withdrawn', `${message}; ${stayed}`, { level: 'warn' });
     }
@@ -150,8 +153,8 @@ export class ServiceReconciler {
     const cancelTimer = environment.setTimer(passGraceMs, resolve);
     await Promise.race([this.#closeExecutors(), waited]);
     cancelTimer();
-    for (const { name, stop } of options.integrations) {
-      const released = await stop?.(environment.host, this.view()).catch((error: Error) => {
+    for (const { name, exclusiveRole } of options.controllers.filter(isIntegration)) {
+      const released = await exclusiveRole?.stop(environment.host, this.view()).catch((error: Error) => {
         log.report('service.stop-failed', `cannot stop ${name}: ${error.message}`);
       });
       if (!released) continue;
@@ -195,8 +198,8 @@ export class ServiceReconciler {
   /** Pauses the exclusive role of `service` immediately, because the role lease has expired. */
   #onLapse(service: string): void {
     const { options, environment, log, onFatal } = this.#context;
-    const integration = options.integrations.find(({ name }) => name === service);
-    integration?.lapse?.(environment.host).then(ended => {
+    const controller = options.controllers.filter(isIntegration).find(({ name }) => name === service);
+    controller?.exclusiveRole?.pause(environment.host).then(ended => {
       if (!ended) return;
       const why =
         'the role lease expired because a majority of the voters is unreachable or the role has moved';
@@ -209,7 +212,7 @@ export class ServiceReconciler {
   #drive(): void {
     const { options, environment, consensus, onFatal } = this.#context;
     this.#cancelSettle();
-    if (options.integrations.length === 0 || !consensus.leads || this.#isDecisionDue) return;
+    if (options.controllers.length === 0 || !consensus.leads || this.#isDecisionDue) return;
     const restMs = this.#firstAssignmentAtMs() - environment.nowMs();
     if (restMs > 0) {
       this.#cancelSettle = environment.setTimer(restMs, () => this.#drive());
@@ -242,7 +245,11 @@ export class ServiceReconciler {
       case 'keep':
         return seal(decision.name, new TextEncoder().encode(decision.text));
       case 'configure':
-        return { ...decision, from: 0 };
+        return {
+          kind: 'configure',
+          from: { [decision.service]: 0 },
+          sections: { [decision.service]: decision.settings },
+        };
       case 'drain':
       case 'resume':
       case 'advance-drain':

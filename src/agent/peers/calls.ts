@@ -1,4 +1,4 @@
-// Sends requests to other agents on behalf of an operator or an integration, for example to change tags or to run a command on the leader.
+// Sends requests to other agents on behalf of an operator or an integration, for example to run a command on the leader.
 // The peer must authenticate with the expected id.
 
 import { type MethodDefinition, status } from '@grpc/grpc-js';
@@ -9,11 +9,12 @@ import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { RecordVersionReply__Output } from '../../api/gen/clusteros/v1/RecordVersionReply.ts';
 import type { UsageReply__Output } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import { v1 } from '../../api/proto.ts';
+import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
+import { answerFrom } from '../../model/requests.ts';
 import type { OperatorCommand } from '../../model/state/command.ts';
 import type { Session } from '../../model/state/sessions.ts';
-import { peerAnswerTimeoutMs, peerCallIdleMs, serviceCallTimeoutMs } from '../limits.ts';
+import { peerAnswerTimeoutMs, peerCallIdleMs } from '../limits.ts';
 import type { Answer } from '../runtime/consensus.ts';
-import type { Tags } from '../storage/tags.ts';
 import type { PeerClient } from './client.ts';
 import type { GrpcPeerTransport } from './transport.ts';
 
@@ -77,12 +78,6 @@ export class PeerCalls {
     return this.#ask(peer, service.RecordVersion, {}).catch(() => undefined);
   }
 
-  /** Changes the tags of `peer`. */
-  async tag(peer: PeerAddress, set: Tags, remove: readonly string[]): Promise<Tags> {
-    const change = { set: { ...set }, remove: [...remove] };
-    return (await this.#ask(peer, service.Tag, change)).tags;
-  }
-
   /** Asks `peer` to confirm its leadership with a majority of the voters, and returns the read index. */
   async confirm(peer: PeerAddress): Promise<Answer> {
     const { refused, index } = await this.#ask(peer, service.Confirm, {});
@@ -108,24 +103,20 @@ export class PeerCalls {
     return this.#ask(peer, service.ExpectKey, { key: Buffer.from(key) });
   }
 
-  /** Queries the integration `name` on `peer` and returns its response. */
-  async ask(peer: PeerAddress, name: string, question: string, timeoutMs?: number): Promise<string> {
-    return (await this.#ask(peer, service.Counterpart, { service: name, question }, timeoutMs)).answer;
-  }
-
-  /** Like `ask`, but returns undefined if `peer` does not respond. */
-  counterpart(
+  /** Sends a controller's request to `peer`, and validates the answer. */
+  async ask<Name extends RequestName>(
     peer: PeerAddress,
-    name: string,
-    question: string,
+    name: Name,
+    request: RequestOf<Name>,
     timeoutMs?: number,
-  ): Promise<string | undefined> {
-    return this.ask(peer, name, question, timeoutMs).catch(() => undefined);
-  }
-
-  /** Like `ask`, but with a longer timeout for an operator's request. */
-  callService(peer: PeerAddress, name: string, question: string): Promise<string> {
-    return this.ask(peer, name, question, serviceCallTimeoutMs);
+  ): Promise<AnswerTo<Name>> {
+    const { json } = await this.#ask(
+      peer,
+      service.Counterpart,
+      { name, json: JSON.stringify(request) },
+      timeoutMs,
+    );
+    return answerFrom(name, json);
   }
 
   /** Asks `peer` for the version (token and generation) of its copy of the service's state. The token is 0 if there is no copy. */

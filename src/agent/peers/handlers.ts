@@ -6,7 +6,6 @@ import type { PeerServiceHandlers } from '../../api/gen/clusteros/v1/PeerService
 export const requestKinds = [
   'usage',
   'links',
-  'tag',
   'confirm',
   'recordVersion',
   'handOver',

@@ -1,8 +1,11 @@
 // Reports an event when a member, the leader, the cluster state or an operation changes. Each event has a human-readable message and
 // machine-readable fields.
 
-import { accusersOf, type MemberRecord, type ServiceReport } from '../../membership/member.ts';
-import type { ClusterState, Operation, SavedRecord } from '../../model/state/cluster-state.ts';
+import type { MemberRecord } from '../../membership/member.ts';
+import { accusersOf } from '../../membership/member.ts';
+import type { Operation } from '../../model/operations.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import type { ClusterState, SavedRecord } from '../../model/state/cluster-state.ts';
 import { nameOf, secretIdOf } from './cluster-view.ts';
 import { type EventLog, isEventName } from './event-log.ts';
 
@@ -161,6 +164,10 @@ function reportOperation(
     leave: `remove ${service} ${role} from ${member}`,
     recover: `recover ${service} from ${member}`,
     reboot: `reboot ${member}`,
+    remove: `remove ${member}`,
+    'move-disk': `move the home folders on ${member} to another disk`,
+    'first-backup': 'start the first backup',
+    restore: 'restore the cluster',
   }[after.kind];
   const fields = { operation, service, role, token };
   if (!before) log.report('operation.started', `operation started: ${action}`, { member, fields });

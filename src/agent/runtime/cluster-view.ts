@@ -1,7 +1,9 @@
-// Combines the members and the cluster state into the view that integrations use.
+// Combines the members and the cluster state into the view that controllers use.
 import { createHash } from 'node:crypto';
 import { type Configuration, isVoter } from '../../election/quorum.ts';
 import type { MemberRecord } from '../../membership/member.ts';
+import type { Tags } from '../../model/members.ts';
+import { tagsIn } from '../../model/members.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { evacuates, reasonsOf } from '../../model/state/drains.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../model/view.ts';
@@ -34,7 +36,7 @@ export function secretIdOf({ secrets }: ClusterState, name: string): string {
   return sealed === undefined ? '' : createHash('sha256').update(nonceOf(sealed)).digest('hex').slice(0, 8);
 }
 
-/** Returns the view of the cluster that integrations use. */
+/** Returns the view of the cluster that controllers use. */
 export function clusterViewFrom(
   context: AgentContext,
   roleLease: RoleLeaseView,
@@ -55,7 +57,7 @@ export function clusterViewFrom(
       state: record?.state ?? 'dead',
       awayMs: awayMs(id, record?.state ?? 'dead'),
       capabilities: record?.capabilities ?? [],
-      tags: record?.tags ?? {},
+      tags: tagsIn(state, name),
       reports: record?.services ?? [],
       ...(drain && { drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true } }),
     };
@@ -63,7 +65,6 @@ export function clusterViewFrom(
   return {
     ...state,
     formerClusters: state.recoveries.map(({ formerId }) => formerId),
-    forgotten: state.forgotten ?? {},
     self: { id: self.id, name: nameOf(self.id, state, self), ip: hostOf(self.address) },
     nodes: nodes.sort((a, b) => (a.id < b.id ? -1 : 1)),
     wallMs: environment.wallMs(),
@@ -76,4 +77,10 @@ export function clusterViewFrom(
     },
     secretId: name => secretIdOf(state, name),
   };
+}
+
+/** A member's tags. Until it is admitted, these are the ones in its node.yaml. */
+export function tagsOf(state: ClusterState, { id, tags }: MemberRecord): Tags {
+  const name = state.nodes[id]?.name;
+  return name === undefined ? tags : tagsIn(state, name);
 }

@@ -3,9 +3,9 @@ import type { FoundingPolicy } from '../../election/bootstrap.ts';
 import type { ElectionInput } from '../../election/messages.ts';
 import type { Membership } from '../../membership/membership.ts';
 import type { MembershipInput } from '../../membership/messages.ts';
-import type { Integration } from '../../reconcile/controller.ts';
+import type { Tags } from '../../model/members.ts';
+import type { Controller } from '../../reconcile/controller.ts';
 import type { Sealer } from '../identity/sealing.ts';
-import type { Tags } from '../storage/tags.ts';
 import type { Changes } from './changes.ts';
 import type { Consensus } from './consensus.ts';
 import type { Environment } from './environment.ts';
@@ -28,7 +28,7 @@ export interface AgentOptions {
   readonly bootstrap: FoundingPolicy;
   /** Highest cluster version that this agent supports. Only the simulator sets this option. */
   readonly clusterVersion?: number;
-  readonly integrations: readonly Integration[];
+  readonly controllers: readonly Controller[];
   readonly sealer: Sealer;
   /** Called at most once, when the agent cannot continue and the process must exit. */
   readonly onFatal: (error: unknown) => void;

@@ -1,15 +1,17 @@
 // Creates and checks the data folder, and opens the stores in it. Rejects a folder that is not writable or is in use by another agent.
 
 import { existsSync } from 'node:fs';
-import { chmod, glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type LogStore, openLogStore } from '../../election/log-store.ts';
 import { keepNewFilesPrivate } from '../../host/child-process.ts';
 import { openTableStore, type TableStore } from '../../membership/table-store.ts';
 import { exitCode, StartError } from '../start-error.ts';
+import { checkFormat, recordFormat } from './format.ts';
 
 /** Creates the data folder (0700) if it is missing, and checks that it is writable. */
 export async function ensureDataFolder(dataDir: string): Promise<void> {
+  await checkFormat(dataDir);
   try {
     await makeFolders(dataDir);
     // Permission bits do not reveal a read-only mount, so try writing a file.
@@ -42,26 +44,16 @@ export interface Stores {
  */
 export async function openStores(dataDir: string, onTable: (what: string) => void): Promise<Stores> {
   const logStore = await openLogIn(dataDir);
-  await protectOldFiles(dataDir);
   const tableStore = await openTable(join(dataDir, 'members'), onTable);
   await writeFile(join(dataDir, 'agent.pid.new'), `${process.pid}\n`, { mode: 0o600 });
   await rename(join(dataDir, 'agent.pid.new'), join(dataDir, 'agent.pid'));
   return { logStore, tableStore };
 }
 
-/** An older agent created its database files with mode 0644. */
-async function protectOldFiles(dataDir: string): Promise<void> {
-  for await (const entry of glob('{log*,members*,copies/*}/*', { cwd: dataDir, withFileTypes: true })) {
-    if (!entry.isFile()) continue;
-    await chmod(join(entry.parentPath, entry.name), 0o600).catch(error => {
-      // A compaction of the log may have deleted the file.
-      if (error.code !== 'ENOENT') throw error;
-    });
-  }
-}
-
 /** Opens the log in a data folder. @throws StartError if another agent is using the log; LogStoreError as in `openLogStore` */
-export function openLogIn(dataDir: string): Promise<LogStore> {
+export async function openLogIn(dataDir: string): Promise<LogStore> {
+  await checkFormat(dataDir);
+  await recordFormat(dataDir);
   // LevelDB has no setting for the mode of its files, and creates new ones for as long as it is open.
   keepNewFilesPrivate();
   return openLogStore(join(dataDir, 'log')).catch(async error => {

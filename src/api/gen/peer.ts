@@ -1,5 +1,5 @@
 import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clusteros_v1_Accusation__Output } from './clusteros/v1/Accusation.ts';
 import type { Ack as _clusteros_v1_Ack, Ack__Output as _clusteros_v1_Ack__Output } from './clusteros/v1/Ack.ts';
@@ -15,6 +15,7 @@ import type { CounterpartRequest as _clusteros_v1_CounterpartRequest, Counterpar
 import type { DecideReply as _clusteros_v1_DecideReply, DecideReply__Output as _clusteros_v1_DecideReply__Output } from './clusteros/v1/DecideReply.ts';
 import type { DecideRequest as _clusteros_v1_DecideRequest, DecideRequest__Output as _clusteros_v1_DecideRequest__Output } from './clusteros/v1/DecideRequest.ts';
 import type { DescribeClusterReply as _clusteros_v1_DescribeClusterReply, DescribeClusterReply__Output as _clusteros_v1_DescribeClusterReply__Output } from './clusteros/v1/DescribeClusterReply.ts';
+import type { DescribeClusterRequest as _clusteros_v1_DescribeClusterRequest, DescribeClusterRequest__Output as _clusteros_v1_DescribeClusterRequest__Output } from './clusteros/v1/DescribeClusterRequest.ts';
 import type { DescribeCopyReply as _clusteros_v1_DescribeCopyReply, DescribeCopyReply__Output as _clusteros_v1_DescribeCopyReply__Output } from './clusteros/v1/DescribeCopyReply.ts';
 import type { DescribeCopyRequest as _clusteros_v1_DescribeCopyRequest, DescribeCopyRequest__Output as _clusteros_v1_DescribeCopyRequest__Output } from './clusteros/v1/DescribeCopyRequest.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
@@ -52,8 +53,6 @@ import type { SnapshotChunk as _clusteros_v1_SnapshotChunk, SnapshotChunk__Outpu
 import type { SnapshotOffer as _clusteros_v1_SnapshotOffer, SnapshotOffer__Output as _clusteros_v1_SnapshotOffer__Output } from './clusteros/v1/SnapshotOffer.ts';
 import type { SnapshotRequest as _clusteros_v1_SnapshotRequest, SnapshotRequest__Output as _clusteros_v1_SnapshotRequest__Output } from './clusteros/v1/SnapshotRequest.ts';
 import type { StateFile as _clusteros_v1_StateFile, StateFile__Output as _clusteros_v1_StateFile__Output } from './clusteros/v1/StateFile.ts';
-import type { TagReply as _clusteros_v1_TagReply, TagReply__Output as _clusteros_v1_TagReply__Output } from './clusteros/v1/TagReply.ts';
-import type { TagRequest as _clusteros_v1_TagRequest, TagRequest__Output as _clusteros_v1_TagRequest__Output } from './clusteros/v1/TagRequest.ts';
 import type { TimeoutNow as _clusteros_v1_TimeoutNow, TimeoutNow__Output as _clusteros_v1_TimeoutNow__Output } from './clusteros/v1/TimeoutNow.ts';
 import type { UsageReply as _clusteros_v1_UsageReply, UsageReply__Output as _clusteros_v1_UsageReply__Output } from './clusteros/v1/UsageReply.ts';
 import type { UsageRequest as _clusteros_v1_UsageRequest, UsageRequest__Output as _clusteros_v1_UsageRequest__Output } from './clusteros/v1/UsageRequest.ts';
@@ -81,9 +80,11 @@ export interface ProtoGrpcType {
       DecideReply: MessageTypeDefinition<_clusteros_v1_DecideReply, _clusteros_v1_DecideReply__Output>
       DecideRequest: MessageTypeDefinition<_clusteros_v1_DecideRequest, _clusteros_v1_DecideRequest__Output>
       DescribeClusterReply: MessageTypeDefinition<_clusteros_v1_DescribeClusterReply, _clusteros_v1_DescribeClusterReply__Output>
+      DescribeClusterRequest: MessageTypeDefinition<_clusteros_v1_DescribeClusterRequest, _clusteros_v1_DescribeClusterRequest__Output>
       DescribeCopyReply: MessageTypeDefinition<_clusteros_v1_DescribeCopyReply, _clusteros_v1_DescribeCopyReply__Output>
       DescribeCopyRequest: MessageTypeDefinition<_clusteros_v1_DescribeCopyRequest, _clusteros_v1_DescribeCopyRequest__Output>
       Disk: MessageTypeDefinition<_clusteros_v1_Disk, _clusteros_v1_Disk__Output>
+      DiskKind: EnumTypeDefinition
       DuplicateIdentity: MessageTypeDefinition<_clusteros_v1_DuplicateIdentity, _clusteros_v1_DuplicateIdentity__Output>
       ExpectKeyReply: MessageTypeDefinition<_clusteros_v1_ExpectKeyReply, _clusteros_v1_ExpectKeyReply__Output>
       ExpectKeyRequest: MessageTypeDefinition<_clusteros_v1_ExpectKeyRequest, _clusteros_v1_ExpectKeyRequest__Output>
@@ -95,11 +96,13 @@ export interface ProtoGrpcType {
       FetchRequest: MessageTypeDefinition<_clusteros_v1_FetchRequest, _clusteros_v1_FetchRequest__Output>
       Frame: MessageTypeDefinition<_clusteros_v1_Frame, _clusteros_v1_Frame__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
+      GpuHealth: EnumTypeDefinition
       HandOverReply: MessageTypeDefinition<_clusteros_v1_HandOverReply, _clusteros_v1_HandOverReply__Output>
       HandOverRequest: MessageTypeDefinition<_clusteros_v1_HandOverRequest, _clusteros_v1_HandOverRequest__Output>
       Hello: MessageTypeDefinition<_clusteros_v1_Hello, _clusteros_v1_Hello__Output>
       KeyService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_KeyServiceClient> & { service: _clusteros_v1_KeyServiceDefinition }
       Link: MessageTypeDefinition<_clusteros_v1_Link, _clusteros_v1_Link__Output>
+      LinkState: EnumTypeDefinition
       LinksReply: MessageTypeDefinition<_clusteros_v1_LinksReply, _clusteros_v1_LinksReply__Output>
       LinksRequest: MessageTypeDefinition<_clusteros_v1_LinksRequest, _clusteros_v1_LinksRequest__Output>
       LogEntry: MessageTypeDefinition<_clusteros_v1_LogEntry, _clusteros_v1_LogEntry__Output>
@@ -113,13 +116,12 @@ export interface ProtoGrpcType {
       RecordVersionReply: MessageTypeDefinition<_clusteros_v1_RecordVersionReply, _clusteros_v1_RecordVersionReply__Output>
       RecordVersionRequest: MessageTypeDefinition<_clusteros_v1_RecordVersionRequest, _clusteros_v1_RecordVersionRequest__Output>
       Records: MessageTypeDefinition<_clusteros_v1_Records, _clusteros_v1_Records__Output>
+      ReportState: EnumTypeDefinition
       ServiceReport: MessageTypeDefinition<_clusteros_v1_ServiceReport, _clusteros_v1_ServiceReport__Output>
       SnapshotChunk: MessageTypeDefinition<_clusteros_v1_SnapshotChunk, _clusteros_v1_SnapshotChunk__Output>
       SnapshotOffer: MessageTypeDefinition<_clusteros_v1_SnapshotOffer, _clusteros_v1_SnapshotOffer__Output>
       SnapshotRequest: MessageTypeDefinition<_clusteros_v1_SnapshotRequest, _clusteros_v1_SnapshotRequest__Output>
       StateFile: MessageTypeDefinition<_clusteros_v1_StateFile, _clusteros_v1_StateFile__Output>
-      TagReply: MessageTypeDefinition<_clusteros_v1_TagReply, _clusteros_v1_TagReply__Output>
-      TagRequest: MessageTypeDefinition<_clusteros_v1_TagRequest, _clusteros_v1_TagRequest__Output>
       TimeoutNow: MessageTypeDefinition<_clusteros_v1_TimeoutNow, _clusteros_v1_TimeoutNow__Output>
       UsageReply: MessageTypeDefinition<_clusteros_v1_UsageReply, _clusteros_v1_UsageReply__Output>
       UsageRequest: MessageTypeDefinition<_clusteros_v1_UsageRequest, _clusteros_v1_UsageRequest__Output>

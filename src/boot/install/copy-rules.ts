@@ -1,5 +1,6 @@
 // Defines what the installation copies to the disk: everything except identity files and files that are specific to the USB stick. If two
 // machines had the same identity, the cluster would treat them as one node. Has no side effects.
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 
 /** Identity files, which are excluded so that the installed system becomes a new node. */
 export const identities = [
@@ -18,7 +19,7 @@ export const identities = [
   '/etc/munge/munge.key',
   '/var/lib/rancher/k3s/server',
   '/etc/rancher/node/*',
-  '/var/lib/glusterd/glusterd.info',
+  `${storageFacts.stateFolder}/${storageFacts.identityFile}`,
 ];
 
 const others = [
@@ -29,10 +30,8 @@ const others = [
   '/etc/slurm/slurm.conf',
   '/etc/slurm/slurmdbd.conf',
   '/etc/slurm/clusteros-*',
-  '/var/lib/glusterd/peers/*',
-  '/var/lib/glusterd/vols/*',
-  '/var/lib/glusterd/secure-access',
-  '/etc/ssl/glusterfs.*',
+  ...storageFacts.stateEntries.map(each => `${storageFacts.stateFolder}/${each}`),
+  storageFacts.certificates,
   '/srv/clusteros/*',
   '/etc/systemd/system/home.mount',
   '/etc/systemd/system/remote-fs.target.wants/home.mount',

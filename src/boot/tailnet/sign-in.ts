@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pRetry from 'p-retry';
 import type { Host } from '../../host/host.ts';
+import { readScript } from '../../host/scripts.ts';
 import {
   AuthKeyError,
   createAuthKey,
@@ -303,7 +304,14 @@ export class SignIn {
     const { host, tailscale, api } = this.#options;
     // Pass the key on standard input, to keep it off the command line. `cat` is needed because Node.js uses a socket for a child process's
     // standard input, and tailscale cannot open a socket through /proc/self/fd/0.
-    const command = ['-c', 'cat | "$0" "$@"', tailscale, '--socket', api.socket, ...args];
+    const command = [
+      '-c',
+      readScript(new URL('./through-pipe.sh', import.meta.url)),
+      tailscale,
+      '--socket',
+      api.socket,
+      ...args,
+    ];
     const timeoutMs = upTimeoutS * 1000 + upGraceMs;
     const outcome = await host.run('sh', command, { timeoutMs, input: key });
     if (outcome.exitCode === 127)

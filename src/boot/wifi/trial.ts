@@ -1,6 +1,7 @@
 // Tries new WiFi settings on a running machine. Keeps them if the tailnet still works, and otherwise restores the old settings. wifi.env
 // changes only after the trial has succeeded, so `wifi-setup apply` can restore the old settings after a crash or power cut.
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
+import { runInUnit } from '../../host/systemd.ts';
 import { BootError, exitCode } from '../exit.ts';
 import { systemctlTimeoutMs, wifiDeadManGraceMs, wifiTrialPollMs, wifiTrialSettleMs } from '../limits.ts';
 import { lostSince, type Reach } from '../tailnet/reachability.ts';
@@ -124,11 +125,9 @@ function conditionText({ peers, hasControl }: Reach): string {
 async function startTimer({ host, say }: WifiMachine, timeoutMs: number): Promise<() => Promise<unknown>> {
   const unit = 'wifi-setup-rollback';
   const seconds = Math.ceil((timeoutMs + wifiDeadManGraceMs) / 1000);
-  const when = [`--on-active=${seconds}s`, '--timer-property=AccuracySec=1s'];
   const command = ['systemctl', 'restart', 'wifi-setup.service'];
-  const args = ['--quiet', '--collect', `--unit=${unit}`, ...when, ...command];
   const options = { timeoutMs: systemctlTimeoutMs };
-  if ((await host.run('systemd-run', args, options)).exitCode !== 0)
+  if ((await runInUnit(host, command, { unit, delayS: seconds }, options)).exitCode !== 0)
     say(
       'systemd could not set a timer: if this program is killed, the old settings will not be restored until the next boot',
     );

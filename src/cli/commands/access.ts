@@ -1,26 +1,20 @@
-// `clusterctl access`: shows and changes who can access the cluster remotely over the tailnet.
+// `clusterctl user access`: shows and changes who can access the cluster remotely over the tailnet.
+
+import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
-import { changeSettings, settingsOf } from '../settings.ts';
+import { changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import { type Verb, wordFrom } from '../verb.ts';
 
 const examples = `Examples:
-  clusterctl access grant ada@example.com administrator
-  clusterctl access grant '*@example.com' viewer      # everyone in this domain
-  clusterctl access grant tag:monitoring viewer       # a Prometheus server on the tailnet
+  clusterctl user access grant ada@example.com administrator
+  clusterctl user access grant '*@example.com' viewer      # everyone in this domain
+  clusterctl user access grant tag:monitoring viewer       # a Prometheus server on the tailnet
 `;
 
-interface Entry {
-  readonly who: string;
-  readonly role: string;
-  readonly account?: string;
-}
-
-interface Settings {
-  readonly entries: readonly Entry[];
-}
+type Entry = ClusterConfig['access'][number];
 
 const entryNoun: Noun<Entry> = {
   columns: [
@@ -30,7 +24,6 @@ const entryNoun: Noun<Entry> = {
   ],
 };
 
-/** Login names are not case-sensitive. */
 /** Like the agent, ignores the case of A to Z only. */
 const lowerCase = (who: string) => who.replace(/[A-Z]/g, letter => letter.toLowerCase());
 const isSame = (a: string, b: string) => lowerCase(a) === lowerCase(b);
@@ -41,7 +34,7 @@ export function addAccess(program: Verb): void {
     .description('Let people use the cluster from their own computers over the tailnet.')
     .addHelpText('before', examples);
   access.verb('list', 'List who has access over the tailnet.', formats).run(async session => {
-    const { entries } = await settingsOf<Settings>(session, 'access');
+    const { access: entries } = (await configOf(session)).config;
     await printList(session, entryNoun, entries);
     if (entries.length === 0)
       note(
@@ -65,25 +58,25 @@ export function addAccess(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run((session, { account, dryRun }, who: string, role: string) => {
       wordFrom('ROLE', role, ['viewer', 'operator', 'administrator']);
-      const add = ({ entries }: Settings) => ({
-        entries: [...entries.filter(each => !isSame(each.who, who)), { who, role, account }],
+      const add = ({ access: entries }: ClusterConfig) => ({
+        access: [...entries.filter(each => !isSame(each.who, who)), { who, role, account }],
       });
-      return changeSettings(session, 'access', add, { dryRun, yes: true });
+      return changeConfig(session, { dryRun }, add);
     });
   access
     .verb('revoke', 'Revoke access from a user, domain or tag.', detailFormats, moveTimeoutMsDefault)
-    .argument('<WHO>', 'as shown by "clusterctl access list"')
+    .argument('<WHO>', 'as shown by "clusterctl user access list"')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run((session, { dryRun }, who: string) => {
-      const remove = ({ entries }: Settings) => {
+      const remove = ({ access: entries }: ClusterConfig) => {
         if (!entries.some(each => isSame(each.who, who)))
           throw new CliError(
             exitCode.notFound,
             `${who} is not on the access list`,
-            'run "clusterctl access list"',
+            'run "clusterctl user access list"',
           );
-        return { entries: entries.filter(each => !isSame(each.who, who)) };
+        return { access: entries.filter(each => !isSame(each.who, who)) };
       };
-      return changeSettings(session, 'access', remove, { dryRun, yes: true });
+      return changeConfig(session, { dryRun }, remove);
     });
 }

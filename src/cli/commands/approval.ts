@@ -1,4 +1,6 @@
-// `clusterctl approval` and `clusterctl member approve`: let an operator decide which new machines may join.
+// `clusterctl invite approval` and `clusterctl member approve`: let an operator decide which new machines may join.
+
+import type { ApprovalMode } from '../../api/gen/clusteros/v1/ApprovalMode.ts';
 import type { NewMachine__Output } from '../../api/gen/clusteros/v1/NewMachine.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
 import { note } from '../shell.ts';
@@ -26,15 +28,15 @@ export function addApprove(member: Verb): void {
     .verb('approve', 'Approve a new machine that is waiting to join.', ['table'])
     .argument('<NAME>', 'name or ID of the machine')
     .run(async ({ client, shell }, _flags, name: string) => {
-      await client.approval({ member: name });
+      await client.changeApproval({ member: name });
       note(shell, `${name} can now join.`);
     });
 }
 
 /** @param mode `on` or `off` to change the setting, or empty to keep it */
-async function approval(session: Session, mode: string): Promise<void> {
+async function approval(session: Session, mode: ApprovalMode): Promise<void> {
   const { client, shell } = session;
-  const { required, waiting, joining } = await client.approval({ mode });
+  const { required, waiting, joining } = await client.changeApproval({ mode });
   if (waiting.length > 0 || !isTable(session)) await printList(session, machineNoun, waiting);
   if (!isTable(session)) return;
   if (joining.length > 0)
@@ -46,6 +48,6 @@ async function approval(session: Session, mode: string): Promise<void> {
     shell,
     required
       ? 'New machines require approval unless they have a ticket. To approve one, run "clusterctl member approve NAME".'
-      : 'New machines with the cluster key join automatically. To require approval, run "clusterctl approval on".',
+      : 'New machines with the cluster key join automatically. To require approval, run "clusterctl invite approval on".',
   );
 }

@@ -5,6 +5,9 @@ import { CliError, exitCode } from '../exit.ts';
 import { formats, type Noun, printList } from '../output.ts';
 import { note, type Shell } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { addLeader } from './leader.ts';
+import { addNotify } from './notify.ts';
+import { addVoters } from './voters.ts';
 
 const examples = `Examples:
   clusterctl cluster add lab node-1a2b3c    # on your own computer, with the Tailscale name of a member
@@ -30,8 +33,13 @@ export function addCluster(program: Verb): void {
   const { shell } = program;
   const cluster = program
     .command('cluster')
-    .description('Manage the clusters that clusterctl can reach over the tailnet.')
+    .description(
+      'Show the leader and the voters, set up notifications, and choose a cluster to reach over the tailnet.',
+    )
     .addHelpText('before', examples);
+  addLeader(cluster);
+  addVoters(cluster);
+  addNotify(cluster);
   cluster
     .verb('list', 'List the clusters that are configured on this computer.', formats)
     .withoutCluster()
@@ -80,7 +88,7 @@ async function add(
   // Also accept the URL of the cluster's web page, because users are likely to paste it.
   const host = /^(?:https?:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(member)?.[1] ?? member;
   const client = openAdminClient(`tcp:${host}`, timeoutMs);
-  const { members } = await client.members().finally(client.close);
+  const { members } = await client.listMembers().finally(client.close);
   const addresses = members.map(({ address }) => address.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''));
   const { clusters } = readClusters(shell);
   writeClusters(shell, {

@@ -111,7 +111,7 @@ const optionsOf = (command: Command) => command.createHelp().visibleOptions(comm
 async function memberNames(endpoint: string): Promise<readonly string[]> {
   const client = openAdminClient(endpoint, completionTimeoutMs);
   try {
-    return (await client.members()).members.map(({ name }) => name).sort();
+    return (await client.listMembers()).members.map(({ name }) => name).sort();
   } catch {
     return [];
   } finally {

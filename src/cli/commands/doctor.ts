@@ -5,6 +5,7 @@ import { doctorTimeoutMsDefault } from '../limits.ts';
 import { formats, type Noun, printList } from '../output.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { addBundle } from './logs.ts';
 
 const findingNoun: Noun<Finding__Output> = {
   columns: [
@@ -15,7 +16,7 @@ const findingNoun: Noun<Finding__Output> = {
 };
 
 export function addDoctor(program: Verb): void {
-  program
+  const verb = program
     .verb(
       'doctor',
       'Diagnose this machine and print the fix. If no agent is running, use "node-agent doctor".',
@@ -23,6 +24,7 @@ export function addDoctor(program: Verb): void {
       doctorTimeoutMsDefault,
     )
     .run(doctor);
+  addBundle(verb);
 }
 
 async function doctor(session: Session): Promise<number> {

@@ -47,15 +47,16 @@ async function events(session: Session, { watch, since, member, local }: Flags):
   const wanted = { sinceMs: since === undefined ? 0 : durationFrom('--since', since), local };
   const isWanted = (event: Event__Output) => member === '' || event.member === member;
   if (watch) {
-    if (member !== '') checkNames((await client.members()).members, [member]);
+    if (member !== '') checkNames((await client.listMembers()).members, [member]);
     const print = await watchPrinter(session, eventNoun);
-    for await (const event of client.events({ ...wanted, follow: true })) if (isWanted(event)) print([event]);
+    for await (const event of client.streamEvents({ ...wanted, follow: true }))
+      if (isWanted(event)) print([event]);
     return;
   }
   const rows: Event__Output[] = [];
-  for await (const event of client.events(wanted)) if (isWanted(event)) rows.push(event);
+  for await (const event of client.streamEvents(wanted)) if (isWanted(event)) rows.push(event);
   // A removed member can still appear in the history, so report an unknown name only if no events match.
-  if (member !== '' && rows.length === 0) checkNames((await client.members()).members, [member]);
+  if (member !== '' && rows.length === 0) checkNames((await client.listMembers()).members, [member]);
   await printList(session, eventNoun, rows);
   if (rows.length === 0) note(session.shell, 'No events.');
 }

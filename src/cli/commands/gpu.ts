@@ -3,14 +3,14 @@ import type { Gpu__Output } from '../../api/gen/clusteros/v1/Gpu.ts';
 import { capabilityOf } from '../../api/overview.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { readInput } from '../files.ts';
-import { moveTimeoutMsDefault } from '../limits.ts';
+import { installTimeoutMs, moveTimeoutMsDefault } from '../limits.ts';
 import { runLocal } from '../local-program.ts';
 import { type Column, detailFormats, formats, printList } from '../output.ts';
 import { withProgress } from '../progress.ts';
 import type { ChangeFlags } from '../settings.ts';
-import { hint, note, plain } from '../shell.ts';
+import { confirm, hint, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
-import { change, installTimeoutMs } from './package.ts';
+import { change } from './package.ts';
 
 const examples = `Examples:
   clusterctl gpu enable   # install drivers on all present and future members
@@ -58,7 +58,7 @@ export function addGpu(program: Verb): void {
     )
     .argument('<NAME>', 'name or ID of the member')
     .run(async ({ client, shell }, _flags, member: string) => {
-      await client.callService({ service: 'health', verb: 'accept-gpus', member });
+      await client.acceptGpus({ member });
       note(shell, `${member} checks its GPUs again. Run "clusterctl gpu list" to see the result.`);
     });
 }
@@ -73,7 +73,7 @@ async function downloadKey({ client, shell }: Session, url: string): Promise<Buf
     return Buffer.from(await response.arrayBuffer());
   } catch (error) {
     const problem = `cannot download NVIDIA's key (${(error as Error).message})`;
-    const { members } = await client.members();
+    const { members } = await client.listMembers();
     if (members.some(({ capabilities }) => capabilities.some(each => each.startsWith('gpu=nvidia'))))
       throw new CliError(exitCode.failed, problem, `get ${url} on another computer, and use --key FILE`);
     return void note(shell, `${problem}. Run this command again when a member has an NVIDIA card.`);
@@ -87,6 +87,13 @@ async function enable(session: Session, flags: ChangeFlags & { url: string; key?
     session.shell,
     "NVIDIA's drivers are not free software: https://www.nvidia.com/en-us/drivers/nvidia-license/",
   );
+  if (!flags.dryRun)
+    await confirm(
+      session.shell,
+      "This will install drivers on all members, and accept NVIDIA's licence.",
+      'enable',
+      flags.yes ?? false,
+    );
   const code = await change(session, flags, () => ({ gpuDrivers: { url, key: key?.toString('base64') } }));
   if (!flags.dryRun)
     hint(
@@ -117,7 +124,7 @@ const columns: readonly Column<Row>[] = [
 
 async function list(session: Session): Promise<number> {
   const { client, shell } = session;
-  const [{ nodes }, { members }] = await Promise.all([client.workload(), client.members()]);
+  const [{ nodes }, { members }] = await Promise.all([client.getWorkload(), client.listMembers()]);
   const rows = nodes.flatMap(({ member, gpus }) => gpus.map(each => ({ member, ...each })));
   await printList(
     session,

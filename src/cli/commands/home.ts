@@ -1,15 +1,15 @@
 // `clusterctl home`: chooses where the home folders of all members are stored, and shows how full they are.
 
+import type { HomeFolder__Output } from '../../api/gen/clusteros/v1/HomeFolder.ts';
 import { sizeText } from '../../api/text.ts';
-import { CliError, exitCode, usageError } from '../exit.ts';
+import { usageError } from '../exit.ts';
+import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
-import { untilDone, withProgress } from '../progress.ts';
-import { changeSettings } from '../settings.ts';
+import { withProgress } from '../progress.ts';
+import { changeConfig } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
-import { addHomeBackup } from './home-backup.ts';
-import { addHomeRestore } from './home-restore.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -23,7 +23,7 @@ const examples = `Examples:
 export function addHome(program: Verb): void {
   const home = program
     .command('home')
-    .description('Share, back up and restore the home folders.')
+    .description('Share the home folders between the members.')
     .addHelpText('before', examples);
   home
     .verb(
@@ -39,7 +39,7 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run((session, { dryRun, yes }, storage: string) =>
-      changeSettings(session, 'home', () => ({ storage }), { dryRun, yes }),
+      changeConfig(session, { dryRun, yes }, () => ({ home: { storage } })),
     );
   home
     .verb(
@@ -62,24 +62,16 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useDisk);
-  addHomeBackup(home);
-  addHomeRestore(home);
-}
-
-interface Folder {
-  readonly name: string;
-  readonly bytes: number;
 }
 
 async function usage(session: Session): Promise<void> {
-  const asked = session.client.callService({ service: 'home', verb: 'usage' });
-  const { answer } = await withProgress(session, asked, async () => 'measuring the home folders');
-  const result = JSON.parse(answer) as { usedBytes: number; freeBytes: number; folders: readonly Folder[] };
+  const asked = session.client.getHomeUsage();
+  const result = await withProgress(session, asked, async () => 'measuring the home folders');
   const { usedBytes, freeBytes } = result;
   const sizeBytes = usedBytes + freeBytes;
   const share = (bytes: number) => `${Math.round((100 * bytes) / Math.max(1, sizeBytes))} %`;
   const folders = result.folders.filter(({ name }) => name !== '.health');
-  const noun: Noun<Folder> = {
+  const noun: Noun<HomeFolder__Output> = {
     columns: [
       { title: 'FOLDER', widthMin: 12, cell: ({ name }) => name },
       { title: 'SIZE', widthMin: 10, cell: ({ bytes }) => sizeText(bytes) },
@@ -101,13 +93,9 @@ async function useDisk(
   path: string,
 ): Promise<void> {
   const { client, shell } = session;
-  const { id, name } = memberNamed((await client.members()).members, wanted);
-  const ask = async <Answer>(verb: string) => {
-    const call = { service: 'home', verb, member: id, argument: path };
-    return JSON.parse((await client.callService(call)).answer) as Answer;
-  };
-  const checked = ask<{ disk: string; hasCopy: boolean; harm: string }>('check-disk');
-  const { disk, hasCopy, harm } = await withProgress(
+  const { id, name } = memberNamed((await client.listMembers()).members, wanted);
+  const checked = client.checkDisk({ member: id, path });
+  const { disk, hasCopy, disruption } = await withProgress(
     session,
     checked,
     async () => 'measuring the home folders',
@@ -115,24 +103,23 @@ async function useDisk(
   const then = hasCopy
     ? 'and move its copy of the home folders there. The copy is offline while the last changes are moved'
     : `for the home folders. ${name} has no copy now, and will use the disk if it gets one`;
-  const what = plain(`This will format ${disk} on ${name} ${then}.${harm && ` Meanwhile, ${harm}.`}`);
+  const what = plain(
+    `This will format ${disk} on ${name} ${then}.${disruption && ` Meanwhile, ${disruption}.`}`,
+  );
   if (dryRun) {
     shell.stdout.write(`${what}\n`);
     return note(shell, 'Nothing was changed.');
   }
-  if (harm && !force)
-    throw usageError(`while the copy on ${name} is offline, ${harm}`, 'to move it anyway, add --force');
+  if (disruption && !force)
+    throw usageError(`while the copy on ${name} is offline, ${disruption}`, 'to move it anyway, add --force');
   await confirm(shell, what, name, yes);
-  await ask(force ? 'force-disk' : 'use-disk');
-  await untilDone(session, Number.POSITIVE_INFINITY, async () => {
-    const { state, text } = await ask<{ state: string; text: string }>('disk-status');
-    if (state === 'failed')
-      throw new CliError(
-        exitCode.failed,
-        plain(`cannot move the copy: ${text}`),
-        `see /run/clusteros/home-disk.log on ${name}`,
-      );
-    return state === 'done' ? undefined : plain(text);
+  const { operation } = await client.moveDisk({ member: id, path, force });
+  note(
+    shell,
+    `The move has started, and continues if you press Ctrl-C. Its log is /run/clusteros/home-disk.log on ${name}.`,
+  );
+  await followOperation(session, operation, {
+    live: async step => (step === 'move' ? (await client.getDiskMove({ member: id })).text : ''),
   });
   await print(session, { id, name, disk }, `${name} now keeps the home folders on ${path}.\n`);
 }

@@ -1,23 +1,13 @@
-// `clusterctl k3s recover` and `clusterctl k3s restore`: recover Kubernetes from one server's datastore or from a snapshot. `clusterctl
-// k3s forget`: starts an empty Kubernetes cluster after all servers are lost.
-import { stepPhrase, whyText } from '../../api/operations.ts';
-import { ageText, spanText } from '../../api/text.ts';
+import type { Datastore__Output } from '../../api/gen/clusteros/v1/Datastore.ts';
+import type { Snapshot__Output } from '../../api/gen/clusteros/v1/Snapshot.ts';
+import { ageText } from '../../api/text.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
+import { followOperation } from '../follow.ts';
 import { recoverTimeoutMsDefault } from '../limits.ts';
-import { untilDone } from '../progress.ts';
 import { confirm, hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
-import { askServers, isServer, type Snapshot, snapshotsOn } from './k3s-snapshots.ts';
+import { isServer, noteSilent, snapshotsOn } from './k3s-snapshots.ts';
 import { memberNamed } from './members.ts';
-
-interface Datastore {
-  readonly isMember: boolean;
-  readonly running: boolean;
-  /** Term and index of the last entry in the etcd log. */
-  readonly term: number;
-  readonly index: number;
-  readonly changedAtMs: number;
-}
 
 interface Flags {
   readonly dryRun: boolean;
@@ -37,29 +27,18 @@ interface RecoverFlags extends Flags {
 export function addRecovery(k3s: Verb): void {
   k3s
     .verb(
-      'restore',
-      'Restore Kubernetes from a snapshot. The other servers rejoin afterwards.',
-      ['table'],
-      recoverTimeoutMsDefault,
-    )
-    .requiredOption(
-      '--snapshot <SNAPSHOT>',
-      'name of the snapshot. You can omit the node name and timestamp that k3s appends',
-    )
-    .option('--server <NAME>', 'name or ID of the server that has the snapshot (default: any server)', '')
-    .option('--dry-run', 'show what would happen, without changing anything', false)
-    .option('--yes', 'do not ask for confirmation', false)
-    .run(recover);
-  k3s
-    .verb(
       'recover',
-      'Recover Kubernetes after losing most servers. One server restarts from its own datastore, and the others rejoin it.',
+      'Recover Kubernetes after losing most servers. One server restarts from its own datastore or a snapshot, and the others rejoin it.',
       ['table'],
       recoverTimeoutMsDefault,
     )
     .option(
+      '--snapshot <SNAPSHOT>',
+      'restore this snapshot. You can omit the node name and timestamp that k3s appends',
+    )
+    .option(
       '--server <NAME>',
-      'name or ID of the server to recover from (default: the server with the newest datastore)',
+      'name or ID of the server to recover from (default: the server with the snapshot, or with the newest datastore)',
       '',
     )
     .option('--dry-run', 'show what would happen, without changing anything', false)
@@ -79,7 +58,7 @@ export function addRecovery(k3s: Verb): void {
 /** Starts the recovery and waits for it to finish. If the command times out, the recovery continues in the background. */
 async function recover(session: Session, { server, snapshot, ...flags }: RecoverFlags): Promise<void> {
   const { client, shell, timeoutMs } = session;
-  const { members } = await client.members();
+  const { members } = await client.listMembers();
   const wanted = server === '' ? '' : memberNamed(members, server).name;
   const source = snapshot === undefined ? undefined : await snapshotNamed(session, snapshot, wanted);
   const member = source?.member ?? (await withDatastore(session, wanted));
@@ -93,33 +72,13 @@ async function recover(session: Session, { server, snapshot, ...flags }: Recover
     'The Kubernetes API will be unavailable during the recovery, but pods will keep running. Each server will keep a copy of its old datastore.',
   ];
   if (!(await isConfirmed(session, what.filter(Boolean).join(' '), member, flags))) return;
-  const request = { service: 'k3s', member, argument: source?.name ?? '' };
+  const request = { service: 'k3s', member, snapshot: source?.name ?? '' };
   const { operation } = await client.recoverService(request);
-  const step = await untilDone(session, timeoutMs, () => stepOf(session, operation));
-  if (step !== undefined)
-    throw new CliError(
-      exitCode.timedOut,
-      `the recovery is still running after ${spanText(timeoutMs)}`,
-      'run "clusterctl operations -w" to see its progress',
-    );
+  await followOperation(session, operation, { timeoutMs });
   shell.stdout.write(
     `Kubernetes is running again on ${member}. Any other servers will rejoin automatically.\n`,
   );
   hint(shell, 'run "clusterctl service show k3s" to see the progress');
-}
-
-/** Returns the current recovery step, or undefined once the recovery has finished. @throws CliError if the recovery failed */
-async function stepOf({ client }: Session, id: number): Promise<string | undefined> {
-  const { operations } = await client.operations();
-  const found = operations.find(each => each.id === id);
-  if (found?.outcome === 'failed')
-    throw new CliError(
-      exitCode.failed,
-      `the recovery failed at ${stepPhrase(found)}: ${whyText(found)}`,
-      `run "clusterctl events --member ${found.member}"`,
-    );
-  if (found?.outcome === 'done') return undefined;
-  return found ? `${stepPhrase(found)} ...` : 'starting ...';
 }
 
 async function forget(session: Session, flags: Flags): Promise<void> {
@@ -150,12 +109,11 @@ async function isConfirmed(
 }
 
 /** Prints and returns the datastore status of each server that responds, newest first. */
-async function datastores(session: Session): Promise<readonly (Datastore & { readonly member: string })[]> {
+async function datastores(session: Session): Promise<readonly Datastore__Output[]> {
   const { shell } = session;
-  const { answers } = await askServers<Datastore>(session, 'datastore');
-  const stores = answers
-    .filter(({ isMember }) => isMember)
-    .sort((a, b) => b.term - a.term || b.index - a.index);
+  const reply = await session.client.listDatastores();
+  noteSilent(shell, reply);
+  const stores = reply.datastores;
   for (const { member, term, index, changedAtMs, running } of stores)
     note(
       shell,
@@ -184,7 +142,7 @@ async function withDatastore(session: Session, wanted: string): Promise<string> 
 }
 
 /** Finds a snapshot by name or name prefix. @throws CliError unless exactly one snapshot matches */
-async function snapshotNamed(session: Session, name: string, server: string): Promise<Snapshot> {
+async function snapshotNamed(session: Session, name: string, server: string): Promise<Snapshot__Output> {
   const { snapshots } = await snapshotsOn(session);
   const here = snapshots.filter(({ member }) => server === '' || member === server);
   const exact = here.filter(each => each.name === name);

@@ -1,26 +1,27 @@
 // `clusterctl k3s`: creates kubeconfigs, and backs up, restores or recovers the Kubernetes datastore.
 import { spanText } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
+import { installTimeoutMs } from '../limits.ts';
 import { detailFormats } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { addRecovery } from './k3s-recover.ts';
 import { addSnapshots } from './k3s-snapshots.ts';
-import { addPackages, installTimeoutMs } from './package.ts';
+import { addPackages } from './package.ts';
 
 const examples = `Examples:
   clusterctl k3s enable                                # install Kubernetes on all members
   clusterctl k3s kubeconfig --merge                    # add the cluster to ~/.kube/config
   clusterctl k3s snapshot save --name before-upgrade   # back up the Kubernetes datastore
   clusterctl k3s snapshot list                         # list the snapshots on all servers
-  clusterctl k3s restore --snapshot before-upgrade     # restore a snapshot
+  clusterctl k3s recover --snapshot before-upgrade     # restore a snapshot
   clusterctl k3s recover --dry-run                     # show how to recover after losing most servers
 `;
 
 export function addK3s(program: Verb): void {
   const k3s = program
     .command('k3s')
-    .description('Install Kubernetes, get a kubeconfig, and back up, restore or recover its datastore.')
+    .description('Install Kubernetes, get a kubeconfig, and back up or recover its datastore.')
     .addHelpText('beforeAll', examples);
   k3s
     .verb('enable', 'Install Kubernetes on all present and future members.', detailFormats, installTimeoutMs)
@@ -56,13 +57,7 @@ async function kubeconfig({ client, shell }: Session, { ttl, merge, server }: Fl
   const { mergeKubeconfig, readKubeconfig } = await import('../kubeconfig-file.ts');
   // Read the file first, so that no credential is created if the file turns out to be unusable.
   const file = merge ? await readKubeconfig(shell.env) : undefined;
-  const { answer, member } = await client.callService({
-    service: 'k3s',
-    verb: 'kubeconfig',
-    argument: String(lifeMs),
-    member: server,
-  });
-  const { kubeconfig } = JSON.parse(answer) as { readonly kubeconfig: string };
+  const { kubeconfig, member } = await client.createKubeconfig({ member: server, lifeMs });
   const access = `connects to ${member} and grants administrator access for ${spanText(lifeMs)}`;
   if (!file) {
     shell.stdout.write(kubeconfig);

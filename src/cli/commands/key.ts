@@ -2,34 +2,29 @@
 // That command also never overwrites a file, because accidentally replacing an existing key would split the cluster.
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { RotateKeyReply__Output } from '../../api/gen/clusteros/v1/RotateKeyReply.ts';
-import { spanText } from '../../api/text.ts';
+import type { KeyRotation__Output } from '../../api/gen/clusteros/v1/KeyRotation.ts';
 import { exitCode, usageError } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
 import { clusterKeyBytes, moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, isTable, print } from '../output.ts';
 import { confirm, hint, note, type Shell } from '../shell.ts';
-import { durationFrom, type Session, type Verb } from '../verb.ts';
+import type { Session, Verb } from '../verb.ts';
+import { addTailnetKey } from './tailnet-key.ts';
 
 const keyExamples = `Examples:
   clusterctl key create --out cluster.key   # for a new cluster
   clusterctl key rotate                     # replace the cluster key; running jobs continue
 `;
 
-const ticketExamples = `Examples:
-  clusterctl ticket create --ttl 15m
-  clusterctl ticket create | ssh root@NODE 'umask 077; cat > /etc/clusteros/cluster.key'
-`;
-
 const defaultPath = '/etc/clusteros/cluster.key';
 
 export const newKeyHint =
-  'new machines can no longer join with the old cluster key. Update your USB sticks (see "Replace the cluster key" in operations.md), and create a new backup';
+  'new machines can no longer join with the old cluster key. Update your USB sticks (see "Replace the cluster key" in cluster.md), and create a new backup';
 
 export function addKey(program: Verb): void {
   const key = program
     .command('key')
-    .description('Create or replace the key that machines use to join the cluster.')
+    .description('Create or replace the cluster key, and create Tailscale auth keys.')
     .addHelpText('before', keyExamples);
   key
     .command('create')
@@ -46,30 +41,7 @@ export function addKey(program: Verb): void {
     .option('--dry-run', 'show which members would get a new key, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run((session, flags: RotateFlags) => rotateKey(session, flags));
-}
-
-export function addTicket(program: Verb): void {
-  program
-    .command('ticket')
-    .description('Let a new machine join without the cluster key.')
-    .addHelpText('before', ticketExamples)
-    .verb(
-      'create',
-      'Create a ticket that lets one new machine join without the cluster key. The ticket is printed only once.',
-      detailFormats,
-    )
-    .option('--ttl <DURATION>', 'lifetime of the ticket, from 1s to 7d', '15m')
-    .run(async (session, { ttl }) => {
-      const { client, shell } = session;
-      const lifeMs = durationFrom('--ttl', ttl);
-      const reply = await client.createTicket({ lifeMs });
-      await print(session, reply, `${reply.ticket}\n`);
-      note(shell, `This ticket lets one new machine join the cluster. It expires in ${spanText(lifeMs)}.`);
-      hint(
-        shell,
-        'write the ticket to /etc/clusteros/cluster.key on the new machine, or to cluster.key on its USB stick',
-      );
-    });
+  addTailnetKey(key);
 }
 
 /** Generates a key, saves it in a new file at `out`, and prints instructions for copying it to the nodes. */
@@ -110,7 +82,9 @@ export async function rotateKey(
 ): Promise<number> {
   const { client, shell } = session;
   const rotate = (dryRun: boolean) =>
-    service === undefined ? client.rotateClusterKey({ dryRun }) : client.rotateKey({ service, dryRun });
+    service === undefined
+      ? client.rotateClusterKey({ dryRun })
+      : client.rotateServiceKey({ service, dryRun });
   const before = await rotate(true);
   if (dryRun) {
     const would = 'would get a new key';
@@ -141,7 +115,7 @@ export async function rotateKey(
 
 async function printKey(
   session: Session,
-  reply: RotateKeyReply__Output,
+  reply: KeyRotation__Output,
   words: readonly [using: string, awaited: string, away: string],
 ): Promise<void> {
   const lines = [reply.using, reply.awaited, reply.away].flatMap((names, at) =>

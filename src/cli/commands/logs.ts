@@ -1,4 +1,4 @@
-// `clusterctl logs` and `clusterctl support-bundle`: read the logs of any member.
+// `clusterctl logs` and `clusterctl doctor bundle`: read the logs of any member.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,7 @@ import { writeNewFile } from '../files.ts';
 import { withProgress } from '../progress.ts';
 import { note, plainLines } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { countFrom } from '../verb.ts';
 import { isTemporary } from './run.ts';
 
 const followIntervalMs = 1000;
@@ -22,15 +23,18 @@ export function addLogs(program: Verb): void {
     .argument('<MEMBER>', 'name or ID of the member')
     .argument(
       '[UNIT]',
-      'a systemd unit, or slurmd, slurmctld, slurmdbd, glusterd, home, apt, upgrade or kernel',
+      'a systemd unit, or slurmd, slurmctld, slurmdbd, home, apt, upgrade or kernel',
       'node-agent',
     )
     .option('-f, --follow', 'keep printing new lines until you press Ctrl-C', false)
     .option('-n, --lines <COUNT>', 'number of lines, at most 2000', '100')
     .run(logs);
-  program
+}
+
+export function addBundle(doctor: Verb): void {
+  doctor
     .verb(
-      'support-bundle',
+      'bundle',
       'Save the logs and the state of all members in one file, without secrets.',
       ['table'],
       bundleTimeoutMs,
@@ -47,10 +51,7 @@ async function logs(
 ): Promise<void> {
   let cursor = '';
   const printNext = async () => {
-    const argument = JSON.stringify({ unit, lines: Number(lines), cursor });
-    const part = JSON.parse(
-      (await client.callService({ service: 'console', verb: 'logs', argument, member })).answer,
-    ) as { text: string; cursor: string };
+    const part = await client.readLog({ member, unit, lines: countFrom('--lines', lines), cursor });
     shell.stdout.write(plainLines(part.text));
     cursor = part.cursor;
     return part.text;
@@ -89,7 +90,7 @@ async function bundle(session: Session, _flags: object, file?: string): Promise<
   const health = await askHealth(client);
   save('', 'cluster.json', JSON.stringify(health, null, 2));
   // An administrator's command may contain a password.
-  const events = (await Array.fromAsync(client.events({}))).map(each =>
+  const events = (await Array.fromAsync(client.streamEvents({}))).map(each =>
     each.event === 'operator.run' ? { ...each, message: '[redacted]' } : each,
   );
   save('', 'events.json', JSON.stringify(events, null, 2));
@@ -97,8 +98,8 @@ async function bundle(session: Session, _flags: object, file?: string): Promise<
     .filter(({ admitted }) => admitted)
     .map(async ({ name: member }) => {
       try {
-        const { answer } = await client.callService({ service: 'console', verb: 'bundle', member });
-        for (const [part, text] of Object.entries(JSON.parse(answer))) save(member, part, String(text));
+        const { files } = await client.getSupportFiles({ member });
+        for (const [part, text] of Object.entries(files)) save(member, part, text);
         return [];
       } catch (error) {
         if (!(error instanceof AdminError) || error.reason === 'denied') throw error;

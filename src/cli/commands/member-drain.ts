@@ -56,8 +56,8 @@ export function addDrain(member: Verb): void {
     .argument('<NAME>', 'name or ID of the member')
     .run(async (session, _flags, wanted: string) => {
       const { client } = session;
-      const { drain, name } = memberNamed((await client.members()).members, wanted);
-      const isQueued = (await client.operations()).operations.some(
+      const { drain, name } = memberNamed((await client.listMembers()).members, wanted);
+      const isQueued = (await client.listOperations()).operations.some(
         each => each.kind === 'reboot' && each.member === name && each.outcome === 'running',
       );
       const reply = await client.resumeMember({ member: wanted });
@@ -68,8 +68,8 @@ export function addDrain(member: Verb): void {
 }
 
 /** Says what would break if the member stopped now; empty if nothing would. */
-export function harmText({ name, stopHarms }: Member__Output): string {
-  return stopHarms.length === 0 ? '' : plain(`If ${name} stops now, ${stopHarms.join('; ')}.`);
+export function disruptionText({ name, disruptions }: Member__Output): string {
+  return disruptions.length === 0 ? '' : plain(`If ${name} stops now, ${disruptions.join('; ')}.`);
 }
 
 async function drain(
@@ -79,22 +79,22 @@ async function drain(
 ): Promise<void> {
   const { client, shell } = session;
   const deadlineMs = deadline === undefined ? undefined : durationFrom('--deadline', deadline);
-  let member = memberNamed((await client.members()).members, wanted);
+  let member = memberNamed((await client.listMembers()).members, wanted);
   const { id, name } = member;
-  const harm = harmText(member);
+  const disruption = disruptionText(member);
   if (dryRun) {
     const moved = deadlineMs === undefined ? 'immediately' : `after ${spanText(deadlineMs)}`;
     const then = requeue ? `restart on other members ${moved}` : 'continue';
     const work = plain(member.workLeft.join('; '));
     shell.stdout.write(
-      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${harm && ` ${harm}`}\n`,
+      `${name} would stop accepting new work. Work that has already started would ${then}.${work && ` Currently, ${work}.`}${disruption && ` ${disruption}`}\n`,
     );
     return note(shell, 'Nothing was changed.');
   }
   await client.drainMember({ member: id, reason, requeue, requeueAfterMs: deadlineMs ?? 0 });
   const cancel = `To cancel the drain, run "clusterctl member resume ${name}"`;
   const remaining = async () => {
-    const now = (await client.members()).members.find(each => each.id === id);
+    const now = (await client.listMembers()).members.find(each => each.id === id);
     if (!now)
       throw new CliError(exitCode.notFound, `${name} is no longer a member`, 'run "clusterctl members"');
     if (now.drainPhase === '')
@@ -123,7 +123,7 @@ async function drain(
   }
   const state = wait ? 'is drained' : 'is no longer accepting new work';
   const undo = `To undo this, run "clusterctl member resume ${name}".`;
-  const { stopHarms } = member;
-  const warning = stopHarms.length === 0 ? '' : `Warning: ${harmText(member)}\n`;
-  await print(session, { id, name, stopHarms }, `${name} ${state}. ${undo}\n${warning}`);
+  const { disruptions } = member;
+  const warning = disruptions.length === 0 ? '' : `Warning: ${disruptionText(member)}\n`;
+  await print(session, { id, name, disruptions }, `${name} ${state}. ${undo}\n${warning}`);
 }

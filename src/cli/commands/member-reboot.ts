@@ -7,7 +7,7 @@ import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { confirm, note, plain } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
-import { harmText } from './member-drain.ts';
+import { disruptionText } from './member-drain.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -53,12 +53,13 @@ async function reboot(session: Session, flags: Flags, wanted: string): Promise<v
   const { client, shell } = session;
   const { deadline, requeue, force } = flags;
   const deadlineMs = deadline === undefined ? undefined : durationFrom('--deadline', deadline);
-  const member = memberNamed((await client.members()).members, wanted);
+  const member = memberNamed((await client.listMembers()).members, wanted);
   const { id, name } = member;
-  const harm = harmText(member);
+  const disruption = disruptionText(member);
   const what = [
     `This will reboot ${name} once its work has ${requeue ? 'ended or moved' : 'ended'}, and end the login sessions there.`,
-    harm && `${harm} ${force ? 'The reboot will not wait.' : 'The reboot will not begin while this is so.'}`,
+    disruption &&
+      `${disruption} ${force ? 'The reboot will not wait.' : 'The reboot will not begin while this is so.'}`,
   ]
     .join(' ')
     .trim();
@@ -86,7 +87,7 @@ async function reboot(session: Session, flags: Flags, wanted: string): Promise<v
 /** Describes the progress; undefined once the reboot is complete. @throws CliError if it has failed */
 async function progressOf({ client }: Session, id: number): Promise<string | undefined> {
   try {
-    const [{ operations }, { members }] = await Promise.all([client.operations(), client.members()]);
+    const [{ operations }, { members }] = await Promise.all([client.listOperations(), client.listMembers()]);
     const operation = operations.find(each => each.id === id);
     if (!operation)
       throw new CliError(exitCode.notFound, 'the reboot is no longer listed', 'run "clusterctl events"');

@@ -1,9 +1,6 @@
-// `clusterctl member remove`: removes a member from the cluster permanently.
-import { type AdminClient, AdminError } from '../../api/admin-client.ts';
-import { CliError, exitCode } from '../exit.ts';
+import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
-import { untilDone } from '../progress.ts';
 import { confirm, hint, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { newKeyHint } from './key.ts';
@@ -48,7 +45,7 @@ async function remove(
   wanted: string,
 ): Promise<void> {
   const { client, shell } = session;
-  const { members } = await client.members();
+  const { members } = await client.listMembers();
   const { name, state, role, id, services } = memberNamed(members, wanted);
   // Replace the keys by default if the machine is offline, because it may have been stolen.
   const isOff = ['dead', 'left'].includes(state);
@@ -70,20 +67,27 @@ async function remove(
     return note(shell, 'Nothing was changed.');
   }
   await confirm(shell, what, name, yes);
-  const obstacle = await untilDone(session, session.timeoutMs, () =>
-    client.removeMember({ member: id, force }).then(
-      () => undefined,
-      error => {
-        if (error instanceof AdminError && error.code === 'not-yet') return `waiting: ${error.detail}`;
-        throw error;
-      },
-    ),
+  const own = await client.getStatus();
+  const { operation } = await client.removeMember({
+    member: id,
+    force,
+    rotate: rotate === undefined ? '' : rotate ? 'all' : 'none',
+  });
+  const goesOn = 'The removal continues without this command';
+  // This agent stops as soon as it learns of its removal.
+  if (own.id === id)
+    return await print(
+      session,
+      { id, name, operation },
+      `${goesOn}: run "clusterctl operations" on another member.\n`,
+    );
+  note(shell, `${goesOn}.`);
+  await followOperation(session, operation, { timeoutMs: session.timeoutMs });
+  await print(
+    session,
+    { id, name, operation },
+    `Removed ${name} (${id}).\n${rotates ? 'Replaced the keys.\n' : ''}`,
   );
-  if (obstacle !== undefined)
-    throw new CliError(exitCode.timedOut, `${name} was not removed; still ${obstacle}`, 'increase --timeout');
-  const replaced = rotates ? await replaceKeys(client, name, rotate === true) : [];
-  const lines = [`Removed ${name} (${id}).`, ...replaced.map(key => `Replaced ${key}.`)];
-  await print(session, { id, name, replaced }, lines.map(line => `${line}\n`).join(''));
   if (rotates) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
   const commands = [
@@ -95,31 +99,4 @@ async function remove(
       shell,
       `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(', then ')}`,
     );
-}
-
-/**
- * Replaces the cluster key before the other keys. Otherwise, the removed machine could join again with the old cluster key and read the
- * new keys.
- * @returns the names of the replaced keys
- * @param withK3s also replace the k3s server token, which restarts the k3s servers one at a time
- */
-async function replaceKeys(client: AdminClient, name: string, withK3s: boolean): Promise<readonly string[]> {
-  const isMissing = (error: unknown) => error instanceof AdminError && error.reason === 'not-found';
-  try {
-    const replaced = [(await client.rotateClusterKey()).key];
-    for (const service of withK3s ? ['slurm', 'k3s'] : ['slurm'])
-      try {
-        replaced.push((await client.rotateKey({ service, noWait: service === 'k3s' })).key);
-      } catch (error) {
-        // Skip the service if it does not have a key yet.
-        if (!isMissing(error)) throw error;
-      }
-    return replaced;
-  } catch (error) {
-    throw new CliError(
-      exitCode.failed,
-      `${name} was removed, but it still holds valid keys because key rotation failed (${(error as AdminError).detail})`,
-      'run "clusterctl key rotate", then "clusterctl service rotate-key slurm"',
-    );
-  }
 }

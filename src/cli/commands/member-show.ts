@@ -1,8 +1,9 @@
 // `clusterctl member show`: shows a member and its links to the peers that monitor it. Each link is measured from both ends.
+
+import type { GetMemberResponse__Output } from '../../api/gen/clusteros/v1/GetMemberResponse.ts';
 import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { LinkPair__Output } from '../../api/gen/clusteros/v1/LinkPair.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
-import type { ShowMemberReply__Output } from '../../api/gen/clusteros/v1/ShowMemberReply.ts';
 import { worstReports } from '../../api/health.ts';
 import { ageText, listed } from '../../api/text.ts';
 import { lossText, rttText, seenText, tagsText } from '../member-text.ts';
@@ -50,7 +51,7 @@ export function addShow(member: Verb): void {
 
 async function show(session: Session, _flags: object, name: string): Promise<void> {
   const { client, shell } = session;
-  const reply = await client.showMember({ member: name });
+  const reply = await client.getMember({ member: name });
   const { member, links, accusers, shares } = reply;
   if (!member) return;
   if (isTable(session)) shell.stdout.write(`${sheetOf(member, reply)}\n\n`);
@@ -58,7 +59,7 @@ async function show(session: Session, _flags: object, name: string): Promise<voi
   if (isTable(session)) note(shell, conclusionOf(reply));
 }
 
-function sheetOf(member: Member__Output, { accusers, shares }: ShowMemberReply__Output): string {
+function sheetOf(member: Member__Output, { accusers, shares }: GetMemberResponse__Output): string {
   const services = worstReports(member).map(
     ({ service, state, detail }) => `${service} ${state}${detail && ` (${detail})`}`,
   );
@@ -79,7 +80,7 @@ function sheetOf(member: Member__Output, { accusers, shares }: ShowMemberReply__
       member.drainPhase === 'draining'
         ? `${member.drain} (not yet: ${member.workLeft.join('; ')})`
         : member.drain,
-    'if it stops': member.stopHarms.join('; '),
+    'if it stops': member.disruptions.join('; '),
     'suspected by': accusers.join(', '),
   };
   return Object.entries(lines)
@@ -88,7 +89,7 @@ function sheetOf(member: Member__Output, { accusers, shares }: ShowMemberReply__
 }
 
 /** Summarises in one sentence whether the problem lies with the member or with its links to some peers. */
-export function conclusionOf({ member, links }: ShowMemberReply__Output): string {
+export function conclusionOf({ member, links }: GetMemberResponse__Output): string {
   const name = member?.name;
   if (links.length === 0) return `No other member monitors ${name}.`;
   if (member?.state === 'left') return `${name} has left the cluster.`;

@@ -1,4 +1,6 @@
 // `clusterctl member tag`: sets and removes tags on a member. Each member stores its own tags.
+
+import type { Tags } from '../../model/members.ts';
 import { usageError } from '../exit.ts';
 import { tagsText } from '../member-text.ts';
 import { detailFormats, print } from '../output.ts';
@@ -10,8 +12,6 @@ const examples = `Examples:
   clusterctl member tag atlas gpu-
   clusterctl member tag atlas site=south --dry-run
 `;
-
-type Tags = Readonly<Record<string, string>>;
 
 export function addTag(member: Verb): void {
   member
@@ -40,15 +40,13 @@ async function tag(
       shell,
       `kind=${change.set.kind} is only a label. The kinds with an effect are server, workstation and laptop.`,
     );
-  if (!dryRun) {
-    const { tags } = await client.tagMember({ member, ...change });
-    return await print(session, tags, `${plain(tagsText(tags))}\n`);
-  }
-  const before = (await client.showMember({ member })).member?.tags ?? {};
-  const kept = Object.entries({ ...before, ...change.set }).filter(([key]) => !change.remove.includes(key));
-  const after = Object.fromEntries(kept);
-  await print(session, after, `${plain(tagsText(after))}\n`);
-  note(shell, `Nothing was changed. Current tags: ${tagsText(before)}.`);
+  const { tags } = await client.tagMember({ member, dryRun, ...change });
+  await print(session, tags, `${plain(tagsText(tags))}\n`);
+  if (dryRun)
+    note(
+      shell,
+      `Nothing was changed. Current tags: ${tagsText((await client.getMember({ member })).member?.tags ?? {})}.`,
+    );
 }
 
 /** Parses `key=value` and `key-`. @throws CliError if an argument has neither form */

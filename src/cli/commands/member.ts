@@ -7,6 +7,7 @@ import { addRemove } from './member-remove.ts';
 import { addShow } from './member-show.ts';
 import { addTag } from './member-tag.ts';
 import { addMembers } from './members.ts';
+import { addShare } from './share.ts';
 import { addVoterOverrides } from './voters.ts';
 
 const examples = `Examples:
@@ -18,7 +19,9 @@ const examples = `Examples:
 export function addMember(program: Verb): void {
   const member = program
     .command('member')
-    .description('Show, tag, drain, reboot or remove a member, or choose whether it votes.')
+    .description(
+      'Show, tag, drain, reboot or remove a member, divide it between jobs and pods, or choose whether it votes.',
+    )
     .addHelpText('before', examples);
   addMembers(member, 'list');
   addShow(member);
@@ -28,4 +31,5 @@ export function addMember(program: Verb): void {
   addRemove(member);
   addDrain(member);
   addReboot(member);
+  addShare(member);
 }

@@ -1,6 +1,6 @@
 // `clusterctl members`: lists the members and their states, as seen by this node.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
-import type { MembersReply__Output } from '../../api/gen/clusteros/v1/MembersReply.ts';
+import type { MemberList__Output } from '../../api/gen/clusteros/v1/MemberList.ts';
 import { worstReports } from '../../api/health.ts';
 import { countText, listed, tallyText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
@@ -57,14 +57,14 @@ async function members(session: Session, { state, role, watch }: Flags, names: s
   const { client, shell } = session;
   const states = wordsFrom('--state', state, memberStates);
   const roles = wordsFrom('--role', role, memberRoles);
-  const chosen = (reply: MembersReply__Output) =>
+  const chosen = (reply: MemberList__Output) =>
     reply.members.filter(
       member =>
         (names.length === 0 || names.includes(member.name) || names.includes(member.id)) &&
         states.includes(member.state) &&
         roles.includes(member.role),
     );
-  const reply = await client.members();
+  const reply = await client.listMembers();
   if (watch) {
     checkNames(reply.members, names);
     return await printChanges(session, memberNoun, client.watchMembers(), chosen, lastingText(session));
@@ -116,7 +116,7 @@ export function memberNamed(members: readonly Member__Output[], wanted: string):
 }
 
 /** Returns a summary such as `4 members (alive: 2, suspect: 1, left: 1). Leader: atlas, term 7. Quorum: 2 of 3 voters.` */
-function summaryOf(reply: MembersReply__Output, rows: readonly Member__Output[]): string {
+function summaryOf(reply: MemberList__Output, rows: readonly Member__Output[]): string {
   const { members, leader, term, voters, votersAnswering, quorum } = reply;
   const all = countText(members.length, 'member');
   const shown = rows.length === members.length ? all : `${rows.length} of ${all}`;

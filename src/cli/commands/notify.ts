@@ -1,13 +1,11 @@
-// `clusterctl notify`: chooses the webhook that hears about problems and finished jobs.
+// `clusterctl cluster notify`: chooses the webhook that hears about problems and finished jobs.
 import { exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats } from '../output.ts';
-import { changeSettings } from '../settings.ts';
+import { changeConfig } from '../settings.ts';
 import { note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
-
-const service = 'notify';
 
 export function addNotify(program: Verb): void {
   const noun = program
@@ -24,25 +22,27 @@ export function addNotify(program: Verb): void {
       if (file?.includes('://'))
         throw usageError(
           'the address is a secret, and every user can see the arguments of a command',
-          'run "clusterctl notify set", and paste it',
+          'run "clusterctl cluster notify set", and paste it',
         );
       const typed = file === undefined ? await session.shell.ask?.('Address of the webhook: ') : undefined;
       const webhook = (typed ?? (await readInput(file ?? '-')).toString()).trim();
-      const code = await changeSettings(session, service, () => ({ webhook, format }), {
-        dryRun,
-        yes: true,
-        showsResults: true,
-      });
+      if (webhook === '') throw usageError('the address is empty');
+      const code = await changeConfig(
+        session,
+        { dryRun, showsResults: true },
+        () => ({ notify: { format } }),
+        webhook,
+      );
       return dryRun ? code : await sendTest(session);
     });
   noun.verb('test', 'Send a test message.', ['table'], moveTimeoutMsDefault).run(sendTest);
   changing('off', 'Send no more notifications, and forget the address.').run((session, { dryRun }) =>
-    changeSettings(session, service, () => ({ format: 'off' }), { dryRun, yes: true }),
+    changeConfig(session, { dryRun, yes: true }, () => ({ notify: { format: 'off' } })),
   );
 }
 
 async function sendTest({ client, shell }: Session): Promise<number> {
-  await client.callService({ service, verb: 'test' });
+  await client.testNotification();
   note(shell, 'The webhook accepted a test message.');
   return exitCode.done;
 }

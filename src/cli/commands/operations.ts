@@ -52,7 +52,7 @@ async function operations(session: Session, { watch }: { readonly watch: boolean
       ({ operations }) => operations,
       JSON.stringify,
     );
-  const { operations } = await client.operations();
+  const { operations } = await client.listOperations();
   await printList(session, noun, operations);
   if (!isTable(session)) return;
   const outcomes = tallyText(operations.map(({ outcome }) => outcome));

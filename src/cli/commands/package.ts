@@ -1,15 +1,17 @@
 // `clusterctl package`: changes and shows the Debian packages and the apt sources of all members.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
+import type { Package__Output } from '../../api/gen/clusteros/v1/Package.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
+import { installTimeoutMs } from '../limits.ts';
 import { detailFormats, formats, isTable, printList, tableText } from '../output.ts';
-import { type ChangeFlags, changeSettings, settingsOf } from '../settings.ts';
+import type { ChangeFlags } from '../settings.ts';
+import { applyChange, changeConfig, configOf } from '../settings.ts';
 import { hint } from '../shell.ts';
 import { collected, type Session, tagsFrom, type Verb } from '../verb.ts';
 
 const service = 'packages';
-/** The members continue after this time. Only the command stops waiting. */
-export const installTimeoutMs = 600_000;
 
 const examples = `Examples:
   clusterctl package add r-base htop
@@ -18,19 +20,6 @@ const examples = `Examples:
   clusterctl package list
 `;
 
-interface Entry {
-  readonly name: string;
-  readonly tags: Readonly<Record<string, string>>;
-}
-interface Source {
-  readonly name: string;
-  readonly url: string;
-  readonly suite: string;
-}
-interface Settings {
-  readonly packages: readonly Entry[];
-  readonly sources: readonly Source[];
-}
 type Flags = ChangeFlags & { readonly tag?: readonly string[] };
 
 export function addPackage(program: Verb): void {
@@ -80,72 +69,72 @@ export function addPackage(program: Verb): void {
         if (key.includes('PRIVATE KEY'))
           throw usageError(`${flags.key} contains a private key`, 'use the public key');
         const added = { name, url, suite, components, key: key.toString('base64') };
-        return change(session, flags, ({ sources }) => ({
-          sources: [...sources.filter(each => each.name !== name), added],
+        return change(session, flags, ({ aptSources: sources }) => ({
+          aptSources: [...sources.filter(each => each.name !== name), added],
         }));
       },
     );
   changing(source, 'remove', 'Remove an apt source from all members. Its packages stay installed.')
     .argument('<NAME>', 'name of the source')
     .run((session, flags: Flags, name: string) =>
-      change(session, flags, ({ sources }) => {
+      change(session, flags, ({ aptSources: sources }) => {
         if (!sources.some(each => each.name === name)) throw notListed(name, 'package source list');
-        return { sources: sources.filter(each => each.name !== name) };
+        return { aptSources: sources.filter(each => each.name !== name) };
       }),
     );
   source.verb('list', 'List the apt sources that were added.', formats).run(async session => {
     const columns = (['name', 'url', 'suite'] as const).map(key => ({
       title: key.toUpperCase(),
-      cell: (row: Source) => row[key],
+      cell: (row: ClusterConfig['aptSources'][number]) => row[key],
     }));
-    await printList(session, { columns }, (await settingsOf<Settings>(session, service)).sources);
+    await printList(session, { columns }, (await configOf(session)).config.aptSources);
   });
 }
 
 const notListed = (name: string, command: string) =>
   new CliError(exitCode.notFound, `${name} is not on the list`, `run "clusterctl ${command}"`);
 
-export const tagsText = (tags: Entry['tags']) =>
+export const tagsText = (tags: object) =>
   Object.entries(tags)
     .map(pair => pair.join('='))
     .sort()
     .join(',');
 
-/** Adds packages without asking, because the agent refuses any change that could do harm. */
 export function addPackages(session: Session, flags: Flags, names: readonly string[]): Promise<number> {
-  const tags = tagsFrom(flags.tag);
-  return change(session, { ...flags, yes: true }, ({ packages }) => {
-    const isNew = (name: string) =>
-      !packages.some(each => each.name === name && tagsText(each.tags) === tagsText(tags));
-    return { packages: [...packages, ...[...new Set(names)].filter(isNew).map(name => ({ name, tags }))] };
-  });
+  const request = { names, tags: tagsFrom(flags.tag) };
+  return withResults(
+    session,
+    flags,
+    applyChange(session, { ...flags, showsResults: true }, options =>
+      session.client.addPackages({ ...request, ...options }),
+    ),
+  );
 }
 
 function removePackages(session: Session, flags: Flags, names: readonly string[]): Promise<number> {
-  const isMeant = ({ name, tags }: Entry) =>
-    names.includes(name) && (!flags.tag || tagsText(tags) === tagsText(tagsFrom(flags.tag)));
-  return change(session, flags, ({ packages }) => {
-    const unknown = names.find(name => !packages.some(each => each.name === name && isMeant(each)));
-    if (unknown !== undefined) throw notListed(unknown, 'package list');
-    return { packages: packages.filter(each => !isMeant(each)) };
-  });
+  const request = { names, tags: tagsFrom(flags.tag) };
+  return withResults(
+    session,
+    flags,
+    applyChange(session, { ...flags, showsResults: true }, options =>
+      session.client.removePackages({ ...request, ...options }),
+    ),
+  );
 }
 
-export async function change(
-  session: Session,
-  flags: Flags,
-  edit: (settings: Settings) => object,
-): Promise<number> {
-  const edited = (settings: Settings) => ({ ...settings, ...edit(settings) });
-  const code = await changeSettings(session, service, edited, { ...flags, showsResults: true });
-  return flags.dryRun ? code : (await printResults(session)) || code;
+export const change = (session: Session, flags: Flags, edit: Parameters<typeof changeConfig>[2]) =>
+  withResults(session, flags, changeConfig(session, { ...flags, showsResults: true }, edit));
+
+async function withResults(session: Session, { dryRun }: Flags, changed: Promise<number>): Promise<number> {
+  const code = await changed;
+  return dryRun ? code : (await printResults(session)) || code;
 }
 
 async function list(session: Session): Promise<number> {
-  const { packages } = await settingsOf<Settings>(session, service);
+  const { packages } = await session.client.listPackages();
   const columns = [
-    { title: 'PACKAGE', cell: ({ name }: Entry) => name },
-    { title: 'MEMBERS', cell: ({ tags }: Entry) => tagsText(tags) || 'all' },
+    { title: 'PACKAGE', cell: ({ name }: Package__Output) => name },
+    { title: 'MEMBERS', cell: ({ tags }: Package__Output) => tagsText(tags) || 'all' },
   ];
   await printList(session, { columns }, packages);
   return packages.length === 0 ? exitCode.done : printResults(session);
@@ -160,7 +149,7 @@ function resultOf({ name, state, services }: Member__Output) {
 
 /** Prints one line for each member. Returns exit code 6 if a member has failed. */
 async function printResults(session: Session): Promise<number> {
-  const rows = (await session.client.members()).members.filter(({ admitted }) => admitted).map(resultOf);
+  const rows = (await session.client.listMembers()).members.filter(({ admitted }) => admitted).map(resultOf);
   const table = tableText<(typeof rows)[number]>([
     { title: 'MEMBER', cell: ({ name }) => name },
     { title: 'STATE', cell: ({ state }) => state },

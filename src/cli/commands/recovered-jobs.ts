@@ -1,4 +1,4 @@
-// `clusterctl slurm recovered`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
+// `clusterctl service recovered-jobs`: lists the jobs that SLURM lost when its controller failed, with their new IDs.
 import { userInfo } from 'node:os';
 import type { RecoveredJob__Output } from '../../api/gen/clusteros/v1/RecoveredJob.ts';
 import { ageText, countText } from '../../api/text.ts';
@@ -19,17 +19,19 @@ const jobNoun = (nowMs: number): Noun<RecoveredJob__Output> => ({
   json: ({ atMs, ...job }) => ({ ...job, id: job.id || null, foundAt: new Date(atMs).toISOString() }),
 });
 
-export function addSlurm(program: Verb): void {
-  program
-    .command('slurm')
-    .description('List the jobs that were recovered after a SLURM controller failover.')
-    .verb('recovered', 'List the jobs that were lost or ran twice because the controller failed.', formats)
+export function addRecovered(service: Verb): void {
+  service
+    .verb(
+      'recovered-jobs',
+      'List the jobs that were lost or ran twice because the controller failed.',
+      formats,
+    )
     .run(recovered);
 }
 
 async function recovered(session: Session): Promise<void> {
   const { client, shell, isLocalUser } = session;
-  const all = await client.recoveredJobs({ service: 'slurm' });
+  const all = await client.listRecoveredJobs();
   // A job whose owner was lost with it may be this user's.
   const jobs = all.jobs.filter(({ user }) => !isLocalUser || user === '' || user === userInfo().username);
   await printList(session, jobNoun(shell.nowMs()), jobs);

@@ -60,7 +60,7 @@ async function run(
     timeoutS: Math.ceil(session.timeoutMs / 1000),
     dryRun,
   };
-  const { id, members, offline } = await session.client.run(request);
+  const { id, members, offline } = await session.client.startRun(request);
   if (dryRun) {
     await print(
       session,
@@ -108,12 +108,7 @@ async function resultOn({ client, timeoutMs }: Session, id: string, member: stri
     pauseMs = Math.min(2000, pauseMs * 1.5)
   ) {
     try {
-      const { answer } = await client.callService({ service: 'console', verb: 'run', argument: id, member });
-      const {
-        exitCode: code,
-        output = '',
-        isCut,
-      } = JSON.parse(answer) as { exitCode?: number; output?: string; isCut?: boolean };
+      const { exitCode: code, output, isCut } = await client.getRunResult({ id, member });
       const isLate = (code === 124 || code === 137) && performance.now() - startMs >= timeoutMs;
       const notes = [
         isLate ? `stopped after ${spanText(timeoutMs)}` : code !== 0 && `exit code ${code}`,

@@ -1,23 +1,19 @@
 // `clusterctl service`: shows which members run a service, moves its exclusive role, replaces its key and changes its settings.
 import { Argument } from 'commander';
 import type { ServicePart__Output } from '../../api/gen/clusteros/v1/ServicePart.ts';
-import type { ShowServiceReply__Output } from '../../api/gen/clusteros/v1/ShowServiceReply.ts';
+import type { ServiceStatus__Output } from '../../api/gen/clusteros/v1/ServiceStatus.ts';
 import { spanText } from '../../api/text.ts';
 import { exitCode, usageError } from '../exit.ts';
-import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
-import { detailFormats, formats, type Noun, print, printList } from '../output.ts';
-import { changeSettings, reportUse, settingsIn } from '../settings.ts';
-import { note } from '../shell.ts';
+import { detailFormats, formats, type Noun, printList } from '../output.ts';
 import { type Session, type Verb, wordFrom } from '../verb.ts';
 import { type RotateFlags, rotateKey } from './key.ts';
+import { addRecovered } from './recovered-jobs.ts';
 
 const examples = `Examples:
   clusterctl service show slurm                          # show the controller, the standbys and the workers
   clusterctl service move slurm --to atlas               # move the controller to atlas; jobs continue
   clusterctl service rotate-key slurm                    # replace the munge key; jobs continue
-  clusterctl service settings slurm > slurm.yaml         # save the settings
-  clusterctl service configure slurm --file slurm.yaml   # apply the edited file
 `;
 
 const partNoun: Noun<ServicePart__Output> = {
@@ -48,7 +44,7 @@ function copyText({ holds, copy, behindMs }: ServicePart__Output): string {
 export function addService(program: Verb): void {
   const service = program
     .command('service')
-    .description('Show, move and configure a service, such as SLURM.')
+    .description('Show or move a service such as SLURM, or list the jobs recovered after a failover.')
     .addHelpText('before', examples);
   service
     .verb(
@@ -58,7 +54,7 @@ export function addService(program: Verb): void {
     )
     .argument('<SERVICE>', anyService)
     .run(async (session, _flags, name: string) =>
-      printService(session, await session.client.showService({ service: name })),
+      printService(session, await session.client.getService({ service: name })),
     );
   service
     .verb(
@@ -88,50 +84,7 @@ export function addService(program: Verb): void {
     .option('--dry-run', 'show which members would get a new key, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run((session, flags: RotateFlags, name: string) => rotateKey(session, flags, name));
-  addSettings(service);
-}
-
-function addSettings(service: Verb): void {
-  service
-    .verb(
-      'settings',
-      'Print the settings of a service as YAML. To change them, edit the output and run "service configure".',
-      detailFormats,
-    )
-    .argument('<SERVICE>', anyService)
-    .run(async (session, _flags, name: string) => {
-      const { client, shell, format } = session;
-      const reply = await client.showSettings({ service: name });
-      const { version, followed, detail } = reply;
-      const settings = settingsIn(reply);
-      if (format === 'json') await print(session, { service: name, version, settings, followed, detail }, '');
-      else await print({ ...session, format: 'yaml' }, settings, '');
-      note(
-        shell,
-        version === 0 ? 'These are the default settings.' : `This is version ${version} of the settings.`,
-      );
-      return reportUse(shell, name, reply);
-    });
-  service
-    .verb(
-      'configure',
-      'Apply the settings in a file to a service. The file replaces all current settings.',
-      detailFormats,
-      moveTimeoutMsDefault,
-    )
-    .argument('<SERVICE>', anyService)
-    .requiredOption('--file <FILE>', 'YAML or JSON file with all settings, or - for standard input')
-    .option(
-      '--dry-run',
-      'show what would change and which jobs would be terminated, without changing anything',
-      false,
-    )
-    .option('--force', 'apply the settings even if this terminates running jobs', false)
-    .option('--yes', 'do not ask for confirmation', false)
-    .run(async (session, { file, dryRun, force, yes }, name: string) => {
-      const settings = await valueIn(name, file);
-      return await changeSettings(session, name, () => settings, { dryRun, force, yes, replacesAll: true });
-    });
+  addRecovered(service);
 }
 
 const anyService = 'name of the service: slurm, k3s, home or users';
@@ -146,7 +99,7 @@ function movable(): Argument {
 }
 
 /** Prints a service's roles. Returns exit code 6 if the exclusive role is not ready. */
-async function printService(session: Session, reply: ShowServiceReply__Output): Promise<number> {
+async function printService(session: Session, reply: ServiceStatus__Output): Promise<number> {
   const { service, parts } = reply;
   const value = parts.map(({ report, ...part }) => ({ ...part, ...report }));
   await printList(session, partNoun, parts, { service, parts: value });
@@ -156,18 +109,4 @@ async function printService(session: Session, reply: ShowServiceReply__Output): 
       ? parts.every(({ copy }) => copy === '')
       : holders.some(each => !isGone(each) && each.report?.state === 'ready');
   return isServed ? exitCode.done : exitCode.unhealthy;
-}
-
-/** @throws CliError if the file cannot be read or is not valid YAML */
-async function valueIn(service: string, file: string): Promise<unknown> {
-  const { yamlValue } = await import('../../api/yaml-value.ts');
-  const content = await readInput(file);
-  try {
-    return yamlValue(content.toString()) ?? {};
-  } catch (error) {
-    throw usageError(
-      `invalid YAML in ${file}: ${(error as Error).message.split('\n')[0]}`,
-      `run "clusterctl service settings ${service}" to see the current settings in the expected format`,
-    );
-  }
 }

@@ -4,12 +4,14 @@ import { activeReports } from '../../api/health.ts';
 import { spanText } from '../../api/text.ts';
 import type { Finding } from '../../setup/checks.ts';
 import type { Wish } from '../../setup/enrol.ts';
-import { CliError, exitCode } from '../exit.ts';
+import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
-import { note, type Shell } from '../shell.ts';
+import { hint, note, type Shell } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
+import { addApproval } from './approval.ts';
+import { addStick } from './stick.ts';
 
 const ttlDefault = '1h';
 const signInHelp = `
@@ -35,19 +37,17 @@ export function addSetup(program: Verb): void {
     (session, flags: Flags) =>
       withSetupErrors(enrol(session, flags, session.shell.env.CLUSTER_TICKET?.trim() ?? '')),
   );
-  program
+  const inviting = program
     .verb('invite', 'Print the line that makes one more machine join the cluster.', detailFormats)
     .option('--ttl <DURATION>', 'lifetime of the ticket, from 1s to 7d', ttlDefault)
-    .run((session, { ttl }) => invite(session, ttl));
-}
-
-/** Converts the expected errors of src/setup. Their exit codes mean the same as those of clusterctl. */
-export function withSetupErrors(work: Promise<void>): Promise<void> {
-  return work.catch((error: NodeJS.ErrnoException & { exitCode?: number; fix?: string }) => {
-    const isExpected =
-      ['BootError', 'StartError', 'ServiceError'].includes(error.name) || error.syscall !== undefined;
-    throw isExpected ? new CliError(error.exitCode ?? exitCode.failed, error.message, error.fix) : error;
-  });
+    .option(
+      '--ticket',
+      'print only the ticket, for the key file of a machine that has ClusterOS already',
+      false,
+    )
+    .run((session, { ttl, ticket }) => (ticket ? printTicket : invite)(session, ttl));
+  addStick(inviting);
+  addApproval(inviting);
 }
 
 async function invite(session: Session, ttl: string): Promise<void> {
@@ -58,6 +58,18 @@ async function invite(session: Session, ttl: string): Promise<void> {
     `To add a machine, run this line on it as root. The line is a secret, and works once within ${spanText(lifeMs)}:`,
   );
   await print(session, reply, `${reply.line}\n`);
+}
+
+async function printTicket(session: Session, ttl: string): Promise<void> {
+  const { client, shell } = session;
+  const lifeMs = durationFrom('--ttl', ttl);
+  const reply = await client.createTicket({ lifeMs });
+  await print(session, reply, `${reply.ticket}\n`);
+  note(shell, `This ticket lets one new machine join the cluster. It expires in ${spanText(lifeMs)}.`);
+  hint(
+    shell,
+    'write the ticket to /etc/clusteros/cluster.key on the new machine, or to cluster.key on its USB stick',
+  );
 }
 
 /** Prints the findings. @throws CliError unless all of them are warnings */
@@ -107,7 +119,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
       `this machine is not ready yet: ${state}`,
       'the agent keeps trying; run "node-agent doctor"',
     );
-  const { name, clusterName } = await client.status();
+  const { name, clusterName } = await client.getStatus();
   say(`${name} is a member of the cluster ${clusterName}, and accepts jobs.`);
   if (ticket === undefined) await invite(session, ttlDefault);
   say(next);
@@ -116,7 +128,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
 /** Describes what this machine is waiting for; undefined once it is a SLURM node. */
 async function progressOf({ client }: Session): Promise<string | undefined> {
   try {
-    const [{ id, waitingFor }, { members }] = await Promise.all([client.status(), client.members()]);
+    const [{ id, waitingFor }, { members }] = await Promise.all([client.getStatus(), client.listMembers()]);
     const own = members.find(each => each.id === id && each.admitted);
     if (!own) return waitingFor || 'waiting to be admitted';
     if (own.services.some(({ role, state }) => role === 'worker' && state === 'ready')) return undefined;

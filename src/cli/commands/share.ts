@@ -1,26 +1,23 @@
-// `clusterctl share`: divides the members between jobs, pods and people.
+// `clusterctl member share`: divides the members between jobs, pods and people.
+
+import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, printList } from '../output.ts';
-import { type ChangeFlags, changeSettings, settingsOf } from '../settings.ts';
+import type { ChangeFlags } from '../settings.ts';
+import { changeConfig, configOf } from '../settings.ts';
 import { collected, countFrom, mibFrom, type Session, tagsFrom, type Verb } from '../verb.ts';
 import { tagsText } from './package.ts';
 
-const service = 'shares';
-
 const examples = `Examples:
-  clusterctl share set --pod-cores 4 --pod-memory 16G   # give pods more of every member
-  clusterctl share set --tag use=serving --gpus pods    # give these members' GPUs to Kubernetes
-  clusterctl share set --tag use=course --gpu-shards 4  # let four jobs share each GPU
+  clusterctl member share set --pod-cores 4 --pod-memory 16G   # give pods more of every member
+  clusterctl member share set --tag use=serving --gpus pods    # give these members' GPUs to Kubernetes
+  clusterctl member share set --tag use=course --gpu-shards 4  # let four jobs share each GPU
   clusterctl member show atlas                          # show the shares of one member
 `;
 
-interface Rule {
-  readonly tags: Readonly<Record<string, string>>;
-}
-interface Settings {
-  readonly rules: readonly Rule[];
-}
+type Rule = ClusterConfig['shares'][number];
+
 type Flags = ChangeFlags & { readonly tag?: readonly string[] };
 
 export function addShare(program: Verb): void {
@@ -53,7 +50,7 @@ export function addShare(program: Verb): void {
   changing('reset', 'Remove the rule for these tags.').run((session, flags: Flags) =>
     changeRule(session, flags, former => {
       if (!former)
-        throw new CliError(exitCode.notFound, 'there is no such rule', 'run "clusterctl share list"');
+        throw new CliError(exitCode.notFound, 'there is no such rule', 'run "clusterctl member share list"');
       return [];
     }),
   );
@@ -62,13 +59,13 @@ export function addShare(program: Verb): void {
       { title: 'MEMBERS', cell: ({ tags }: Rule) => tagsText(tags) || 'all' },
       { title: 'SHARES', cell: ({ tags: _tags, ...values }: Rule) => tagsText(values) },
     ];
-    await printList(session, { columns }, (await settingsOf<Settings>(session, service)).rules);
+    await printList(session, { columns }, (await configOf(session)).config.shares);
   });
 }
 
 function setShares(session: Session, flags: Flags): Promise<number> {
   const given = Object.entries(flags).filter(([key]) => /^(pod|desktop|login|gpu|integrated)/.test(key));
-  if (given.length === 0) throw usageError('no share was given', 'run "clusterctl share set --help"');
+  if (given.length === 0) throw usageError('no share was given', 'run "clusterctl member share set --help"');
   const values = Object.fromEntries(
     given.map(([key, value]) => [key.replace(/Memory$/, 'MemoryMib'), value]),
   );
@@ -81,8 +78,8 @@ function changeRule(
   edit: (former: Rule | undefined) => readonly Rule[],
 ): Promise<number> {
   const isMeant = ({ tags }: Rule) => tagsText(tags) === tagsText(tagsFrom(flags.tag));
-  const edited = ({ rules }: Settings) => ({
-    rules: [...rules.filter(each => !isMeant(each)), ...edit(rules.find(isMeant))],
+  const edited = ({ shares: rules }: ClusterConfig) => ({
+    shares: [...rules.filter(each => !isMeant(each)), ...edit(rules.find(isMeant))],
   });
-  return changeSettings(session, service, edited, { ...flags, showsResults: true });
+  return changeConfig(session, { ...flags, showsResults: true }, edited);
 }

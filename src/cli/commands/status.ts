@@ -1,6 +1,7 @@
 // `clusterctl status`: shows cluster health, one line per check.
 import { type AdminClient, AdminError } from '../../api/admin-client.ts';
-import { activeReports, askHealth, type Check, type Health } from '../../api/health.ts';
+import type { Check, Health } from '../../api/health.ts';
+import { activeReports, askHealth } from '../../api/health.ts';
 import { overviewOf, summaryOf } from '../../api/overview.ts';
 import { spanText } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
@@ -39,7 +40,7 @@ async function printChecks(session: Session, health: Health): Promise<void> {
       'Each member has its own home folders. To learn how to share them, run "clusterctl home --help".',
     );
   if (runs('backup') === 0 && members.some(({ services }) => services.some(({ role }) => role === 'storage')))
-    note(shell, 'The home folders have no backup. Run "clusterctl home backup --help".');
+    note(shell, 'The home folders have no backup. Run "clusterctl backup --help".');
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }
 
@@ -53,7 +54,7 @@ async function printShort({ client, shell }: Session, health: Health): Promise<v
 
 async function workloadText(client: AdminClient, health: Health): Promise<string> {
   try {
-    const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.workload(), [], 0);
+    const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.getWorkload(), [], 0);
     const up = members.filter(({ isUp }) => isUp).length;
     return `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`;
   } catch (error) {

@@ -1,15 +1,14 @@
-// `clusterctl stick`: writes the settings for machines that boot the downloaded image.
+// `clusterctl invite stick`: writes the settings for machines that boot the downloaded image.
 import { Option } from 'commander';
 import type { StickFile } from '../../setup/stick.ts';
-import { usageError } from '../exit.ts';
+import { usageError, withSetupErrors } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { hint, note } from '../shell.ts';
 import { collected, durationFrom, type Session, type Verb } from '../verb.ts';
-import { withSetupErrors } from './setup.ts';
 
 const examples = `Examples:
-  clusterctl stick /dev/sdX --ticket --auth-key auth.key --ssh-key ~/.ssh/id_ed25519.pub
-  clusterctl stick /media/ada/CLUSTEROS --key cluster.key --auth-key - --wifi wifi.env
+  clusterctl invite stick /dev/sdX --ticket --auth-key auth.key --ssh-key ~/.ssh/id_ed25519.pub
+  clusterctl invite stick /media/ada/CLUSTEROS --key cluster.key --auth-key - --wifi wifi.env
 `;
 
 interface Flags {
@@ -29,7 +28,7 @@ export function addStick(program: Verb): void {
     .argument('<TARGET>', 'the stick, such as /dev/sdX, or a folder')
     .addOption(new Option('--ticket', 'create a ticket for this cluster').default(false).conflicts('key'))
     .option('--ttl <DURATION>', 'lifetime of the ticket, from 1s to 7d', '1d')
-    .option('--key <FILE>', 'file with the cluster key, or with the output of "clusterctl ticket create"')
+    .option('--key <FILE>', 'file with the cluster key, or with the output of "clusterctl invite --ticket"')
     .option('--auth-key <FILE>', 'file with a Tailscale auth key, or a tailscale.env; - reads standard input')
     .option('--ssh-key <FILE>', 'public SSH keys that may log in as root; repeatable', collected)
     .option('--wifi <FILE>', 'file with the lines WIFI_COUNTRY=, WIFI_SSID= and WIFI_KEY=')
@@ -70,7 +69,7 @@ async function stick({ shell, client }: Session, flags: Flags, target: string): 
   for (const line of problems) note(shell, line);
   if (problems.length > 0) throw usageError('the settings are invalid; nothing was written');
   if (files.size === 0 && !flags.ticket)
-    throw usageError('no settings were given', 'run "clusterctl stick --help"');
+    throw usageError('no settings were given', 'run "clusterctl invite stick --help"');
   const lifeMs = durationFrom('--ttl', flags.ttl);
   const place = (await partitionOf(target)) ?? target;
   if (flags.dryRun) return note(shell, 'The settings are valid. Nothing was written.');

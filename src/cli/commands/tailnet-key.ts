@@ -1,4 +1,4 @@
-// `clusterctl tailnet-key`: creates Tailscale auth keys for new machines, using OAuth client credentials that are stored in the cluster.
+// `clusterctl key tailnet`: creates Tailscale auth keys for new machines, using OAuth client credentials that are stored in the cluster.
 // Secrets are read from files because command-line arguments are visible to other users.
 import { spanText } from '../../api/text.ts';
 import { usageError } from '../exit.ts';
@@ -8,13 +8,13 @@ import { confirm, hint, note } from '../shell.ts';
 import { durationFrom, type Verb } from '../verb.ts';
 
 const examples = `Examples:
-  clusterctl tailnet-key keep-client --id kXYZ --secret-file client.secret   # once, on any member
-  clusterctl tailnet-key create --ttl 15m                                    # for each new machine
+  clusterctl key tailnet keep-client --id kXYZ --secret-file client.secret   # once, on any member
+  clusterctl key tailnet create --ttl 15m                                    # for each new machine
 `;
 
 export function addTailnetKey(program: Verb): void {
   const keys = program
-    .command('tailnet-key')
+    .command('tailnet')
     .description(
       'Create Tailscale auth keys for new machines, using an OAuth client that is stored in the cluster.',
     )

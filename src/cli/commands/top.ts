@@ -67,7 +67,7 @@ async function top(session: Session): Promise<void> {
   const { client, shell, format } = session;
   const { isTTY = false, rows = Number.POSITIVE_INFINITY } = shell.stdout;
   for (;;) {
-    const [health, workload] = await Promise.all([askHealth(client), client.workload()]);
+    const [health, workload] = await Promise.all([askHealth(client), client.getWorkload()]);
     const overview = overviewOf(health, workload, [], shell.nowMs());
     const text = textOf(overview);
     if (format !== 'table' || !isTTY) return await print(session, overview, text);

@@ -2,13 +2,13 @@
 import { Option } from 'commander';
 import { AdminError } from '../../api/admin-client.ts';
 import type { PackageChange__Output } from '../../api/gen/clusteros/v1/PackageChange.ts';
+import type { UpgradeMember__Output } from '../../api/gen/clusteros/v1/UpgradeMember.ts';
 import type { UpgradeStatus__Output } from '../../api/gen/clusteros/v1/UpgradeStatus.ts';
-import type { UpgradeStep__Output } from '../../api/gen/clusteros/v1/UpgradeStep.ts';
 import { countText, listed } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
 import { detailFormats, isTable, print, tableText } from '../output.ts';
 import { untilDone, withProgress } from '../progress.ts';
-import { changeSettings } from '../settings.ts';
+import { changeConfig } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
@@ -50,7 +50,7 @@ export function addUpgrade(program: Verb): void {
     .run(upgrade);
   noun
     .verb('status', 'Show the step of each member in the latest upgrade.', detailFormats)
-    .run(async session => show(session, (await session.client.status()).upgrade));
+    .run(async session => show(session, (await session.client.getStatus()).upgrade));
   for (const [name, state, about] of [
     ['pause', 'paused', 'Begin no further member. A member that is installing finishes.'],
     ['resume', 'running', 'Continue a paused upgrade, or try a failed member again.'],
@@ -66,7 +66,7 @@ export function addUpgrade(program: Verb): void {
 }
 
 async function show(session: Session, status: UpgradeStatus__Output | null): Promise<number> {
-  const table = tableText<UpgradeStep__Output>([
+  const table = tableText<UpgradeMember__Output>([
     { title: 'MEMBER', cell: ({ member }) => member },
     { title: 'STEP', cell: ({ step }) => step },
     { title: 'MESSAGE', cell: ({ detail }) => detail },
@@ -89,10 +89,7 @@ async function upgrade(session: Session, flags: Flags): Promise<number> {
   const { schedule } = flags;
   if (schedule !== undefined) {
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-    return changeSettings(session, 'upgrade', (settings: object) => ({ ...settings, schedule, timeZone }), {
-      ...flags,
-      yes: flags.yes || schedule === 'off',
-    });
+    return changeConfig(session, flags, ({ upgrade }) => ({ upgrade: { ...upgrade, schedule, timeZone } }));
   }
   const plan = await withProgress(
     session,
@@ -129,7 +126,7 @@ async function upgrade(session: Session, flags: Flags): Promise<number> {
   if (!flags.wait) return show(session, status);
   await untilDone(session, Number.POSITIVE_INFINITY, async () => {
     try {
-      status = (await client.status()).upgrade ?? status;
+      status = (await client.getStatus()).upgrade ?? status;
     } catch (error) {
       if (!(error instanceof AdminError) || error.reason === 'denied') throw error;
       return 'waiting for the agent, which may be restarting';

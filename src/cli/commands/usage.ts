@@ -1,4 +1,4 @@
-// `clusterctl usage`: shows what each person has used.
+// `clusterctl user usage`: shows what each person has used.
 import type { PersonUse__Output } from '../../api/gen/clusteros/v1/PersonUse.ts';
 import { sizeText } from '../../api/text.ts';
 import { exitCode } from '../exit.ts';
@@ -28,7 +28,7 @@ export function addUsage(program: Verb): void {
     )
     .option('--since <DURATION>', 'length of the period', '30d')
     .run(async (session, { since }) => {
-      const asked = session.client.pastUse({ sinceMs: durationFrom('--since', since) });
+      const asked = session.client.getUsage({ sinceMs: durationFrom('--since', since) });
       const { people, problems } = await withProgress(session, asked, async () => 'adding up jobs and files');
       await printList(session, noun, people);
       for (const problem of problems) note(session.shell, `Some figures are missing: ${problem}`);

@@ -1,11 +1,15 @@
 // `clusterctl user`: lists and changes the users that exist on all members. Users are stored in the settings of the `users` service.
+
+import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
-import { changeSettings, settingsOf } from '../settings.ts';
+import { applyChange, changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import { countFrom, type Session, type Verb } from '../verb.ts';
+import { addAccess } from './access.ts';
+import { addUsage } from './usage.ts';
 
 const examples = `Examples:
   clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
@@ -23,16 +27,7 @@ const limits = {
 type Limit = keyof typeof limits;
 const limitNames = Object.keys(limits) as Limit[];
 
-interface User extends Partial<Record<Limit, number>> {
-  readonly name: string;
-  readonly uid?: number;
-  readonly groups?: readonly string[];
-  readonly sshKeys?: readonly string[];
-}
-
-interface Settings {
-  readonly users: readonly User[];
-}
+type User = ClusterConfig['users'][number];
 
 const userNoun: Noun<User> = {
   columns: [
@@ -57,11 +52,11 @@ function keyName(key: string): string {
 export function addUser(program: Verb): void {
   const user = program
     .command('user')
-    .description('Add, list and remove users on all members.')
+    .description('Add and remove users, show what they have used, and give them access over the tailnet.')
     .addHelpText('before', examples);
   user
     .verb('list', 'List the users that ClusterOS creates on all members.', formats)
-    .run(async session => printList(session, userNoun, (await settingsOf<Settings>(session, 'users')).users));
+    .run(async session => printList(session, userNoun, (await configOf(session)).config.users));
   user
     .verb(
       'add',
@@ -95,7 +90,7 @@ export function addUser(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(async (session, { dryRun }, name: string, files: string[]) => {
       const sshKeys = await keysIn(files);
-      return await changeUser(session, name, user => [{ ...user, sshKeys }], { dryRun, yes: true });
+      return await changeUser(session, name, user => ({ ...user, sshKeys: [...sshKeys] }), dryRun);
     });
   user
     .verb(
@@ -107,7 +102,13 @@ export function addUser(program: Verb): void {
     .argument('<USER>', 'name of the user')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .run((session, { dryRun, yes }, name: string) => changeUser(session, name, () => [], { dryRun, yes }));
+    .run((session, { dryRun, yes }, name: string) =>
+      applyChange(session, { dryRun, yes, expected: name }, options =>
+        session.client.removeUser({ name, ...options }),
+      ),
+    );
+  addUsage(user);
+  addAccess(user);
 }
 
 interface AddFlags {
@@ -119,15 +120,12 @@ interface AddFlags {
 
 async function add(session: Session, flags: AddFlags, name: string): Promise<number> {
   const { sshKey = [], group: groups = [], uid, dryRun } = flags;
-  if (uid !== undefined && !/^\d{1,10}$/.test(uid))
+  if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
   const user = { name, groups, sshKeys: await keysIn(sshKey), ...(uid && { uid: Number(uid) }) };
-  const edit = (settings: Settings) => {
-    if (settings.users.some(each => each.name === name))
-      throw new CliError(exitCode.failed, `user ${name} already exists`, 'run "clusterctl user list"');
-    return { ...settings, users: [...settings.users, user] };
-  };
-  const code = await changeSettings(session, 'users', edit, { dryRun, yes: true });
+  const code = await applyChange(session, { dryRun }, options =>
+    session.client.addUser({ user, ...options }),
+  );
   if (sshKey.length === 0 && !dryRun)
     note(
       session.shell,
@@ -153,31 +151,26 @@ function set(session: Session, flags: SetFlags, name: string): Promise<number> {
   });
   if (added.length + removed.length + given.length === 0)
     throw usageError('no change was given', 'run "clusterctl user set --help"');
-  const edit = ({ groups = [], ...user }: User) => [
-    {
-      ...user,
-      ...Object.fromEntries(given),
-      groups: [...new Set([...groups, ...added])].filter(each => !removed.includes(each)),
-    },
-  ];
-  return changeUser(session, name, edit, { dryRun, yes: true });
+  const edit = ({ groups = [], ...user }: User) => ({
+    ...user,
+    ...Object.fromEntries(given),
+    groups: [...new Set([...groups, ...added])].filter(each => !removed.includes(each)),
+  });
+  return changeUser(session, name, edit, dryRun);
 }
 
-/** Replaces a user's record with the result of `edit`. If `edit` returns an empty list, the user is removed. */
+/** Replaces a user's record with the result of `edit`. */
 function changeUser(
   session: Session,
   name: string,
-  edit: (user: User) => readonly User[],
-  flags: { readonly dryRun: boolean; readonly yes: boolean },
+  edit: (user: User) => User,
+  dryRun: boolean,
 ): Promise<number> {
-  const replace = (settings: Settings) => {
-    if (!settings.users.some(each => each.name === name))
+  return changeConfig(session, { dryRun }, ({ users }) => {
+    if (!users.some(each => each.name === name))
       throw new CliError(exitCode.notFound, `user ${name} not found`, 'run "clusterctl user list"');
-    const users = settings.users.flatMap(user => (user.name === name ? edit(user) : [user]));
-    return { ...settings, users };
-  };
-  const what = `This will remove ${name} from all members and terminate the user's processes. The user's home folder and queued jobs will be kept.`;
-  return changeSettings(session, 'users', replace, flags, what, name);
+    return { users: users.map(user => (user.name === name ? edit(user) : user)) };
+  });
 }
 
 /** Reads public SSH keys. @throws CliError (usage) that names the file and the fix */

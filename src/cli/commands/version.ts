@@ -33,7 +33,7 @@ async function showVersion(session: Session, flags: { readonly client: boolean }
   const print = (agent: Build | null) =>
     printList(session, buildNoun, agent ? [client, agent] : [client], { client, agent });
   if (flags.client) return await print(null);
-  const reply = await session.client.version().catch(async error => {
+  const reply = await session.client.getVersion().catch(async error => {
     await print(null);
     throw error;
   });

@@ -1,6 +1,8 @@
-// `clusterctl voters`, `member promote` and `member demote`: show the voters, and override the leader's choice of voters.
+// `clusterctl cluster voters`, `member promote` and `member demote`: show the voters, and override the leader's choice of voters.
+
+import type { Voting__Output } from '../../api/gen/clusteros/v1/Voting.ts';
 import type { VotingNode__Output } from '../../api/gen/clusteros/v1/VotingNode.ts';
-import type { VotingReply__Output } from '../../api/gen/clusteros/v1/VotingReply.ts';
+import type { VoterOverride } from '../../model/state/cluster-state.ts';
 import { formats, isTable, type Noun, printList } from '../output.ts';
 import { hint, note } from '../shell.ts';
 import { type Session, type Verb, wordFrom } from '../verb.ts';
@@ -21,7 +23,7 @@ export function addVoters(program: Verb): void {
     .option('--count <N>', 'set the number of voters: 1, 3 or 5')
     .run(async (session, { count }) => {
       const { client } = session;
-      if (count === undefined) return await printVoters(session, await client.voting());
+      if (count === undefined) return await printVoters(session, await client.getVoting());
       const wanted = Number(wordFrom('--count', count, ['1', '3', '5']));
       await printVoters(session, await client.changeVoting({ count: wanted }));
     });
@@ -37,12 +39,12 @@ export function addVoterOverrides(member: Verb): void {
       .argument('<NAME>', 'name or ID of the member')
       .option('--auto', 'let the leader choose whether the member votes', false)
       .run(async (session, { auto }, member: string) => {
-        const change = { member, override: auto ? 'none' : override };
+        const change = { member, override: (auto ? 'none' : override) as VoterOverride };
         await printVoters(session, await session.client.changeVoting(change));
       });
 }
 
-async function printVoters(session: Session, { wanted, nodes }: VotingReply__Output): Promise<void> {
+async function printVoters(session: Session, { wanted, nodes }: Voting__Output): Promise<void> {
   await printList(session, votingNoun, nodes);
   const voting = nodes.filter(({ role }) => role === 'leader' || role === 'voter').length;
   if (!isTable(session)) return;
@@ -54,7 +56,7 @@ async function printVoters(session: Session, { wanted, nodes }: VotingReply__Out
   if (demoted && voting === nodes.length && voting <= wanted)
     hint(
       session.shell,
-      `${demoted.name} keeps voting, because no other member can replace it. Add a machine${voting > 1 ? ', or reduce the number of voters with "clusterctl voters --count"' : ''}`,
+      `${demoted.name} keeps voting, because no other member can replace it. Add a machine${voting > 1 ? ', or reduce the number of voters with "clusterctl cluster voters --count"' : ''}`,
     );
   if (wanted === 1 && nodes.length >= 3)
     note(session.shell, 'warning: with one voter, the cluster has no leader whenever that voter is down');

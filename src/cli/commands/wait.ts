@@ -79,20 +79,20 @@ const conditions: ReadonlyMap<string, Condition> = new Map([
 ]);
 
 async function isLeaderKnown(client: AdminClient): Promise<Finding> {
-  const [{ id }, reply] = await Promise.all([client.status(), client.leader()]);
+  const [{ id }, reply] = await Promise.all([client.getStatus(), client.getLeader()]);
   const fault = leaderFault(reply, id);
   return { isMet: fault === '', detail: fault || `${reply.name}, term ${reply.term}` };
 }
 
 /** Checks that exactly `count` members are alive. The match is exact so that a script can also wait for members to leave. */
 async function areAlive(client: AdminClient, count: number): Promise<Finding> {
-  const { members } = await client.members();
+  const { members } = await client.listMembers();
   const alive = members.filter(({ state }) => state === 'alive' || state === 'degraded').length;
   return { isMet: alive === count, detail: `${alive} alive` };
 }
 
 async function isIdle(client: AdminClient): Promise<Finding> {
-  const { operationsRunning, decisionsDue } = await client.status();
+  const { operationsRunning, decisionsDue } = await client.getStatus();
   return {
     isMet: operationsRunning === 0 && decisionsDue === 0,
     detail: `${operationsRunning} running, ${decisionsDue} about to start`,
@@ -108,11 +108,7 @@ function healthyAndCurrent(): Condition {
       generation = 0;
       return finding;
     }
-    const reply = await client.checkReports({ generation }).catch((error: unknown) => {
-      // An older agent knows only its own view.
-      if (!(error instanceof AdminError) || error.reason !== 'unsupported') throw error;
-    });
-    if (!reply) return finding;
+    const reply = await client.checkReports({ generation });
     ({ generation } = reply);
     if (reply.silent.length > 0) return { isMet: false, detail: `no answer from ${listed(reply.silent)}` };
     if (reply.behind.length > 0)

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
+import { readScript } from '../../host/scripts.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
@@ -11,7 +12,6 @@ import { detailFormats, formats, print, printList } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { note } from '../shell.ts';
 import { countFrom, durationFrom, mibFrom, type Session, type Verb } from '../verb.ts';
-import { workspaceScript } from '../workspace-job.ts';
 
 const examples = `Examples:
   clusterctl workspace start --gpus 1 --time 4h
@@ -132,7 +132,10 @@ async function submit(
     await runLocal(session, ['mkdir', '-p', '-m', '700', `${homedir}/.ssh`]);
     await runLocal(session, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', keyFile]);
   }
-  const inputs = { input: workspaceScript, env: { WORKSPACE_KEY: (await readInput(keyFile)).toString() } };
+  const inputs = {
+    input: readScript(new URL('./workspace-job.sh', import.meta.url)),
+    env: { WORKSPACE_KEY: (await readInput(keyFile)).toString() },
+  };
   return (
     await runLocal(
       session,
@@ -149,7 +152,7 @@ async function start(session: Session, flags: StartFlags, name: string): Promise
     throw usageError('root cannot have a workspace', 'run the command as yourself, without sudo');
   if (!/^[a-z][a-z0-9-]{0,30}$/.test(name))
     throw usageError(`invalid name "${name}"`, 'use lowercase letters, digits and -, starting with a letter');
-  const { clusterName, address } = await client.status();
+  const { clusterName, address } = await client.getStatus();
   const present = (await workspaces(session)).find(each => each.name === name);
   if (present)
     note(

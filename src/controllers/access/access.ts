@@ -1,29 +1,22 @@
-// The access integration: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
+// The access controller: checks the settings that give people access over the tailnet. src/agent/http/remote-access.ts applies them.
 import { entriesOf } from '../../host/getent.ts';
 import { type AccessSettings, service, settingsFrom, settingsOf } from '../../model/access.ts';
-import { readable } from '../../model/schema.ts';
-import type { Integration } from '../../reconcile/controller.ts';
+import type { Controller } from '../../reconcile/controller.ts';
 
-export const accessIntegration: Integration = {
+export const accessController = {
   name: service,
-  keys: [],
-  capabilities: async () => [],
-  decide: () => [],
-  withdraw: async () => '',
-  roleGroups: [],
   settings: {
-    inForce: decided => readable(settingsFrom(decided?.settings ?? {})),
-    async judge(host, view, wanted) {
+    async validate(host, view, wanted) {
       const after = settingsFrom(wanted);
       if ('refused' in after) return after;
       const before = settingsOf(view.settings[service]);
       // An unknown account is not an error: after a restore, this member may not have created the account yet.
       const accounts = after.entries.flatMap(({ account }) => account ?? []);
       const known = new Set((await entriesOf(host, 'passwd', accounts)).map(([name = '']) => name));
-      return { settings: { ...after }, changes: changesBetween(before, after, known), harms: [] };
+      return { settings: { ...after }, changes: changesBetween(before, after, known) };
     },
   },
-};
+} satisfies Controller;
 
 /** @param accounts the accounts in `after` that exist on this member */
 function changesBetween(

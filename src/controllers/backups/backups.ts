@@ -1,16 +1,19 @@
-// The backup integration: one storage member saves the home folders and the cluster state with restic every night.
+// The backup controller: one storage member saves the home folders and the cluster state with restic every night.
 
+import { randomBytes } from 'node:crypto';
 import { keepFiles } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { ask } from '../../integrations/apt/apt.ts';
-import { answerOf, Task, type TaskStatus, topFolder, workFolder } from '../../integrations/restic/restic.ts';
+import { answerOf, Task, topFolder, workFolder } from '../../integrations/restic/restic.ts';
+import type { TaskStatus } from '../../model/backup.ts';
 import {
   ageReport,
   candidatesIn,
   isDue,
+  recordOf,
   runnerIn,
   secretKeys,
   secretOf,
@@ -19,28 +22,18 @@ import {
   settingsIn,
 } from '../../model/backup.ts';
 import { isHere } from '../../model/drains.ts';
-import {
-  hasMark,
-  settingsIn as homeSettingsIn,
-  marks,
-  storageMembers,
-  storageReport,
-} from '../../model/home.ts';
-import { readable } from '../../model/schema.ts';
+import { copyHas, settingsIn as homeSettingsIn, storageMembers, storageReport } from '../../model/home.ts';
+import type { RequestOf } from '../../model/requests.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import { signedText } from '../../model/signed-request.ts';
 import type { ClusterView } from '../../model/view.ts';
-import type { Integration, RoleGroup, SettingsChecker } from '../../reconcile/controller.ts';
+import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
-import { administrator, restoreAnswer, signedRequest } from './restore.ts';
+import type { Requester } from './restore.ts';
+import { administrator, restoreTask, signerOf, snapshotsOf, startRestore } from './restore.ts';
 
 type Parts = Pick<Context, 'view' | 'record' | 'stateBackup'>;
-
-/** The latest success or failure with the present repository. */
-const recordOf = (view: ClusterView, key: 'done' | 'failed') =>
-  view.serviceRecords.find(
-    each => each.service === service && each.key === key && each.fields.sinceMs === settingsIn(view).sinceMs,
-  );
 
 const hasHomes = (view: ClusterView) => homeSettingsIn(view)?.storage === 'replicated';
 
@@ -66,7 +59,7 @@ class Nightly implements RoleGroup {
       const isComplete =
         own &&
         storageReport(own)?.state === 'ready' &&
-        storageMembers(view).every(each => isHere(each) && !hasMark(each, marks.incomplete));
+        storageMembers(view).every(each => isHere(each) && !copyHas(each, 'incomplete'));
       const source = isComplete ? 'copy' : view.self.ip;
       await task.start(view, 'backup', view.clusterId, hasHomes(view) ? source : '', creates ? 'create' : '');
     });
@@ -126,11 +119,32 @@ class Nightly implements RoleGroup {
   }
 }
 
-export function backupIntegration(parts: Parts): Integration {
+export function backupsController(parts: Parts) {
   const nightly = new Nightly(parts);
   /** The users with a request in progress. Each request starts programs as root. */
   const waiting = new Set<number>();
   const signatures = new SerialQueue();
+  const viewAt = async (host: Host, version: number) => {
+    const hasArrived = async () => ((await parts.view()).settings[service]?.version ?? 0) >= version;
+    await waitUntil(host, { timeoutMs: 30_000, pollMs: 200 }, hasArrived);
+    return await parts.view();
+  };
+  async function forUser<Answer>(
+    host: Host,
+    { version, credential }: RequestOf<'backup.list'>,
+    what: Parameters<typeof signedText>[0],
+    answer: (view: ClusterView, who: Requester) => Promise<Answer>,
+  ): Promise<Answer> {
+    const view = await viewAt(host, version);
+    const who =
+      credential === ''
+        ? administrator
+        : await signatures.run(() => signerOf(host, view, credential, signedText(what)));
+    if (waiting.has(who.uid))
+      throw new Error('another request of yours is still running: try again in a moment');
+    waiting.add(who.uid);
+    return await answer(view, who).finally(() => waiting.delete(who.uid));
+  }
   const cleanUp = async (host: Host) => {
     if (!(await host.sizeOf(workFolder)) || !(await parts.view()).settings[service]) return;
     await systemctl(host, 'stop', 'clusteros-restic-*');
@@ -138,61 +152,42 @@ export function backupIntegration(parts: Parts): Integration {
   };
   return {
     name: service,
-    keys: [],
-    settings: settingsChecker,
+    settings: settingsValidator,
     capabilities: async host => ((await host.which('restic')) ? ['restic'] : []),
-    decide: () => [],
     withdraw: host => cleanUp(host).then(() => '', messageOf),
-    commands: {
-      openVerbs: ['signed'],
-      callees(view, verb, argument) {
-        const runner = settingsIn(view).repository === '' ? undefined : runnerIn(view);
-        const nodes = verb === 'password' ? [view.self] : runner ? [runner] : [];
-        return {
-          nodes: nodes.map(({ id }) => id),
-          question: `${verb} ${view.settings[service]?.version ?? 0} ${argument}`,
-        };
-      },
-      idleReason: view =>
-        settingsIn(view).repository === '' ? 'run "clusterctl home backup set" as root' : '',
-    },
-    async answer(host, question) {
-      const [, verb, version, argument = ''] = /^(\S+) (\d+) (.*)$/s.exec(question) ?? [];
-      // The request may follow new settings at once.
-      await waitUntil(
-        host,
-        { timeoutMs: 30_000, pollMs: 200 },
-        async () => ((await parts.view()).settings[service]?.version ?? 0) >= Number(version),
-      );
-      const view = await parts.view();
-      if (verb === 'password') return JSON.stringify(secretOf(view, 'password'));
-      if (verb === 'start') return nightly.start(host, view, argument === 'create').then(() => '{}');
-      if (verb === 'status') return JSON.stringify(await nightly.status(host, view));
-      if (verb === 'state') return JSON.stringify(await answerOf(host, view, 'state', argument));
-      if (verb !== 'signed' && verb !== 'request') throw new Error(`unknown request "${verb}"`);
-      const [who, request] =
-        verb === 'signed'
-          ? await signatures.run(() => signedRequest(host, view, argument))
-          : [administrator, argument];
-      if (waiting.has(who.uid))
-        throw new Error('another request of yours is still running: try again in a moment');
-      waiting.add(who.uid);
-      return restoreAnswer(host, view, who, request).finally(() => waiting.delete(who.uid));
+    requests: {
+      'backup.start': async (host, { version, creates }) =>
+        nightly.start(host, await viewAt(host, version), creates),
+      'backup.status': async (host, { version }) => nightly.status(host, await viewAt(host, version)),
+      'backup.state': async (host, { version, backup }) =>
+        answerOf(host, await viewAt(host, version), 'state', backup),
+      'backup.list': (host, request) => forUser(host, request, 'list', view => snapshotsOf(host, view)),
+      'backup.restore': (host, request) =>
+        forUser(host, request, request, (view, who) => startRestore(host, view, who, request)),
+      'backup.restoreStatus': (host, request) =>
+        forUser(host, request, 'status', (_view, who) => restoreTask(host, who).status()),
     },
     roleGroups: [nightly],
-  };
+  } satisfies Controller;
 }
 
-export const settingsChecker: SettingsChecker = {
-  inForce: decided => readable(settingsFrom(decided?.settings)),
-  async judge(_host, view, wanted) {
+export const settingsValidator: SettingsValidator = {
+  async validate(_host, view, wanted, context) {
     const [before, after] = [settingsIn(view), settingsFrom(wanted)];
     if ('refused' in after) return after;
     const { repository, at } = after;
-    const member = after.member || (repository.startsWith('/') ? view.self.name : '');
+    const usual = repository === before.repository ? before.member : view.self.name;
+    const member = after.member || (repository.startsWith('/') ? usual : '');
     const able = candidatesIn(view).map(({ name }) => name);
-    if (member !== '' && !able.includes(member))
-      return { refused: `${member} has no copy of the home folders: use --member with ${able.join(' or ')}` };
+    // The file may be older than the machines.
+    if (view.nodes.some(({ name }) => name === member) && !able.includes(member))
+      return {
+        refused: `${member} has no copy of the home folders: choose ${able.join(' or ')}`,
+        path: ['member'],
+      };
+    const password = secretOf(view, 'password');
+    if (repository !== '' && password === '' && !context?.isRestored)
+      after.password ??= randomBytes(24).toString('base64url');
     const isMoved = repository !== before.repository || member !== before.member;
     const given = secretKeys.filter(key => after[key] !== undefined && after[key] !== secretOf(view, key));
     const place =
@@ -203,7 +198,14 @@ export const settingsChecker: SettingsChecker = {
       settings: { repository, member, at, sinceMs: isMoved ? Math.round(view.wallMs) : before.sinceMs },
       secrets: Object.fromEntries(given.map(key => [`${service}/${key}`, after[key] ?? ''])),
       changes: [...(isMoved || at !== before.at ? [place] : []), ...given.map(key => `store the ${key}`)],
-      harms: [],
+      disruptions: [
+        ...(repository === '' && before.repository !== '' ? ['make no more backups'] : []),
+        ...(password !== '' && given.includes('password')
+          ? [
+              'forget the present password, which the earlier backups need. "clusterctl backup password" prints it',
+            ]
+          : []),
+      ],
     };
   },
 };

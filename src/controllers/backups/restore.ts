@@ -4,6 +4,7 @@ import { z } from 'zod';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { answerOf, Task } from '../../integrations/restic/restic.ts';
+import type { Backup, ImportStateRequest } from '../../model/backup.ts';
 import { storageMembers } from '../../model/home.ts';
 import { settingsIn as usersIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -32,18 +33,7 @@ export async function snapshotsOf(host: Host, view: ClusterView) {
     .sort((a, b) => b.atMs - a.atMs);
 }
 
-const requestShape = z.discriminatedUnion('verb', [
-  z.object({ verb: z.enum(['list', 'status']) }),
-  z.object({
-    verb: z.literal('restore'),
-    path: z.string().regex(/^\/[^\0]*$/),
-    snapshot: z.string().default(''),
-    overwrite: z.boolean(),
-    dryRun: z.boolean(),
-  }),
-]);
-
-interface Requester {
+export interface Requester {
   readonly uid: number;
   /** The folder within which the requester may restore. */
   readonly home: string;
@@ -51,44 +41,45 @@ interface Requester {
 
 export const administrator: Requester = { uid: 0, home: '/home' };
 
-/** Reads a request that a user has signed with munge(1), as SLURM's commands do. munged accepts each credential only once. @throws Error */
-export async function signedRequest(
+/** Returns the user who has signed `expected` with munge(1), as SLURM's commands do. munged accepts each credential only once. @throws Error */
+export async function signerOf(
   host: Host,
   view: ClusterView,
   credential: string,
-): Promise<readonly [Requester, string]> {
+  expected: string,
+): Promise<Requester> {
   const { exitCode, stdout, stderr } = await host.run('unmunge', ['--numeric', '--keys=UID'], {
     input: credential,
     timeoutMs: commandTimeoutMs,
   });
   const [, uid, request = ''] = /^UID:\s+(\d+)\n\n(.*)$/s.exec(stdout) ?? [];
   if (exitCode !== 0 || uid === undefined) throw new Error(`cannot tell who you are: ${stderr.trim()}`);
+  if (request !== expected) throw new Error('the credential is for another request');
   const user = usersIn(view)?.users.find(each => each.uid === Number(uid) && each.home.startsWith('/home/'));
   if (!user)
     throw new Error('only the users of the cluster can restore their own files: run the command with sudo');
-  return [user, request];
+  return user;
 }
 
-/** Answers with JSON. @throws Error for the user */
-export async function restoreAnswer(
+export const restoreTask = (host: Host, { uid }: Requester) => new Task(host, `restore-${uid}`);
+
+/** Resolves with the backups in which the task looks for the path. @throws Error for the user */
+export async function startRestore(
   host: Host,
   view: ClusterView,
-  { uid, home }: Requester,
-  text: string,
-): Promise<string> {
-  const request = requestShape.parse(JSON.parse(text));
-  const task = new Task(host, `restore-${uid}`);
-  if (request.verb !== 'restore')
-    return JSON.stringify(await (request.verb === 'list' ? snapshotsOf(host, view) : task.status()));
+  who: Requester,
+  request: ImportStateRequest,
+): Promise<readonly Backup[]> {
+  const { uid, home } = who;
   const path = normalize(request.path).replace(/\/$/, '');
   if (!`${path}/`.startsWith(`${home}/`)) throw new Error(`you can restore only files in ${home}`);
   if (!storageMembers(view).some(({ id }) => id === view.self.id))
     throw new Error('only replicated home folders have backups');
   // In another cluster's backup, the same name may be somebody else.
   const visible = (await snapshotsOf(host, view)).filter(({ isOwn }) => isOwn || uid === 0);
-  const snapshots = visible.filter(({ id }) => ['', id].includes(request.snapshot));
-  if (snapshots.length === 0) throw new Error('there is no such backup: run "clusterctl home backup list"');
-  await task.start(
+  const snapshots = visible.filter(({ id }) => ['', id].includes(request.backup));
+  if (snapshots.length === 0) throw new Error('there is no such backup: run "clusterctl backup list"');
+  await restoreTask(host, who).start(
     view,
     'restore',
     view.self.ip,
@@ -99,5 +90,5 @@ export async function restoreAnswer(
     home,
     ...snapshots.map(({ id }) => id),
   );
-  return JSON.stringify(snapshots);
+  return snapshots;
 }

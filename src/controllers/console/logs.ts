@@ -1,8 +1,9 @@
-// Reads this member's logs, and collects its part of a support bundle.
-import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import type { Command } from '../../host/systemd.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { files as slurmFiles } from '../../integrations/slurm/names.ts';
+import type { RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { upgradeLog } from '../../model/upgrade.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -12,27 +13,19 @@ const timeoutMs = 20_000;
 const partBytesMax = 128 * 1024;
 
 /** The programs that write to a file instead of the journal. */
-const logFiles = new Map([
+const logFiles = new Map<string, string>([
   ['slurmd', slurmFiles.workerLog],
   ['slurmctld', slurmFiles.controllerLog],
   ['slurmdbd', slurmFiles.accountingLog],
-  ['glusterd', '/var/log/glusterfs/glusterd.log'],
-  ['home', '/var/log/glusterfs/home.log'],
+  ...Object.entries(storageFacts.logs),
   ['apt', '/var/log/apt/term.log'],
   ['upgrade', upgradeLog],
 ]);
 
-export const logRequest = z.object({
-  unit: z.string().regex(/^\w[\w@.:*-]{0,200}$/),
-  lines: z.int().min(1).max(2000),
-  /** The position after the previous answer; empty for the last `lines` lines. */
-  cursor: z.string().regex(/^[\w=;]*$/),
-});
-
 /** @throws Error for the operator */
 export async function readLog(
   host: Host,
-  { unit, lines, cursor }: z.infer<typeof logRequest>,
+  { unit, lines, cursor }: RequestOf<'console.log'>,
 ): Promise<{ text: string; cursor: string }> {
   const file = logFiles.get(unit.replace(/\.service$/, ''));
   if (file !== undefined) {
@@ -71,12 +64,24 @@ const bundledUnits = [
   ...logFiles.keys(),
 ];
 /** None of these prints a key, a job script or the arguments of a process. */
-const bundledCommands = {
-  system:
-    'uname -a; cat /etc/os-release; uptime; free -m; df -h --local -x fuse.glusterfs; ip -brief address; ip route; systemctl --failed',
-  settings: `node-agent info; cat ${slurmFiles.slurmConf}; nft list table inet clusteros`,
-  slurm: 'timeout 10 sinfo --Node --long',
-  packages: 'dpkg-query --show',
+const bundledCommands: Readonly<Record<string, readonly Command[]>> = {
+  system: [
+    ['uname', '-a'],
+    ['cat', '/etc/os-release'],
+    ['uptime'],
+    ['free', '-m'],
+    ['df', '-h', '--local', '-x', `fuse.${storageFacts.fileSystem}`],
+    ['ip', '-brief', 'address'],
+    ['ip', 'route'],
+    ['systemctl', '--failed'],
+  ],
+  settings: [
+    ['node-agent', 'info'],
+    ['cat', slurmFiles.slurmConf],
+    ['nft', 'list', 'table', 'inet', 'clusteros'],
+  ],
+  slurm: [['timeout', '10', 'sinfo', '--Node', '--long']],
+  packages: [['dpkg-query', '--show']],
 };
 
 /** Replaces known secrets, and anything that looks like a key or a password. Pure. */
@@ -125,9 +130,13 @@ export async function bundleOf(
       `${unit}.log`,
       await readLog(host, { unit, lines: 1000, cursor: '' }).then(({ text }) => text, messageOf),
     );
-  for (const [name, script] of Object.entries(bundledCommands)) {
-    const { stdout, stderr } = await host.run('sh', ['-c', script], { timeoutMs });
-    add(`${name}.txt`, `${stdout}${stderr}`);
+  for (const [name, commands] of Object.entries(bundledCommands)) {
+    let text = '';
+    for (const [program, ...args] of commands) {
+      const { stdout, stderr } = await host.run(program, args, { timeoutMs });
+      text += `${stdout}${stderr}`;
+    }
+    add(`${name}.txt`, text);
   }
   return parts;
 }

@@ -1,4 +1,4 @@
-// The firewall integration: closes the cluster's ports to outsiders, and keeps users on a member from taking them.
+// The firewall controller: closes the cluster's ports to outsiders, and keeps users on a member from taking them.
 import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
@@ -8,29 +8,21 @@ import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
-import type { ClusterView, ServiceReport, ViewNode } from '../../model/view.ts';
-import {
-  type Integration,
-  newerSettings,
-  type RoleGroup,
-  type SettingsChecker,
-} from '../../reconcile/controller.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
+import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { otherAddressesMax } from './limits.ts';
 import { agentPorts, canRun, helperPorts, servicePorts } from './ports.ts';
 import { releasePorts, reservePorts } from './reservation.ts';
 
-export function firewallIntegration({ ports }: Pick<Context, 'ports'>): Integration {
+export function firewallController({ ports }: Pick<Context, 'ports'>) {
   const group = new FirewallRole(ports);
   return {
     name: service,
-    keys: [],
     settings,
-    capabilities: async () => [],
-    // Every member has a firewall, so the leader has no roles to assign.
-    decide: () => [],
     async withdraw(host) {
       if (group.isOnLoopback) return '';
       return await removeTable(host)
@@ -38,26 +30,23 @@ export function firewallIntegration({ ports }: Pick<Context, 'ports'>): Integrat
         .then(() => '', messageOf);
     },
     roleGroups: [group],
-  };
+  } satisfies Controller;
 }
 
-const settings: SettingsChecker = {
+const settings: SettingsValidator = {
   onEveryMember: true,
-  inForce: settingsOf,
-  async judge(_host, view, wanted) {
+  async validate(_host, view, wanted) {
     const [before, after] = [settingsOf(view.settings[service]), settingsFrom(wanted)];
-    if (!before) return { refused: newerSettings };
+
     if ('refused' in after) return after;
-    const [was, is] = [new Set(before.trustedNetworks), new Set(after.trustedNetworks)];
+    const [was, is] = [new Set(before?.trustedNetworks), new Set(after.trustedNetworks)];
     const changes = [
       ...[...is.difference(was)].map(each => `${each} can reach every port on the members`),
       ...[...was.difference(is)].map(each => `${each} is no longer trusted`),
     ];
-    return { settings: { ...after }, changes, harms: [] };
+    return { settings: { ...after }, changes };
   },
 };
-
-const addressMark = 'address=';
 
 class FirewallRole implements RoleGroup {
   readonly name = service;
@@ -78,11 +67,8 @@ class FirewallRole implements RoleGroup {
     this.isOnLoopback = /^(127\.|::1$|localhost$)/.test(view.self.ip);
     if (!own || this.isOnLoopback) return [];
     const others = host.addresses().filter(each => each !== own.ip);
-    const evidence = others
-      .toSorted()
-      .slice(0, otherAddressesMax)
-      .map(each => `${addressMark}${each}`);
-    const report = { service, role: service, token: 0, step: '', reason: '', detail: '', evidence };
+    const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
+    const report = { service, role: service, token: 0, step: '', reason: '', detail: '', status };
     const [ofAgent, ofServices] = [agentPorts(own, this.#agentPorts), servicePorts(view, own)];
     let script: string;
     try {
@@ -140,10 +126,7 @@ const ipShape = z.ipv4().or(z.ipv6());
 const isIp = (text: string) => ipShape.safeParse(text).success;
 
 function publishedAddresses({ reports }: ViewNode): readonly string[] {
-  const { evidence = [] } = reports.find(each => each.service === service) ?? {};
-  return evidence
-    .flatMap(each => (each.startsWith(addressMark) ? [each.slice(addressMark.length)] : []))
-    .filter(isIp);
+  return reports.find(each => each.service === service)?.status?.addresses?.filter(isIp) ?? [];
 }
 
 /** Returns the addresses of a member that listens on a host name; empty if the name is unknown. */

@@ -1,6 +1,6 @@
 // The ports of the cluster, and who may reach them. docs/security.md shows the same list. Pure.
 
-import { glusterdPort } from '../../integrations/gluster/names.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { apiPort, etcdPorts, kubeletPort, localPorts } from '../../integrations/k3s/names.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { accountingPort, controllerPort, workerPort } from '../../integrations/slurm/names.ts';
@@ -31,7 +31,7 @@ export const canRun = ({ capabilities }: ViewNode, service: string): boolean =>
 export function servicePorts(view: ClusterView, own: ViewNode): readonly Port[] {
   return [
     ...(canRun(own, 'slurm') ? [tcp(controllerPort), tcp(workerPort), tcp(accountingPort)] : []),
-    ...(canRun(own, 'home') ? [forRoot(tcp(glusterdPort))] : []),
+    ...(canRun(own, 'home') ? [forRoot(tcp(storageFacts.port))] : []),
     ...(canRun(own, 'k3s') ? k3sPorts(view) : []),
   ];
 }

@@ -1,10 +1,9 @@
-// The health integration: each member checks that it can run a job, and takes no work while it cannot.
+// The health controller: each member checks that it can run a job, and takes no work while it cannot.
 
 import { decideHealth, service } from '../../model/checks.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { isOnLoopback } from '../../model/view.ts';
-import { rebootGroup } from '../../operations/reboot/member.ts';
-import { type Integration, type RoleGroup, resumeQuestion } from '../../reconcile/controller.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { accountingCheck } from './checks/accounting.ts';
 import { disksCheck, tmpCheck } from './checks/disks.ts';
@@ -17,12 +16,12 @@ import { slurmUserCheck } from './checks/slurm-user.ts';
 import { CheckRunner } from './runner.ts';
 import { endUpkeep, upkeepGroup } from './upkeep.ts';
 
-export function healthIntegration({
+export function healthController({
   dataDir,
   configDir,
   peers,
   view: currentView,
-}: Pick<Context, 'dataDir' | 'configDir' | 'peers' | 'view'>): Integration {
+}: Pick<Context, 'dataDir' | 'configDir' | 'peers' | 'view'>) {
   const builtIn = [
     homeCheck,
     mungeCheck,
@@ -49,31 +48,11 @@ export function healthIntegration({
   });
   return {
     name: service,
-    keys: [],
-    settings: {
-      inForce: () => ({}),
-      judge: async () => ({
-        refused: `health has no settings: put your own checks in ${configDir}/checks.d`,
-      }),
-    },
-    capabilities: async () => [],
+
     decide: decideHealth,
     withdraw: async host => (isActive ? endUpkeep(host).then(() => '', messageOf) : ''),
-    commands: {
-      callees: ({ nodes }, verb) =>
-        verb === 'accept-gpus' ? { nodes: nodes.map(({ id }) => id), question: verb } : undefined,
-      idleReason: () => '',
-    },
-    async answer(host, question) {
-      if (question === 'accept-gpus') return acceptGpus(host, await currentView(), dataDir).then(() => '');
-      if (question !== resumeQuestion) throw new Error(`unknown request "${question}"`);
-      await runner.overrule(host);
-      return '';
-    },
-    roleGroups: [
-      onMember(runner, { isRestless: () => runner.isRestless() }),
-      onMember(upkeep, upkeep),
-      rebootGroup(dataDir, isOnLoopback),
-    ],
-  };
+    resume: host => runner.overrule(host),
+    requests: { 'health.acceptGpus': async host => acceptGpus(host, await currentView(), dataDir) },
+    roleGroups: [onMember(runner, { isRestless: () => runner.isRestless() }), onMember(upkeep, upkeep)],
+  } satisfies Controller;
 }

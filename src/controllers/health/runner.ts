@@ -3,8 +3,10 @@
 import type { Host } from '../../host/host.ts';
 import { checksRole, service } from '../../model/checks.ts';
 import { counted } from '../../model/counted.ts';
+import { reportListMax } from '../../model/limits.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { HealthCheck } from './check.ts';
 
@@ -13,8 +15,6 @@ const intervalMs = { passing: 30_000, failing: 10_000, doubtful: 2000 };
 /** Number of results in a row that change a verdict. */
 const failuresNeeded = 3;
 const successesNeeded = 2;
-/** A member record has room for 16 pieces of evidence. */
-const evidenceMax = 16;
 
 interface Result {
   /** The verdict: the lasting problem, or empty. Undefined until the check has passed once, or failed often enough. */
@@ -85,9 +85,12 @@ export class CheckRunner implements RoleGroup {
       state: draining.length > 0 ? 'failing' : 'ready',
       reason: 'check-failed',
       detail: oneLine(failing.map(({ problem }) => problem).join('; ')),
-      evidence: failing
-        .slice(0, evidenceMax)
-        .map(({ check, isOverruled }) => `${isOverruled ? 'overruled' : check.effect}=${check.name}`),
+      status: {
+        failedChecks: failing.slice(0, reportListMax).map(({ check, isOverruled }) => ({
+          name: check.name,
+          effect: isOverruled ? 'overruled' : check.effect,
+        })),
+      },
     };
   }
 }

@@ -4,8 +4,9 @@ import { confMark, isGenerated, keepFiles, textOf } from '../../host/file-text.t
 import type { Host } from '../../host/host.ts';
 import { hostsFile, keepHostNames, writeHosts } from '../../host/host-names.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { hasSystemd, isActive, runUnconfined, systemctl } from '../../host/systemd.ts';
+import { hasSystemd, isActive, runInUnit, runUnconfined, systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { service } from '../../model/checks.ts';
 import { isEvacuating } from '../../model/drains.ts';
@@ -67,7 +68,7 @@ export async function endUpkeep(host: Host): Promise<void> {
   await reloadLogind(host);
 }
 
-const logFolders = ['/var/log/slurm', '/var/log/glusterfs', '/var/log/munge'];
+const logFolders = ['/var/log/slurm', storageFacts.logFolder, '/var/log/munge'];
 const logMibMax = 32;
 const keptBytes = 4 * 2 ** 20;
 
@@ -134,7 +135,7 @@ async function keepAwake(host: Host, { nodes, self }: ClusterView): Promise<void
     'sleep',
     'infinity',
   ];
-  await host.run('systemd-run', ['--quiet', '--collect', `--unit=${inhibitorUnit}`, '--', ...lock], options);
+  await runInUnit(host, lock, { unit: inhibitorUnit }, options);
   const isListed = async () =>
     (await host.run('systemd-inhibit', ['--list', '--no-pager'], options)).stdout.includes('ClusterOS');
   if (!(await waitUntil(host, { timeoutMs: 5000, pollMs: 250 }, isListed)))

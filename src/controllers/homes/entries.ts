@@ -6,20 +6,20 @@ import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { type Entry, entriesAt } from '../../host/owners.ts';
-import type { Coordinator } from '../../integrations/gluster/coordinator.ts';
-import { takenHomesMax } from '../../integrations/gluster/limits.ts';
-import { isCoordinator } from '../../integrations/gluster/placement.ts';
-import { type Change, changeAsRoot, installRepairMount } from '../../integrations/gluster/repair-mount.ts';
+import { readScript } from '../../host/scripts.ts';
+import type { Change, ReplicatedStorage } from '../../integrations/gluster/backend.ts';
+import { installRepairMount, isCoordinator } from '../../integrations/gluster/backend.ts';
 import { foreignHomeText, homeFolder, mountReport, nobodyId, storageMembers } from '../../model/home.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import type { ClusterView } from '../../model/view.ts';
 
 export interface Home {
   readonly home: string;
   readonly uid: number;
 }
 
-/** Evidence such as `taken=20001:/home/admin`: a home on the reporting member belongs to another account there. */
-const takenPattern = /^taken=(\d+):(\/home\/\w[\w.@-]*|\/home\/\.(?:kubernetes|health))$/;
+/** Only such a folder is ever moved aside, whatever another member reports. */
+const movable = /^\/home\/(\w[\w.@-]*|\.(kubernetes|health))$/;
 
 /**
  * Checks /home, which must be mounted, and corrects it if this member is the coordinator.
@@ -32,7 +32,7 @@ export async function keepEntries(
   view: ClusterView,
   isReplicated: boolean,
   needed: readonly Home[],
-  coordinator: Coordinator,
+  storage: ReplicatedStorage,
 ): Promise<Partial<ServiceReport>> {
   const isShared = ({ home }: Home) => home.startsWith(`${homeFolder}/`) && !home.includes('/..');
   const wanted = isReplicated ? needed.filter(isShared) : [];
@@ -54,26 +54,25 @@ export async function keepEntries(
     await installRepairMount(host, view.self.ip);
     const changes = changesFor(view, entries, wanted, taken());
     if (changes.length > 0) {
-      problems.push(...(await changeAsRoot(host, changes, work => coordinator.change(host, view, work))));
+      problems.push(...(await storage.change(host, view, changes)));
       entries = await look();
     }
   }
   if (isOpen(entries.get(homeFolder))) {
     const fix = isReplicated
-      ? 'upgrade ClusterOS on a storage member'
+      ? 'see "clusterctl service show home"'
       : 'run "chmod 755" on the exported folder of the NFS server';
     problems.push(`users can create folders in ${homeFolder}, and so run code as a new user: ${fix}`);
   }
   for (const { home, uid } of new Map(foreign().map(each => [each.home, each])).values())
     problems.push(foreignHomeText(home, uid));
-  const evidence = [
-    ...new Set(
-      taken()
-        .slice(0, takenHomesMax)
-        .map(({ home, uid }) => `taken=${uid}:${home}`),
-    ),
-  ];
-  return { evidence, ...(problems.length > 0 && { reason: 'home-unsafe', detail: problems.join('; ') }) };
+  const takenHomes = [...new Map(taken().map(each => [each.home, each])).values()]
+    .filter(({ home }) => movable.test(home))
+    .slice(0, takenHomesMax);
+  return {
+    ...(takenHomes.length > 0 && { status: { takenHomes } }),
+    ...(problems.length > 0 && { reason: 'home-unsafe', detail: problems.join('; ') }),
+  };
 }
 
 const isOpen = (top: Entry | undefined) => top !== undefined && (top.mode & 0o022) !== 0;
@@ -96,29 +95,23 @@ function changesFor(
   if (!isCoordinator(view)) return [];
   const reported = view.nodes
     .filter(({ id, state }) => id !== view.self.id && state === 'alive')
-    .flatMap(each => mountReport(each)?.evidence ?? [])
-    .flatMap(each => {
-      const [, uid, home] = takenPattern.exec(each) ?? [];
-      return home === undefined ? [] : [{ home, uid: Number(uid) }];
-    });
+    .flatMap(each => mountReport(each)?.status?.takenHomes ?? []);
   const aside = new Map(
-    [...reported, ...taken.filter(({ home, uid }) => takenPattern.test(`taken=${uid}:${home}`))].map(each => [
-      each.home,
-      each,
-    ]),
+    [...reported, ...taken].filter(({ home }) => movable.test(home)).map(each => [each.home, each]),
   );
   const argumentsOf = ({ home, uid }: Home) => [relative(homeFolder, home), String(uid)];
   return [
-    ...(isOpen(entries.get(homeFolder)) ? [[`close ${homeFolder}`, 'chmod 755 .'] as const] : []),
+    ...(isOpen(entries.get(homeFolder)) ? [[`close ${homeFolder}`, ...run, 'close'] as const] : []),
     ...[...aside.values()].map(
-      (each): Change => [`move ${each.home} aside`, moveAside, ...argumentsOf(each)],
+      (each): Change => [`move ${each.home} aside`, ...run, 'move_aside', ...argumentsOf(each)],
     ),
     ...wanted
       .filter(({ home }) => !entries.has(home) || aside.has(home))
       .map(
         (each): Change => [
           `create ${each.home}`,
-          createScript,
+          ...run,
+          'create',
           ...argumentsOf(each),
           each.uid === nobodyId ? '' : '/etc/skel',
         ],
@@ -126,30 +119,8 @@ function changesFor(
   ];
 }
 
-/** Moves the entry $1 into a new folder that only root can enter, if the entry still belongs to the UID $2. */
-const moveAside = `[ "$(stat --format=%u "./$1" 2>/dev/null)" = "$2" ] || exit 0
-mv "./$1" "$(mktemp --directory moved-aside.XXXXXX)"`;
+export const entryScript = readScript(new URL('./change-entry.sh', import.meta.url));
+const run = ['sh', '-c', entryScript, 'sh'] as const;
 
-/**
- * Creates the folder $1 for the UID $2, with the files in $3. The folder appears complete, and with the right owner, in one step. Its group
- * can traverse it, because SLURM uses that group's permissions to read containers.
- *
- * The folder is never empty, so that a second member's rename(2) fails on all copies. GlusterFS does not lock the folder that a rename
- * replaces: if a file is created in it meanwhile, only some copies replace it, and they never agree again (a split-brain).
- */
-export const createScript = `for parent in $(dirname "$1" | tr / ' '); do
-  [ -e "$parent" ] || mkdir --mode=755 "$parent"
-  [ ! -L "$parent" ] && [ -O "$parent" ] || { echo "its parent folder does not belong to root" >&2; exit 1; }
-  cd "$parent"
-done
-name=$(basename "$1")
-[ ! -e "$name" ] && [ ! -L "$name" ] || exit 0
-work=$(mktemp --directory .new.XXXXXX)
-trap 'rm -rf "$work"' EXIT
-mkdir "$work/home"
-[ ! -d "$3" ] || cp -RP "$3/." "$work/home"
-[ -n "$(ls -A "$work/home")" ] || touch "$work/home/.keep"
-chmod -R go= "$work/home"
-chmod 710 "$work/home"
-chown -hR "$2:$2" "$work/home"
-mv --no-target-directory "$work/home" "./$name" || [ -d "./$name" ]`;
+/** Maximum number of homes in the wrong hands that a member reports at once. The others are reported when these have been moved aside. */
+export const takenHomesMax = 8;

@@ -2,31 +2,26 @@
 
 import { dirname } from 'node:path';
 import { Backoff } from '../../host/backoff.ts';
-import { confMark, isGenerated, textOf, textOrEmpty } from '../../host/file-text.ts';
+import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import type { Present, Space } from '../../host/home-mount.ts';
-import { isMounted, presentMount, spaceInHome, unit } from '../../host/home-mount.ts';
-import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs, firstUserId } from '../../host/limits.ts';
-import { controlPlane, failureUnconfined, runUnconfined, systemctl } from '../../host/systemd.ts';
-import { ensureCertificate } from '../../integrations/gluster/certificate.ts';
-import { mountOptions } from '../../integrations/gluster/consistency.ts';
-import type { Coordinator } from '../../integrations/gluster/coordinator.ts';
-import { glusterPortTimeoutMs, mountTimeoutMs } from '../../integrations/gluster/limits.ts';
-import { clientPattern, files, glusterdPort, volumeName } from '../../integrations/gluster/names.ts';
-import { removeRepairMount } from '../../integrations/gluster/repair-mount.ts';
 import {
-  hasMark,
-  homeFolder,
-  marks,
-  service,
-  settingsIn,
-  storageMembers,
-  storageReport,
-  volumesFolder,
-} from '../../model/home.ts';
-import { isSystemId } from '../../model/limits.ts';
+  homeMountUnit,
+  homeUnit,
+  isMounted,
+  mountingFile,
+  presentMount,
+  spaceInHome,
+} from '../../host/home-mount.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
+import { controlPlane, runUnconfined, systemctl } from '../../host/systemd.ts';
+import type { ReplicatedStorage } from '../../integrations/gluster/backend.ts';
+import { clientPid, isClient, prepareMount, removeRepairMount } from '../../integrations/gluster/backend.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
+import { copyHas, homeFolder, service, settingsIn, storageMembers, volumesFolder } from '../../model/home.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
-import type { ClusterView, ServiceReport, ViewNode } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { type Home, keepEntries } from './entries.ts';
@@ -37,9 +32,11 @@ const warningRestMs = 10_000;
 /** `clusterctl status` warns when the home folders are this full. */
 const warnPercent = 90;
 
+const fuseType = `fuse.${storageFacts.fileSystem}`;
+
 /** What the passes of the mount remember. */
 interface Memory {
-  /** PID of the GlusterFS client when it was last seen. */
+  /** PID of the client of the replicated storage when it was last seen. */
   client: number | undefined;
   readonly attempts: Backoff;
   /** Why the last attempt to mount failed. */
@@ -48,7 +45,7 @@ interface Memory {
 
 export function mountGroup(
   homesIn: (view: ClusterView) => readonly Home[],
-  coordinator: Coordinator,
+  storage: ReplicatedStorage,
 ): RoleGroup {
   const memory: Memory = { client: undefined, attempts: new Backoff(2000, 30_000), failure: undefined };
   let hasWarning = false;
@@ -58,12 +55,15 @@ export function mountGroup(
     async watch(host) {
       const { client } = memory;
       // The copy's disk tells how full the home folders are, and cannot hang as they can.
-      const [size, room = 0] = [await host.sizeOf(files.copy), await host.roomIn(files.copy)];
+      const [size, room = 0] = [
+        await host.sizeOf(storageFacts.copyFolder),
+        await host.roomIn(storageFacts.copyFolder),
+      ];
       const fill = size ? Math.round((50 * room) / size.bytes) : 0;
-      return `${fill} ${(await presentMount(host))?.type} ${client === undefined || (await host.isRunning(client, 'glusterfs'))}`;
+      return `${fill} ${(await presentMount(host))?.type} ${client === undefined || (await isClient(host, client))}`;
     },
     async pass(host, view) {
-      const reports = await mountHome(host, view, homesIn(view), memory, coordinator);
+      const reports = await mountHome(host, view, homesIn(view), memory, storage);
       hasWarning = reports.some(({ reason }) => reason !== '');
       return reports;
     },
@@ -79,7 +79,7 @@ async function mountHome(
   view: ClusterView,
   homes: readonly Home[],
   memory: Memory,
-  coordinator: Coordinator,
+  storage: ReplicatedStorage,
 ): Promise<readonly ServiceReport[]> {
   const settings = settingsIn(view);
   // This version of ClusterOS cannot read the settings, so change nothing.
@@ -93,9 +93,9 @@ async function mountHome(
     }
     await mount(host, view, settings.storage, memory);
     const space = spaceReport(view, await spaceInHome(host));
-    const entries = await keepEntries(host, view, settings.storage === 'replicated', homes, coordinator);
-    const outdated = await outdatedReport(host, view, memory);
-    const found = { ...space, ...outdated, ...entries };
+    const entries = await keepEntries(host, view, settings.storage === 'replicated', homes, storage);
+
+    const found = { ...space, ...entries };
     return [{ ...report, state: 'ready', settingsVersion: version, ...found, detail: oneLine(found.detail) }];
   } catch (error) {
     if (error instanceof Waiting)
@@ -108,31 +108,12 @@ async function mountHome(
 /** Unmounts the home folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   await removeRepairMount(host);
-  if (!(await isGenerated(host, files.mountUnit))) return;
+  if (!(await isGenerated(host, homeMountUnit))) return;
   // Stop the unit before disabling it. If stopping fails because the folders are in use, the unit stays enabled, in case the operator
   // reverts the settings.
-  await systemctl(host, 'stop', unit);
-  await systemctl(host, 'disable', unit);
-  await host.removeFile(files.mountUnit);
-}
-
-/**
- * Returns the addresses from which to fetch the volume, in order. The client waits for each in turn, and a machine that is off never
- * refuses the connection, so the members that respond come first.
- * @throws Waiting while no member stores the home folders
- */
-async function serversFor(host: Host, view: ClusterView, isUp: boolean): Promise<readonly string[]> {
-  const members = storageMembers(view);
-  // Mounted folders stay available while the volume changes.
-  if (members.length === 0 || (!isUp && !members.some(each => storageReport(each)?.state === 'ready')))
-    throw new Waiting('mount', 'waiting for a member that stores the home folders');
-  const isOwn = ({ id }: ViewNode) => id === view.self.id;
-  const ips = members.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a))).map(({ ip }) => ip);
-  if (isUp) return ips;
-  const accepting = await Promise.all(ips.map(ip => host.accepts(ip, glusterdPort, glusterPortTimeoutMs)));
-  if (!accepting.includes(true))
-    throw new Waiting('mount', 'waiting for a member that stores the home folders');
-  return [...ips.filter((_, at) => accepting[at]), ...ips.filter((_, at) => !accepting[at])];
+  await systemctl(host, 'stop', homeUnit);
+  await systemctl(host, 'disable', homeUnit);
+  await host.removeFile(homeMountUnit);
 }
 
 /** Returns the text of the mount unit. @throws Waiting, ServiceError */
@@ -141,18 +122,17 @@ async function unitText(host: Host, view: ClusterView, storage: string, isUp: bo
     await need(host, 'mount.nfs', 'nfs-common');
     return unitFor(storage, 'nfs', ['vers=4.2', 'hard']);
   }
-  await need(host, 'mount.glusterfs', 'glusterfs-client');
-  const [first, ...others] = await serversFor(host, view, isUp);
-  await ensureCertificate(host, view);
-  const more = others.length === 0 ? [] : [`backup-volfile-servers=${others.join(':')}`];
-  return unitFor(`${first}:/${volumeName}`, 'glusterfs', [...mountOptions, ...more]);
+  const { fileSystem, clientPackage } = storageFacts;
+  await need(host, `mount.${fileSystem}`, clientPackage);
+  const { what, options } = await prepareMount(host, view, isUp);
+  return unitFor(what, fileSystem, options);
 }
 
 function unitFor(what: string, type: string, options: readonly string[]): string {
   return `${confMark}
 [Unit]
 Description=Home folders of the cluster
-After=glusterd.service tailscaled.service
+After=${storageFacts.unit}.service tailscaled.service
 StartLimitIntervalSec=0
 
 [Mount]
@@ -170,7 +150,7 @@ WantedBy=remote-fs.target
 
 /** Writes the unit and mounts the folders if necessary. @throws Waiting, ServiceError */
 async function mount(host: Host, view: ClusterView, storage: string, memory: Memory): Promise<void> {
-  const former = await textOf(host, files.mountUnit);
+  const former = await textOf(host, homeMountUnit);
   const present = await presentMount(host);
   if (!former?.startsWith(confMark) && (present !== undefined || former !== undefined)) {
     const fix = `back up its files, remove it from /etc/fstab, and run "umount ${homeFolder}"`;
@@ -181,20 +161,19 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
     );
   }
   const { isLoaded, state } = await unitState(host);
-  const isGluster = present?.type === 'fuse.glusterfs';
+  const hasClient = present?.type === fuseType;
   // A client that is only cut off reconnects automatically, whereas a new mount would fail and expose the local disk.
-  const hasDied = isGluster && !(await findClient(host, memory));
+  const hasDied = hasClient && !(await findClient(host, memory));
   const isUp = present !== undefined && !hasDied && state !== 'activating';
   const text = await unitText(host, view, storage, isUp);
-  if (former !== text) await host.writeFile(files.mountUnit, text, { mode: 0o644 });
+  if (former !== text) await host.writeFile(homeMountUnit, text, { mode: 0o644 });
   // Enabling the unit also makes systemd reload the unit file.
-  if (former !== text || !isLoaded) await systemctl(host, 'enable', unit);
+  if (former !== text || !isLoaded) await systemctl(host, 'enable', homeUnit);
   if (present && isUp) {
-    await host.removeFile(files.mounting);
+    await host.removeFile(mountingFile);
     // If the folders are in use, the restart fails and the next pass retries it.
-    if (!isWanted(present, text)) await systemctl(host, 'restart', unit);
-    else if (memory.client !== undefined && (await isOutdated(host, memory.client)))
-      await remountIfIdle(host, memory);
+    if (!isWanted(present, text)) await systemctl(host, 'restart', homeUnit);
+
     return;
   }
   if (!memory.attempts.tryNow(view.wallMs))
@@ -211,58 +190,10 @@ async function mount(host: Host, view: ClusterView, storage: string, memory: Mem
   }
 }
 
-/** Warns about every outdated client. One that has been replaced keeps serving the pods that started before, in their own mount namespaces. */
-async function outdatedReport(
-  host: Host,
-  view: ClusterView,
-  memory: Memory,
-): Promise<Partial<ServiceReport>> {
-  if (memory.client === undefined) return {};
-  const outdated: number[] = [];
-  for (const pid of await clientPids(host)) if (await isOutdated(host, pid)) outdated.push(pid);
-  if (outdated.length === 0) return {};
-  const reboot = `run "clusterctl member reboot ${view.self.name}"`;
-  const detail = outdated.includes(memory.client)
-    ? `${homeFolder} can serve old files and lose writes until it is mounted again, which happens when nobody uses this machine: to hurry that, ${reboot}`
-    : `pods or containers still use an earlier mount of ${homeFolder}, which can serve old files and lose writes: restart them, or ${reboot}`;
-  return { reason: 'remount-needed', detail };
-}
-
-/** Whether a GlusterFS client was started by an older agent, without `mountOptions`. A running client cannot take new options. */
-async function isOutdated(host: Host, client: number): Promise<boolean> {
-  if (!(await host.isRunning(client, 'glusterfs'))) return false;
-  const args = (await textOrEmpty(host, `/proc/${client}/cmdline`)).split('\0');
-  return !mountOptions.every(each => args.includes(`--${each}`));
-}
-
-/** Mounts the folders again, unless a person has a process here. Even one without an open file could miss them meanwhile. */
-async function remountIfIdle(host: Host, memory: Memory): Promise<void> {
-  const isIdle = async () => {
-    const { exitCode, stdout } = await host.run('ps', ['-e', '-o', 'uid='], { timeoutMs: commandTimeoutMs });
-    return (
-      exitCode === 0 &&
-      stdout
-        .split('\n')
-        .map(Number)
-        .every(uid => uid < firstUserId || isSystemId(uid))
-    );
-  };
-  if (!(await isIdle())) return;
-  await holdJobs(host);
-  // Unlike systemctl, umount never stops the units that need the folders. It fails if they are in use, and the warning then stays.
-  const isUnmounted =
-    (await isIdle()) &&
-    (await failureUnconfined(host, ['umount', homeFolder], mountTimeoutMs / 1000)) === undefined;
-  if (!isUnmounted) return host.removeFile(files.mounting);
-  memory.client = undefined;
-  await startMount(host, true);
-  await findClient(host, memory);
-}
-
 /** Makes SLURM's Prolog wait. */
 async function holdJobs(host: Host): Promise<void> {
-  await host.ensureFolder(dirname(files.mounting), { mode: 0o755 });
-  await host.writeFile(files.mounting, '', { mode: 0o644, isVolatile: true });
+  await host.ensureFolder(dirname(mountingFile), { mode: 0o755 });
+  await host.writeFile(mountingFile, '', { mode: 0o644, isVolatile: true });
 }
 
 async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
@@ -271,42 +202,35 @@ async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
     // Programs may have their working directory in the dead mount, so only a lazy unmount succeeds.
     if (await presentMount(host))
       await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', homeFolder]);
-    await systemctl(host, 'stop', unit);
+    await systemctl(host, 'stop', homeUnit);
   }
   // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.
   if (!(await presentMount(host)))
     await host.writeFile(volumesFolder, 'The shared home folders are not mounted.\n', { mode: 0o600 });
-  await systemctl(host, 'start', unit);
+  await systemctl(host, 'start', homeUnit);
   // systemd also reports success for an attempt that it has ended after the timeout.
   if (!(await isMounted(host)))
     throw new ServiceError(
       'home-unavailable',
       false,
-      `${homeFolder} was not mounted: see "journalctl -u ${unit}"`,
+      `${homeFolder} was not mounted: see "journalctl -u ${homeUnit}"`,
     );
-  await host.removeFile(files.mounting);
+  await host.removeFile(mountingFile);
 }
 
-/** Returns whether the GlusterFS client is running, and remembers its PID. */
+/** Returns whether the client is running, and remembers its PID. */
 async function findClient(host: Host, memory: Memory): Promise<boolean> {
-  if (memory.client !== undefined && (await host.isRunning(memory.client, 'glusterfs'))) return true;
-  [memory.client] = await clientPids(host, '--newest');
+  if (memory.client === undefined || !(await isClient(host, memory.client)))
+    memory.client = await clientPid(host);
   return memory.client !== undefined;
-}
-
-async function clientPids(host: Host, ...options: readonly string[]): Promise<readonly number[]> {
-  const args = ['--uid', '0', ...options, '--full', clientPattern];
-  const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
-  // Only exit code 1 means that there is no such process. A working mount must not be detached after any other failure.
-  if (exitCode !== 0 && exitCode !== 1)
-    throw new ServiceError('unexpected', false, `pgrep failed: ${stderr}`);
-  return exitCode === 0 ? stdout.trim().split('\n').map(Number) : [];
 }
 
 /** `isLoaded`: the unit is enabled, and systemd has loaded the current unit file. A pass can be interrupted before either step. */
 async function unitState(host: Host): Promise<{ readonly isLoaded: boolean; readonly state: string }> {
   const properties = '--property=UnitFileState,NeedDaemonReload,ActiveState';
-  const { stdout } = await host.run('systemctl', ['show', properties, unit], { timeoutMs: commandTimeoutMs });
+  const { stdout } = await host.run('systemctl', ['show', properties, homeUnit], {
+    timeoutMs: commandTimeoutMs,
+  });
   return {
     isLoaded: /^UnitFileState=enabled$/m.test(stdout) && /^NeedDaemonReload=no$/m.test(stdout),
     state: /^ActiveState=(.*)$/m.exec(stdout)?.[1] ?? '',
@@ -314,11 +238,11 @@ async function unitState(host: Host): Promise<{ readonly isLoaded: boolean; read
 }
 
 /**
- * Whether the mounted file system matches the unit file. The address of the GlusterFS server does not matter, because GlusterFS notifies
+ * Whether the mounted file system matches the unit file. The address of a storage member does not matter, because the storage notifies
  * its clients when the storage members change.
  */
 function isWanted({ source, type }: Present, text: string): boolean {
-  if (/^Type=glusterfs$/m.test(text)) return type === 'fuse.glusterfs';
+  if (text.includes(`\nType=${storageFacts.fileSystem}\n`)) return type === fuseType;
   return text.replace(/^What=(.+)\/$/m, 'What=$1').includes(`\nWhat=${source.replace(/(.)\/$/, '$1')}\n`);
 }
 
@@ -328,7 +252,7 @@ function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): { reas
   const percent = Math.floor((100 * usedBytes) / (usedBytes + freeBytes));
   if (!(percent >= warnPercent))
     return { reason: '', detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
-  const hasFewInodes = storageMembers(view).some(each => hasMark(each, marks.fewInodes));
+  const hasFewInodes = storageMembers(view).some(each => copyHas(each, 'few-inodes'));
   const what = hasFewInodes ? 'has too many files' : `is ${percent} % full`;
   const fix =
     settingsIn(view)?.storage === 'replicated' ? ' ("clusterctl home usage" shows who has the most)' : '';

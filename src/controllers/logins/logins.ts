@@ -1,16 +1,17 @@
-// The logins integration: limits for logins, scratch space, and machines that somebody sits at.
+// The logins controller: limits for logins, scratch space, and machines that somebody sits at.
 
 import { textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { hasSystemd } from '../../host/systemd.ts';
 import { loginCapability } from '../../model/division.ts';
-import { hasOwners, isHere, keepReason } from '../../model/drains.ts';
+import { isHere, keepReason } from '../../model/drains.ts';
+import { hasCondition } from '../../model/report.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { hasOwner } from '../../model/tags.ts';
 import { settingsIn } from '../../model/users.ts';
 import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '../../model/view.ts';
-import type { Integration, RoleGroup } from '../../reconcile/controller.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
 import { whyOccupied } from './owner.ts';
@@ -18,7 +19,7 @@ import { cleanScratch, isScratchTight, keepScratch, keepVariables } from './scra
 import { checkRoom, keepLimits, removeLimits } from './slices.ts';
 
 const service = 'logins';
-const occupiedMark = 'occupied';
+
 const hourMs = 3_600_000;
 
 /** This member; undefined if the agent must leave its machine alone. */
@@ -29,16 +30,15 @@ const managedNode = (view: ClusterView): ViewNode | undefined =>
   );
 
 function decideDrains(view: ClusterView): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.filter(isHere).flatMap(node => {
     const report = node.reports.find(each => each.service === service && each.role === 'owner');
     return hasOwner(node) && !report
       ? []
-      : keepReason(node, service, report?.evidence?.includes(occupiedMark) ? report.detail : '');
+      : keepReason(node, service, report && hasCondition(report, 'occupied') ? report.detail : '');
   });
 }
 
-export function loginsIntegration({ view: currentView }: Pick<Context, 'view'>): Integration {
+export function loginsController({ view: currentView }: Pick<Context, 'view'>) {
   /** Set when an operator resumes the member. Lasts until the owner has left. */
   let isOverruled = false;
   const owner: RoleGroup = {
@@ -52,7 +52,7 @@ export function loginsIntegration({ view: currentView }: Pick<Context, 'view'>):
         {
           ...readyReport(service, 'owner'),
           detail,
-          evidence: detail === '' || isOverruled ? [] : [occupiedMark],
+          conditions: detail === '' || isOverruled ? [] : ['occupied'],
         },
       ];
     },
@@ -64,20 +64,15 @@ export function loginsIntegration({ view: currentView }: Pick<Context, 'view'>):
   };
   return {
     name: service,
-    keys: [],
-    settings: {
-      inForce: () => ({}),
-      judge: async () => ({ refused: 'logins has no settings: use "clusterctl share set"' }),
-    },
+
     capabilities: async host => ((await hasSystemd(host)) ? [loginCapability] : []),
     decide: decideDrains,
     withdraw: host => cleanUp(host).then(() => '', messageOf),
-    async answer() {
+    async resume() {
       isOverruled = true;
-      return '';
     },
     roleGroups: [machineGroup(currentView), owner, cleaningGroup()],
-  };
+  } satisfies Controller;
 }
 
 function machineGroup(currentView: Context['view']): RoleGroup {

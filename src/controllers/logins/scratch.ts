@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { createScratch } from '../../host/scratch.ts';
+import { readScript, withVariables } from '../../host/scripts.ts';
 import { reloadSshd } from '../../host/sshd.ts';
 import { runAsUser } from '../../host/systemd.ts';
 import { cacheVariables, jobsFolder, scratchFolder } from '../../model/scratch.ts';
@@ -16,12 +17,16 @@ const keptMs = 30 * 86_400_000;
 /** Debian 13 keeps /tmp in memory, where pip's downloads would use up the share of logins. */
 const loginVariables = (user: string) => [...cacheVariables(user), ['TMPDIR', `${scratchFolder}/${user}`]];
 
-const profile = `${confMark}
-if [ -n "$USER" ] && [ "$USER" != root ] && [ -O "${scratchFolder}/$USER" ]; then
-${loginVariables('$USER')
-  .map(([name, value]) => `  export ${name}="\${${name}:-${value}}"\n`)
-  .join('')}fi
-`;
+const profile = withVariables(
+  readScript(new URL('./profile.sh', import.meta.url)),
+  {
+    clusteros_scratch: scratchFolder,
+    clusteros_variables: loginVariables('%u')
+      .map(pair => pair.join('='))
+      .join('\n'),
+  },
+  confMark,
+);
 
 /** "ssh MEMBER COMMAND" reads no profile. */
 const sshdText = (users: readonly User[]) =>
@@ -88,21 +93,7 @@ export async function keepScratch(host: Host, users: readonly User[]): Promise<v
     throw new Error(`${foreign.map(folderOf).join(', ')} belongs to somebody else: move it away`);
 }
 
-/**
- * Deletes each entry of the folder $1 in which nothing was used since the Unix time $2, and each cache that was not used since $3. Entries go
- * as a whole, because an environment or a data set would be broken without its rarely used files.
- */
-export const cleanScript = `cd "$1" || exit
-shopt -s dotglob nullglob
-for each in ./.cache/uv/environments-*/* ./.cache/huggingface-hub/* ./.cache/* ./*; do
-  # A cache may be a link into the home folder.
-  [ "$(realpath "\${each%/*}")" = "$(realpath --no-symlinks "$(pwd -P)/\${each%/*}")" ] || continue
-  case $each in ./.cache/*) since=$3 ;; *) since=$2 ;; esac
-  used=$(find "$each" -xdev \\( -newerct "@$since" -o -type f -newerat "@$since" \\) -print -quit) && [ -z "$used" ] || continue
-  [ -L "$each" ] || chmod -R u+w "$each"
-  rm -rf --one-file-system "$each"
-done
-exit 0`;
+export const cleanScript = readScript(new URL('./clean-scratch.sh', import.meta.url));
 
 /** Whether caches must make room. They share their disk with the system, and often with a copy of the home folders. */
 export async function isScratchTight(host: Host): Promise<boolean> {

@@ -78,7 +78,7 @@ export async function keepLimits(host: Host, view: ClusterView, own: ViewNode): 
   const hidesGpus = !isGraphical && (await gpusOf(host).cards(view.wallMs)).length > 0;
   if (mib < (await presentLimitMib(host)) && (await usedMib(host)) > eachMib)
     throw new Error(
-      `they already use more than their ${mib} MiB: end their programs, or run "clusterctl share set --login-memory SIZE"`,
+      `they already use more than their ${mib} MiB: end their programs, or run "clusterctl member share set --login-memory SIZE"`,
     );
   const hasChanged = await keepUnits(host, {
     [files.all]: `${confMark}\n[Slice]\nMemoryMax=${mib}M\n${hasOwner(own) ? '' : 'MemorySwapMax=0\nCPUWeight=10\nIOWeight=10\n'}`,

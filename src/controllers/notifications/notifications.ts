@@ -5,10 +5,9 @@ import { files, folders } from '../../integrations/slurm/names.ts';
 import { isHere } from '../../model/drains.ts';
 import { formatIn, secretName, service, settingsFrom } from '../../model/notify.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
-import { readable } from '../../model/schema.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import { type ClusterView, secretText } from '../../model/view.ts';
-import type { Integration, RoleGroup, SettingsChecker } from '../../reconcile/controller.ts';
+import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { Alerts } from './alerts.ts';
@@ -18,9 +17,8 @@ import { formatOf, post } from './webhook.ts';
 /** Number of jobs that one message names. */
 const jobsMax = 10;
 
-const settings: SettingsChecker = {
-  inForce: decided => readable(settingsFrom(decided?.settings)),
-  async judge(_host, view, wanted) {
+const settings: SettingsValidator = {
+  async validate(_host, view, wanted) {
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
     const { webhook, format = webhook ? formatOf(new URL(webhook)) : 'off' } = after;
@@ -29,17 +27,18 @@ const settings: SettingsChecker = {
     const change =
       format === 'off'
         ? 'send no notifications'
-        : `send notifications to ${URL.parse(address)?.host} as ${format}`;
+        : `send notifications to ${URL.parse(address)?.host ?? 'the webhook of "clusterctl cluster notify set"'} as ${format}`;
     return {
       settings: { format },
-      secrets: { [secretName]: address },
+      secrets: address === secretText(view, secretName) ? {} : { [secretName]: address },
+      disruptions:
+        format === 'off' && secretText(view, secretName) !== '' ? ['forget the address of the webhook'] : [],
       changes: isSame ? [] : [change],
-      harms: [],
     };
   },
 };
 
-const missingText = 'no webhook is set: run "clusterctl notify set"';
+const missingText = 'no webhook is set: run "clusterctl cluster notify set"';
 
 async function send(view: ClusterView, message: Omit<Message, 'cluster'>): Promise<void> {
   const [format, address] = [formatIn(view), secretText(view, secretName)];
@@ -49,22 +48,15 @@ async function send(view: ClusterView, message: Omit<Message, 'cluster'>): Promi
 
 type Parts = Pick<Context, 'view' | 'health' | 'leader' | 'record'>;
 
-export function notifyIntegration(parts: Parts): Integration {
+export function notificationsController(parts: Parts) {
   return {
     name: service,
-    keys: [],
     settings,
-    capabilities: async () => [],
-    decide: () => [],
-    withdraw: async () => '',
-    commands: {
-      callees: ({ self }, verb) => (verb === 'test' ? { nodes: [self.id], question: verb } : undefined),
-      idleReason: () => '',
+    requests: {
+      'notify.test': async () => send(await parts.view(), { event: 'test', text: 'Notifications work.' }),
     },
-    answer: async () =>
-      send(await parts.view(), { event: 'test', text: 'Notifications work.' }).then(() => ''),
     roleGroups: [sendingGroup(parts)],
-  };
+  } satisfies Controller;
 }
 
 function sendingGroup(parts: Parts): RoleGroup {
@@ -87,7 +79,7 @@ function sendingGroup(parts: Parts): RoleGroup {
             () => undefined,
             error => ({ detail: oneLine(messageOf(error)), version }),
           );
-      const detail = view.secretNames.includes(secretName) ? failed?.detail : missingText;
+      const detail = secretText(view, secretName) !== '' ? failed?.detail : missingText;
       return detail ? [{ ...readyReport(service, 'webhook'), reason: 'not-sent', detail }] : [];
     },
   };

@@ -1,43 +1,34 @@
-// The packages integration: gives every member the same Debian packages and apt sources.
+// The packages controller: gives every member the same Debian packages and apt sources.
 
 import { Backoff } from '../../host/backoff.ts';
 import { dpkgMark } from '../../integrations/apt/apt.ts';
 import { Installer } from '../../integrations/apt/install.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
 import { counted } from '../../model/counted.ts';
-import { hasOwners, isHere, keepReason, reasonsOf } from '../../model/drains.ts';
+import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { lacksPackages, namesFor, service, settingsIn } from '../../model/packages.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import type { ClusterView, Decision, ServiceReport } from '../../model/view.ts';
-import { type Integration, type RoleGroup, resumeQuestion } from '../../reconcile/controller.ts';
+import type { ClusterView, Decision } from '../../model/view.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { prepareDrivers } from './gpu-drivers.ts';
-import { settingsChecker, simulateAnswer, simulateQuestion } from './settings-check.ts';
+import { settingsValidator, simulateInstall } from './settings-check.ts';
 
 type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'wallMs'>;
 
-export function packagesIntegration(parts: Parts): Integration {
+export function packagesController(parts: Parts) {
   return {
     name: service,
-    keys: [],
-    settings: settingsChecker(parts.counterparts),
-    capabilities: async () => [],
+    settings: settingsValidator(parts.counterparts),
     decide: decideDrains,
-    // The packages stay, and so do the sources of their updates.
-    withdraw: async () => '',
-    async answer(host, question) {
-      const [verb, ...names] = question.split(' ');
-      if (verb === simulateQuestion) return simulateAnswer(host, names);
-      if (verb === resumeQuestion) return '';
-      throw new Error(`unknown request "${verb}"`);
-    },
+    requests: { 'packages.simulate': simulateInstall },
     roleGroups: [listGroup(parts)],
-  };
+  } satisfies Controller;
 }
 
 /** Keeps jobs away from a member that has missed a change of the list, until it has caught up. */
 function decideDrains(view: ClusterView): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.flatMap(node => {
     const hasMissed = (!isHere(node) || service in reasonsOf(node)) && lacksPackages(view, node);
     return keepReason(node, service, hasMissed ? 'packages must be installed first' : '');

@@ -1,34 +1,34 @@
-// Checks a change of the package list before it is saved. Every member that would get a package simulates the installation.
-import { z } from 'zod';
 import type { Host } from '../../host/host.ts';
 import { refresh } from '../../integrations/apt/apt.ts';
 import { partOf } from '../../integrations/apt/guarded.ts';
 import { missingOn, planInstall } from '../../integrations/apt/install.ts';
 import { sourceProblem } from '../../integrations/apt/sources.ts';
 import { isHere } from '../../model/drains.ts';
-import { type Entry, namesFor, packageName, service, settingsFrom } from '../../model/packages.ts';
-import { readable } from '../../model/schema.ts';
+import { type Entry, namesFor, packagesShape, settingsFrom, settingsIn } from '../../model/packages.ts';
+import type { AnswerTo, RequestOf } from '../../model/requests.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import { placeOf } from '../../model/tags.ts';
 import type { ClusterView } from '../../model/view.ts';
-import { newerSettings, type SettingsChecker } from '../../reconcile/controller.ts';
+import type { SettingsValidator } from '../../reconcile/controller.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 
-export const simulateQuestion = 'simulate';
 /** Enough to download the package lists. */
 const simulateTimeoutMs = 120_000;
 
-/** Answers {@link simulateQuestion} with a reason code and a message; empty if the packages can be installed. */
-export async function simulateAnswer(host: Host, words: readonly string[]): Promise<string> {
-  const names = await missingOn(host, z.array(packageName).parse(words));
+/** Resolves with the reason why the packages cannot be installed; null if they can. */
+export async function simulateInstall(
+  host: Host,
+  request: RequestOf<'packages.simulate'>,
+): Promise<AnswerTo<'packages.simulate'>> {
+  const names = await missingOn(host, request.names);
   const attempt = () => planInstall(host, names).then(() => undefined, serviceErrorFrom);
-  if (!(await attempt())) return '';
+  if (!(await attempt())) return null;
   const stale = await refresh(host);
   const error = await attempt();
-  if (!error) return '';
+  if (!error) return null;
   return stale && error.reason === 'unknown-package'
-    ? `${stale.reason} ${error.message}, but ${stale.message}`
-    : `${error.reason} ${error.message}`;
+    ? { reason: stale.reason, message: `${error.message}, but ${stale.message}` }
+    : { reason: error.reason, message: error.message };
 }
 
 async function refusalOf(
@@ -45,9 +45,10 @@ async function refusalOf(
       ...(node.id === view.self.id ? unmatched.map(({ name }) => name) : []),
     ];
     if (names.length === 0) return [];
-    return counterparts.ask(node, [simulateQuestion, ...names].join(' '), simulateTimeoutMs).then(answer => {
-      const [reason = '', ...words] = (answer ?? 'silent the agent did not respond').split(' ');
-      return { reason, text: `on ${node.name}, ${words.join(' ')}` };
+    return counterparts.ask(node, 'packages.simulate', { names }, simulateTimeoutMs).then(answer => {
+      const { reason = '', message = '' } =
+        answer === undefined ? { reason: 'silent', message: 'the agent did not respond' } : (answer ?? {});
+      return { reason, text: `on ${node.name}, ${message}` };
     });
   });
   const answers = await Promise.all(asked);
@@ -59,12 +60,10 @@ async function refusalOf(
 const without = <Item>(items: readonly Item[], others: readonly Item[]) =>
   items.filter(item => !others.some(other => JSON.stringify(other) === JSON.stringify(item)));
 
-export const settingsChecker = (counterparts: Counterparts): SettingsChecker => ({
+export const settingsValidator = (counterparts: Counterparts): SettingsValidator => ({
   onEveryMember: true,
-  inForce: decided => readable(settingsFrom(decided?.settings)),
-  async judge(host, view, wanted) {
-    const [before, after] = [readable(settingsFrom(view.settings[service]?.settings)), settingsFrom(wanted)];
-    if (!before) return { refused: newerSettings };
+  async validate(host, view, wanted) {
+    const [before, after] = [settingsIn(view) ?? packagesShape.parse({}), settingsFrom(wanted)];
     if ('refused' in after) return after;
     const [added, newSources] = [
       without(after.packages, before.packages),
@@ -73,7 +72,10 @@ export const settingsChecker = (counterparts: Counterparts): SettingsChecker => 
     for (const source of newSources) {
       const problem = await sourceProblem(host, source);
       if (problem !== '')
-        return { refused: `cannot use the source ${source.name} with this key: ${problem}` };
+        return {
+          refused: `cannot use the source ${source.name} with this key: ${problem}`,
+          path: ['sources', after.sources.indexOf(source)],
+        };
     }
     const { url, key } = after.gpuDrivers ?? {};
     const changesDrivers = JSON.stringify(before.gpuDrivers) !== JSON.stringify(after.gpuDrivers);
@@ -81,10 +83,13 @@ export const settingsChecker = (counterparts: Counterparts): SettingsChecker => 
       changesDrivers &&
       key &&
       (await sourceProblem(host, { name: 'nvidia', url: `${url}/x86_64`, suite: './', components: [], key }));
-    if (problem) return { refused: `cannot use NVIDIA's repository with this key: ${problem}` };
+    if (problem)
+      return { refused: `cannot use NVIDIA's repository with this key: ${problem}`, path: ['gpuDrivers'] };
     // A backup brings packages together with their sources, which no member has yet.
     const refused = newSources.length > 0 ? '' : await refusalOf(view, counterparts, added);
-    if (refused !== '') return { refused };
+    const culprit = added.find(({ name }) => refused.split(/[\s",:]+/).includes(name));
+    if (refused !== '')
+      return { refused, path: ['packages', ...(culprit ? [after.packages.indexOf(culprit)] : [])] };
     const changes = [
       ...(changesDrivers
         ? [url ? 'install a driver on each member whose GPUs have none' : 'stop installing GPU drivers']
@@ -98,6 +103,13 @@ export const settingsChecker = (counterparts: Counterparts): SettingsChecker => 
       ),
       ...added.map(each => `install ${each.name} on ${placeOf(each)}`),
     ];
-    return { settings: after, changes, harms: [] };
+    const removed = without(before.packages, after.packages).map(({ name }) => name);
+    const disruptions = [
+      ...(removed.length > 0 ? [`remove ${removed.join(', ')} from the package list`] : []),
+      ...newSources.map(
+        ({ name }) => `let the owner of the apt source ${name} run programs as root on all members`,
+      ),
+    ];
+    return { settings: after, changes, disruptions };
   },
 });

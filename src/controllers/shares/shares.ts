@@ -1,19 +1,19 @@
-// The shares integration: keeps the rules, and lets a busy member run empty when its share for jobs must shrink.
+// The shares controller: keeps the rules, and lets a busy member run empty when its share for jobs must shrink.
 
 import { threadsPerCore } from '../../host/processors.ts';
-import { fitsIn, sharesOf, sharesText, shrinkMark } from '../../model/division.ts';
-import { hasOwners, isHere, keepReason } from '../../model/drains.ts';
+import { fitsIn, sharesOf, sharesText } from '../../model/division.ts';
+import { isHere, keepReason } from '../../model/drains.ts';
+import { hasCondition } from '../../model/report.ts';
 import { readable } from '../../model/schema.ts';
 import { type Rule, service, settingsFrom } from '../../model/shares.ts';
 import { placeOf } from '../../model/tags.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
-import type { Integration, SettingsChecker } from '../../reconcile/controller.ts';
+import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 
 function decideDrains(view: ClusterView): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.filter(isHere).flatMap(node => {
     const worker = node.reports.find(each => each.service === 'slurm' && each.role === 'worker');
-    const mustShrink = worker?.evidence?.includes(shrinkMark);
+    const mustShrink = hasCondition(worker, 'must-shrink');
     const isKnown = worker
       ? !['starting', 'failing'].includes(worker.state)
       : !node.capabilities.includes('slurm-worker');
@@ -31,9 +31,8 @@ const ruleText = ({ tags, ...values }: Rule) =>
     .map(pair => pair.join('='))
     .join(', ')}`;
 
-const settings: SettingsChecker = {
-  inForce: decided => readable(settingsFrom(decided?.settings)),
-  async judge(_host, view, wanted) {
+const settings: SettingsValidator = {
+  async validate(_host, view, wanted) {
     const after = settingsFrom(wanted);
     if ('refused' in after) return after;
     const was = readable(settingsFrom(view.settings[service]?.settings))?.rules.map(ruleText) ?? [];
@@ -47,7 +46,6 @@ const settings: SettingsChecker = {
         ...(fitsIn(before.jobs, now.jobs)
           ? []
           : [`${node.name} takes no new jobs until its running jobs have ended`]),
-        ...(fitsIn(before.pods, now.pods) ? [] : [`${node.name} ends the pods that no longer fit`]),
       ];
     });
     const changes = [
@@ -55,19 +53,22 @@ const settings: SettingsChecker = {
       ...is.filter(each => !was.includes(each)).map(each => `add a rule for ${each}`),
       ...effects,
     ];
-    return { settings: after, changes, harms: [] };
+    const disruptions = view.nodes.flatMap(node => {
+      const [before, now] = [sharesOf(view, node), sharesOf(next, node)];
+      return before && now && !fitsIn(before.pods, now.pods)
+        ? `terminate the pods on ${node.name} that no longer fit`
+        : [];
+    });
+    return { settings: after, changes, disruptions };
   },
 };
 
-export const sharesIntegration: Integration = {
+export const sharesController = {
   name: service,
-  keys: [],
   settings,
   async capabilities(host) {
     const threads = await threadsPerCore(host);
     return threads > 1 ? [`threads=${threads}`] : [];
   },
   decide: decideDrains,
-  withdraw: async () => '',
-  roleGroups: [],
-};
+} satisfies Controller;

@@ -5,13 +5,23 @@ import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { foreignHomeText } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import { isPublicKey } from '../../model/public-key.ts';
+import type { Refused } from '../../model/schema.ts';
 import type { User, UserSettings } from '../../model/users.ts';
 
 /** The accounts of the cluster's daemons. They are listed because this member may not have the packages that another member has. */
-const daemonAccounts: readonly string[] = ['root', 'slurm', 'munge', 'mysql', 'gluster', 'sshd', 'nobody'];
+const daemonAccounts: readonly string[] = [
+  'root',
+  'slurm',
+  'munge',
+  'mysql',
+  storageFacts.account,
+  'sshd',
+  'nobody',
+];
 /** Groups that exist to protect secrets, devices or programs of the system (wiki.debian.org/SystemGroups). */
 const closedGroups: readonly string[] = [
   ...daemonAccounts,
@@ -32,7 +42,7 @@ const groupsAddedTo = ({ name, groups }: User, before: UserSettings) =>
   groups.filter(each => !before.users.find(former => former.name === name)?.groups.includes(each));
 
 /**
- * Returns the reason to refuse the change, or an empty string.
+ * Returns the reason to refuse the change, if there is one.
  * @param hasHomes whether the home folders can be checked on this member
  * @throws ServiceError if the accounts or the home folders cannot be read
  */
@@ -41,36 +51,43 @@ export async function refusalOf(
   before: UserSettings,
   after: UserSettings,
   hasHomes: boolean,
-): Promise<string> {
+): Promise<Refused | undefined> {
+  const at = (user: User, refused: string) => ({ refused, path: ['users', after.users.indexOf(user)] });
   for (const user of after.users) {
     const closed = groupsAddedTo(user, before).find(each => closedGroups.includes(each));
     if (closed !== undefined)
-      return `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`;
+      return at(
+        user,
+        `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`,
+      );
   }
   const added = after.users.filter(
     ({ name, uid }) => !before.users.some(each => each.name === name && each.uid === uid),
   );
   for (const user of added) {
     const refusal = await accountRefusal(host, user, before);
-    if (refusal !== '') return refusal;
+    if (refusal !== '') return at(user, refusal);
   }
   const entries = await entriesAt(host, hasHomes ? added.map(({ home }) => home) : []);
-  for (const { home, uid } of added) {
-    const entry = entries.get(home);
-    if (entry && !belongsTo(entry, uid)) return foreignHomeText(home, entry.uid);
+  for (const user of added) {
+    const entry = entries.get(user.home);
+    if (entry && !belongsTo(entry, user.uid)) return at(user, foreignHomeText(user.home, entry.uid));
   }
-  return '';
+  return undefined;
 }
 
-/** Names a user who gets an SSH key that sshd would ignore; empty if there is none. */
-export function keyRefusal(before: UserSettings, after: UserSettings): string {
+/** Names a user who gets an SSH key that sshd would ignore. */
+export function keyRefusal(before: UserSettings, after: UserSettings): Refused | undefined {
   const known = before.users.flatMap(({ sshKeys }) => sshKeys);
   const user = after.users.find(({ sshKeys }) =>
     sshKeys.some(key => !known.includes(key) && !isPublicKey(key)),
   );
-  return user
-    ? `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`
-    : '';
+  return (
+    user && {
+      refused: `an SSH key of ${user.name} is incomplete: copy the whole line of the file that ends in .pub`,
+      path: ['users', after.users.indexOf(user), 'sshKeys'],
+    }
+  );
 }
 
 async function accountRefusal(host: Host, { name, uid }: User, before: UserSettings): Promise<string> {
@@ -81,7 +98,7 @@ async function accountRefusal(host: Host, { name, uid }: User, before: UserSetti
   if (daemonAccounts.includes(name) || [...accounts, ...groups].some(isSystem))
     return `the name ${name} belongs to the system: choose another name`;
   if (isSystemId(uid)) return `UID ${uid} is reserved for the system: choose a UID below 60000`;
-  // An account of the cluster is deleted before its UID is used again.
+  // A restore may replace an account of the cluster.
   const [other] =
     accounts.find(
       ([its, , id]) => its !== name && Number(id) === uid && !before.users.some(each => each.name === its),

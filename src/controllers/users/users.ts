@@ -1,4 +1,4 @@
-// The users integration: gives every member the same accounts, groups, SSH keys and home folders.
+// The users controller: gives every member the same accounts, groups, SSH keys and home folders.
 
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
@@ -6,17 +6,20 @@ import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
+import type { UserSettings } from '../../model/users.ts';
 import {
   changesBetween,
   noUsers,
+  reusedId,
   settingsFrom,
   settingsIn,
   settingsOf,
   type User,
 } from '../../model/users.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
-import { type Integration, newerSettings, type SettingsChecker } from '../../reconcile/controller.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { matchAccounts, systemGroups } from './accounts.ts';
 import { matchHomes } from './homes.ts';
@@ -31,18 +34,13 @@ const accountsRestMs = 120_000;
 const accountFiles = async (host: Host) =>
   `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}`;
 
-export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Integration {
+export function usersController({ configDir }: Pick<Context, 'configDir'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = `${configDir}/accounts.json`;
   return {
     name: service,
-    keys: [],
     settings,
-    // Every machine supports accounts, so there are no capabilities to report.
-    capabilities: async () => [],
-    // The settings apply to all members, so the leader has no roles to assign.
-    decide: () => [],
     async withdraw(host) {
       await removeSshKeys(host);
       if (await textOf(host, listFile)) await matchSudo(host, []);
@@ -56,31 +54,38 @@ export function usersIntegration({ configDir }: Pick<Context, 'configDir'>): Int
         pass: (host, view) => pass(host, view, listFile),
       },
     ],
-  };
+  } satisfies Controller;
 }
 
-const settings: SettingsChecker = {
+const settings: SettingsValidator = {
   onEveryMember: true,
-  inForce: decided => (decided ? settingsOf(decided) : noUsers),
-  async judge(host, view, wanted, options) {
+  async validate(host, view, wanted, context) {
     const decided = view.settings[service];
-    const before = decided ? settingsOf(decided) : noUsers;
-    // If the current settings are unreadable, refuse the change. Applying it would delete all users and reuse their IDs.
-    if (!before) return { refused: newerSettings };
+    const before = settingsOf(decided) ?? noUsers;
     const system = await systemGroups(host);
     const after = settingsFrom(wanted, before, name => system.includes(name));
     if ('refused' in after) return after;
-    // Older versions accepted incomplete keys, and one of those must not stop a restore.
-    const refused =
-      (!options?.isRestored && keyRefusal(before, after)) ||
-      (await refusalOf(host, before, after, await hasHomes(host, view)).catch(messageOf));
-    if (refused !== '') return { refused };
+    // A backup says whose files they are, and may have keys that 0.2.0 accepted although they are incomplete.
+    const refusal =
+      (context?.isRestored ? undefined : (reusedId(before, after) ?? keyRefusal(before, after))) ??
+      (await refusalOf(host, before, after, await hasHomes(host, view)).catch(error => ({
+        refused: messageOf(error),
+      })));
+    if (refusal) return refusal;
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
     if (changes.some(each => each.includes('group sudo')) && !(await host.which('sudo')))
       changes.push('sudo is not installed: run "clusterctl package add sudo"');
-    return { settings: { ...after }, changes, harms: [] };
+    return { settings: { ...after }, changes, disruptions: removalsIn(before, after) };
   },
 };
+
+function removalsIn(before: UserSettings, after: UserSettings): readonly string[] {
+  return before.users.flatMap(({ name, uid }) => {
+    const kept = after.users.find(each => each.name === name);
+    if (kept) return kept.uid === uid ? [] : `take the files of UID ${uid} away from ${name}`;
+    return `remove ${name} from all members and terminate the user's processes. The user's home folder and queued jobs will be kept`;
+  });
+}
 
 /** The accounts have no password, so sudo must not ask for one. */
 async function matchSudo(host: Host, users: readonly User[]): Promise<void> {
@@ -119,7 +124,7 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
       ),
     ];
   try {
-    // An account with the same name but a different ID belongs to a different user. Older versions let an operator add slurm.
+    // An account with the same name but a different ID belongs to a different user. A backup of 0.2.0 may list slurm.
     const present = () =>
       withTheirId(
         host,

@@ -172,21 +172,8 @@ export async function finishInterrupted(host: Host): Promise<void> {
   if (unfinished.length === 0 && (await host.listFolder('/var/lib/dpkg/updates')).length === 0) return;
   const torn = unfinished.filter(([, { state }]) => state === 'half-installed').map(([name]) => name);
   // dpkg cannot finish if some packages were never unpacked. apt then fetches them, and reports any other error again.
-  const configure = [
-    'sh',
-    '-c',
-    `${unattended.join(' ')} dpkg --configure --pending ${keepSettings.join(' ')}; exec "$@"`,
-    'sh',
-  ];
-  await change(host, [
-    ...configure,
-    ...aptGet,
-    'install',
-    '--fix-broken',
-    '--no-remove',
-    '--reinstall',
-    ...torn,
-  ]);
+  await change(host, [...unattended, 'dpkg', '--configure', '--pending', ...keepSettings]).catch(() => {});
+  await change(host, [...aptGet, 'install', '--fix-broken', '--no-remove', '--reinstall', ...torn]);
 }
 
 /** Changes whenever somebody installs or removes a package. */

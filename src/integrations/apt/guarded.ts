@@ -1,11 +1,12 @@
 // The packages that the cluster itself runs on. Only an upgrade may replace them. Pure.
+import { storageFacts } from '../gluster/facts.ts';
 
 /** Regular expressions that match the start of a package name, in the syntax that JavaScript and Python share. */
 const patterns = {
   'the kernel': 'linux-(image|modules|generic|virtual|signed)|(intel|amd64)-microcode$',
   'a driver': '(lib)?nvidia-(?!container|cuda-)|libcuda1$|cuda-drivers|firmware-nvidia|amdgpu-dkms',
   SLURM: 'slurm(d|ctld|dbd|-wlm|-client)|libslurm|(lib)?munge[0-9]*$|mariadb-server',
-  'the storage': 'glusterfs-|libglusterfs|libglusterd|libgf(api|rpc|xdr|changelog)',
+  'the storage': storageFacts.packagePattern,
   Tailscale: 'tailscale$',
   ClusterOS: 'clusteros(-machine|-k3s)?$',
 } as const;

@@ -5,7 +5,9 @@
 
 import type { Host } from '../../host/host.ts';
 import { service } from '../../model/home.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../../model/view.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import type { Fence } from '../../reconcile/fencing.ts';

@@ -3,10 +3,11 @@ import { z } from 'zod';
 import { logEnd, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
-import { isBusy, runUnconfined } from '../../host/systemd.ts';
+import { readScript, withVariables } from '../../host/scripts.ts';
+import { isBusy, runUnconfined, startTask } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { files } from './names.ts';
-import { stopRepairMounts } from './repair-mount.ts';
+import { repairUnits } from './repair-mount.ts';
 
 const unit = 'clusteros-home-disk.service';
 const work = '/run/clusteros/home-disk';
@@ -42,49 +43,14 @@ export async function mountDisk(host: Host): Promise<void> {
   throw new ServiceError('copy-offline', false, detail, true);
 }
 
-/**
- * Formats the disk $1 with the UUID $2, and moves the copy there. $3 is `force` or `wait`. The new line in /etc/fstab completes the move. If the script ends before
- * that, the old copy stays in use, and the script can run again.
- */
-const script = `disk=$1 uuid=$2 place=${files.private}
-mkdir -p -m 700 ${work} ${work}/new $place
-echo "formatting $disk"
-mkfs.ext4 -q -F -m 0 -L clusteros-home -U "$uuid" "$disk"
-mount "$disk" ${work}/new
-chmod 700 ${work}/new
-if [ -d ${files.copy} ]; then
-  # Most files are copied while the copy is in use. rsync keeps GlusterFS's hard links and extended attributes.
-  copy() { rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete ${files.copy} ${work}/new/; }
-  if command -v rsync >/dev/null; then
-    echo "copying the files"
-    # Files change meanwhile, so errors are normal. The second run must succeed.
-    copy || true
-  else
-    copy() { cp --archive ${files.copy} ${work}/new/; }
-  fi
-  # That may have taken hours, so ask again whether the cluster can spare this copy.
-  echo "waiting until the cluster can spare this copy"
-  if [ "$3" = force ]; then : >${copyingFile}; else : >${askingFile}; fi
-  timeout 1d sh -c 'until [ -e ${copyingFile} ]; do sleep 1; done'
-  echo "copying the files, with this copy offline"
-  systemctl stop glusterd
-  copy
-fi
-${stopRepairMounts}
-umount ${work}/new
-cp --archive /etc/fstab /etc/fstab.before-clusteros 2>/dev/null || : >/etc/fstab.before-clusteros
-{ cat /etc/fstab.before-clusteros; echo; echo "UUID=$uuid $place ext4 nofail,nosuid,nodev,x-systemd.before=glusterd.service 0 2"; } >/etc/fstab.new
-sync /etc/fstab.new
-mv /etc/fstab.new /etc/fstab
-sync /etc
-mv --no-target-directory $place $place.old
-mkdir -m 700 $place
-mount "$disk" $place
-systemctl daemon-reload
-rm -f ${copyingFile}
-echo "deleting the old copy"
-rm -rf --one-file-system $place.old
-echo done`;
+const script = withVariables(readScript(new URL('./move-disk.sh', import.meta.url)), {
+  place: files.private,
+  copy_folder: files.copy,
+  work,
+  copying_file: copyingFile,
+  asking_file: askingFile,
+  repair_units: repairUnits.join(' '),
+});
 
 const device = z.object({
   path: z.string(),
@@ -142,23 +108,12 @@ export async function startMove(host: Host, memberId: string, path: string, forc
     'StandardError=inherit',
     `ExecStopPost=-umount --quiet ${work}/new`,
     `ExecStopPost=rm -f ${copyingFile} ${askingFile}`,
-  ].map(each => `--property=${each}`);
+  ];
   if (await isBusy(host, unit)) throw refusal('the copy is already moving');
   await host.removeFile(logFile);
-  // The script is a file, because systemd would expand the variables in an argument.
-  await host.writeFile(`${work}.sh`, `${script}\n`, { mode: 0o600, isVolatile: true });
-  const command = ['sh', '-e', `${work}.sh`, path, uuidOf(memberId), force ? 'force' : 'wait'];
-  const args = [
-    '--quiet',
-    '--collect',
-    '--service-type=exec',
-    `--unit=${unit}`,
-    ...properties,
-    '--',
-    ...command,
-  ];
-  const { exitCode, stderr } = await host.run('systemd-run', args, options);
-  if (exitCode !== 0) throw refusal(`cannot start the move: ${stderr}`);
+  await host.writeFile(`${work}.sh`, script, { mode: 0o600, isVolatile: true });
+  const command = ['sh', `${work}.sh`, path, uuidOf(memberId), force ? 'force' : 'wait'];
+  await startTask(host, command, { unit, type: 'exec', properties });
 }
 
 export async function moveStatus(

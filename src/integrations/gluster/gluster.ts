@@ -1,5 +1,6 @@
 // Runs the gluster command and parses its output.
 
+import { parseXml, XmlElement } from '@rgrove/parse-xml';
 import type { Host } from '../../host/host.ts';
 import { addressOf } from '../../host/host-names.ts';
 import { waitUntil } from '../../host/wait-until.ts';
@@ -16,25 +17,16 @@ export interface Volume {
 
 /** The volume that holds the home folders; undefined if GlusterFS has no such volume on this machine. */
 export async function volumeOn(host: Host): Promise<Volume | undefined> {
-  const { exitCode, stdout, stderr } = await run(host, `volume info ${volumeName}`);
-  if (exitCode === 0) return volumeFrom(stdout);
-  if (/does not exist/.test(stderr)) return undefined;
-  throw unanswered('volume info', stderr);
-}
-
-/** Parses the output of `gluster volume info home`. */
-function volumeFrom(text: string): Volume {
-  const lines = text.split('\n').map(line => {
-    const at = line.indexOf(': ');
-    return [line.slice(0, at), line.slice(at + 2).trim()] as const;
-  });
-  const copies = lines
-    .filter(([key]) => /^Brick\d+$/.test(key))
-    .map(([, value]) => value.split(':/')[0] ?? '');
+  const { output, error } = await query(host, `volume info ${volumeName}`);
+  if (/does not exist/.test(error)) return undefined;
+  const [volume] = elements(output, 'volume');
+  if (!volume) throw unanswered('volume info', error);
   return {
-    isStarted: lines.some(([key, value]) => key === 'Status' && value === 'Started'),
-    copies,
-    options: Object.fromEntries(lines.filter(([key]) => /^[a-z]+\.[\w.-]+$/.test(key))),
+    isStarted: textOf(volume, 'statusStr') === 'Started',
+    copies: elements(volume, 'brick').map(ipOf),
+    options: Object.fromEntries(
+      elements(volume, 'option').map(each => [textOf(each, 'name'), textOf(each, 'value')]),
+    ),
   };
 }
 
@@ -55,27 +47,44 @@ export interface Peer {
  * @throws ServiceError
  */
 export async function peersOn(host: Host): Promise<readonly Peer[]> {
-  const { exitCode, stdout: xml, stderr } = await run(host, 'peer status --xml');
-  // With --xml, the exit code is 0 even if glusterd has refused.
-  if (exitCode !== 0 || elements(xml, 'opRet')[0] !== '0')
-    throw unanswered('peer status', elements(xml, 'opErrstr')[0] ?? `${stderr}${xml}`);
+  const { output, error } = await query(host, 'peer status');
+  if (!output) throw unanswered('peer status', error);
   return Promise.all(
-    elements(xml, 'peer').map(async peer => {
-      const names = elements(peer, 'hostname');
+    elements(output, 'peer').map(async peer => {
+      const names = elements(peer, 'hostname').map(({ text }) => text);
       const address = names.find(name => /^([\d.]+|[\da-f]*:[\da-f:.]+)$/i.test(name));
       return {
         ip: address ?? (await addressOf(host, names[0] ?? '')),
-        isConnected: elements(peer, 'connected')[0] === '1',
-        hasJoined: elements(peer, 'stateStr')[0] === 'Peer in Cluster',
+        isConnected: textOf(peer, 'connected') === '1',
+        hasJoined: textOf(peer, 'stateStr') === 'Peer in Cluster',
         isKnownByAddress: address !== undefined,
       };
     }),
   );
 }
 
-/** The contents of all elements with this name. Enough for gluster's XML, which has no attributes and never nests an element in itself. */
-const elements = (xml: string, name: string): readonly string[] =>
-  [...xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs'))].map(([, content = '']) => content);
+/** Runs a command with --xml, whose exit code can be 0 even if glusterd has refused. `output` is absent after an error. */
+async function query(host: Host, command: string): Promise<{ output?: XmlElement; error: string }> {
+  const { stdout, stderr } = await run(host, `${command} --xml`);
+  try {
+    const { root } = parseXml(stdout);
+    if (root && textOf(root, 'opRet') === '0') return { output: root, error: '' };
+    return { error: textOf(root, 'opErrstr') || stdout };
+  } catch {
+    // gluster answers in plain text if it cannot reach glusterd.
+    return { error: `${stderr}${stdout}` };
+  }
+}
+
+/** The elements with this name, at any depth. */
+const elements = (parent: XmlElement | null | undefined, name: string): readonly XmlElement[] =>
+  (parent?.children ?? []).flatMap(child =>
+    child instanceof XmlElement ? (child.name === name ? [child] : elements(child, name)) : [],
+  );
+
+const textOf = (parent: XmlElement | null, name: string) => elements(parent, name)[0]?.text.trim() ?? '';
+
+const ipOf = (brick: XmlElement) => textOf(brick, 'name').split(':/')[0] ?? '';
 
 /**
  * Adds the machine at `ip` to the pool, or tells the pool this address of a peer. The command returns before the handshake is over. A peer
@@ -100,12 +109,16 @@ interface HealStatus {
 }
 
 export async function healStatus(host: Host): Promise<HealStatus> {
-  const text = await gluster(host, `volume heal ${volumeName} info summary`);
-  const counts = [...text.matchAll(/^Total Number of entries: (\d+)$/gm)];
+  const command = `volume heal ${volumeName} info summary`;
+  const { output, error } = await query(host, command);
+  if (!output) throw failed(command, error);
+  const bricks = elements(output, 'brick');
+  // A copy that does not respond has "-" for each number.
+  const total = (name: string) => bricks.reduce((sum, each) => sum + (Number(textOf(each, name)) || 0), 0);
   return {
-    files: counts.reduce((sum, [, count]) => sum + Number(count), 0),
-    hasSplitBrain: /^Number of entries in split-brain: [1-9]/m.test(text),
-    offline: [...text.matchAll(/^Brick (\S+):\/\S+\nStatus: (?!Connected)/gm)].map(([, ip = '']) => ip),
+    files: total('totalNumberOfEntries'),
+    hasSplitBrain: total('numberOfEntriesInSplitBrain') > 0,
+    offline: bricks.filter(each => textOf(each, 'status') !== 'Connected').map(ipOf),
   };
 }
 

@@ -1,4 +1,4 @@
-// Names and paths used by the home integration.
+// Names and paths used by GlusterFS.
 import type { SecretKey } from '../../reconcile/controller.ts';
 
 /** Seed for the key that signs all members' GlusterFS certificates. An Ed25519 key is 32 bytes long (RFC 8032). */
@@ -6,8 +6,7 @@ export const certificateKey: SecretKey = { name: 'home/ca.key', bytes: 32 };
 /** Join steps for the `storage` role, in order. */
 export const storageParts: readonly string[] = ['certificate', 'glusterd', 'volume', 'copy'];
 export const coordinatorRole = 'coordinator';
-/** The capability of an agent that makes changes only as the coordinator. An older agent decides that from gossip. */
-export const coordinatorCapability = 'home-coordinator';
+
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */
 export const glusterdPort = 24_007;
@@ -27,8 +26,5 @@ export const files = {
   key: '/etc/ssl/glusterfs.key',
   /** If this file exists, glusterd also encrypts the connections between the storage members, and accepts only peers with a certificate. */
   secureAccess: '/var/lib/glusterd/secure-access',
-  /** Exists while the agent mounts /home. The kernel lists a GlusterFS mount before the client has reached any server. */
-  mounting: '/run/clusteros/mounting-home',
   glusterdDropIn: '/etc/systemd/system/glusterd.service.d/70-clusteros.conf',
-  mountUnit: '/etc/systemd/system/home.mount',
 } as const;

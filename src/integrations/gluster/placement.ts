@@ -1,11 +1,10 @@
 // Decides which members store the home folders. Pure.
 
 import { z } from 'zod';
-import type { Harm, Work } from '../../model/drains.ts';
-import { isCurrent, isEvacuating, isHere, quorumHarms } from '../../model/drains.ts';
+import type { Disruption, Work } from '../../model/drains.ts';
+import { isCurrent, isEvacuating, isHere, quorumDisruptions } from '../../model/drains.ts';
 import {
-  hasMark,
-  marks,
+  copyHas,
   mountReport,
   service,
   settingsIn,
@@ -13,17 +12,19 @@ import {
   storageReport,
 } from '../../model/home.ts';
 import { joinsOf } from '../../model/joins.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
-import type { Assignment, ClusterView, Decision, ViewNode } from '../../model/view.ts';
-import { coordinatorAwayMs, homeCopies } from './limits.ts';
-import { certificateKey, coordinatorCapability, coordinatorRole, storageParts } from './names.ts';
+import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
+import { storageFacts } from './facts.ts';
+import { coordinatorAwayMs } from './limits.ts';
+import { certificateKey, coordinatorRole, storageParts } from './names.ts';
 
 export const coordinatorIn = ({ assignments }: ClusterView): Assignment | undefined =>
   assignments.find(each => each.service === service && each.role === coordinatorRole);
 
 export const isCoordinator = (view: ClusterView): boolean => coordinatorIn(view)?.node === view.self.id;
 
-/** A copy is no work, but its report may be minutes old. The member must look again before anybody relies on `homeHarms`. */
+/** A copy is no work, but its report may be minutes old. The member must look again before anybody relies on `homeDisruptions`. */
 export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
   const isStale =
     isHere(node) && storageMembers(view).includes(node) && !isCurrent(node, storageReport(node));
@@ -32,13 +33,13 @@ export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
     : [];
 }
 
-export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
   if (settingsIn(view)?.storage !== 'replicated') return [];
   const members = storageMembers(view);
-  const isWorking = (each: ViewNode) => storageReport(each)?.state === 'ready' && !hasMark(each, marks.young);
+  const isWorking = (each: ViewNode) => storageReport(each)?.state === 'ready' && !copyHas(each, 'young');
   const loss = 'programs could not use /home';
-  const quorum = quorumHarms(node, { members, noun: 'storage member', loss, isWorking });
-  const isCopying = members.some(each => isHere(each) && hasMark(each, marks.incomplete));
+  const quorum = quorumDisruptions(node, { members, noun: 'storage member', loss, isWorking });
+  const isCopying = members.some(each => isHere(each) && copyHas(each, 'incomplete'));
   if (
     quorum.length > 0 ||
     !members.includes(node) ||
@@ -58,12 +59,10 @@ export function homeHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
 function coordinatorMoves(view: ClusterView): Decision[] {
   const members = storageMembers(view);
   const present = coordinatorIn(view);
-  const isCandidate = (node: ViewNode) =>
-    node.capabilities.includes(coordinatorCapability) && storageReport(node) !== undefined;
-  // The first holder waits until each member has said whether it has a copy, and no older agent makes changes on its own.
+  const isCandidate = (node: ViewNode) => storageReport(node) !== undefined;
+  // The first holder waits until each member has said whether it has a copy.
   if (!present && !members.filter(isHere).every(isCandidate)) return [];
-  const lacksCopy = (node: ViewNode) =>
-    !hasMark(node, marks.copy) && members.some(each => hasMark(each, marks.copy));
+  const lacksCopy = (node: ViewNode) => !copyHas(node, 'copy') && members.some(each => copyHas(each, 'copy'));
   const isUnfit = (node: ViewNode) => {
     const storage = storageReport(node);
     // A change that GlusterFS refuses would fail on the next holder too, and the role would move for ever.
@@ -100,7 +99,7 @@ export function decideHome(view: ClusterView): Decision[] {
   );
   // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
   // up to date.
-  const wanted = present.length + able.length >= homeCopies ? homeCopies : 1;
+  const wanted = present.length + able.length >= storageFacts.copies ? storageFacts.copies : 1;
   const [first] = present;
   const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
   const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);

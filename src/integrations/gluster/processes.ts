@@ -9,13 +9,12 @@ import { evictUsers } from '../../host/port-holders.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { isHere } from '../../model/drains.ts';
-import { hasMark, marks, storageMembers, storageReport } from '../../model/home.ts';
+import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { action, type Step, waiting } from '../../reconcile/step.ts';
 import { gluster, placeOn, type Volume } from './gluster.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
-import { homeHarms } from './placement.ts';
 
 const placeName = files.copy.slice(1).replaceAll('/', '-');
 const brickLog = `/var/log/glusterfs/bricks/${placeName}.log`;
@@ -65,14 +64,7 @@ export async function missingDropInStep(host: Host): Promise<Step | undefined> {
   });
 }
 
-/** Whether the copy is served by a process without the system call filter (proc_pid_status(5)). */
-export async function isUnfiltered(host: Host): Promise<boolean> {
-  const pid = await brickPid(host);
-  return pid !== undefined && /^Seccomp:\s+0$/m.test(await textOrEmpty(host, `/proc/${pid}/status`));
-}
-
 export class Processes {
-  #hasRenewed = false;
   readonly #restarts = new Backoff(5000, 120_000);
   readonly #healerRestarts = new Backoff(5000, 120_000);
 
@@ -112,22 +104,10 @@ export class Processes {
         }
         throw await brickProblem(host, view, volume);
       });
-    // After an upgrade, the members take turns, each when the others can spare it.
-    const next = storageMembers(view).find(each => hasMark(each, marks.unfiltered));
-    if (
-      next?.id === view.self.id &&
-      !this.#hasRenewed &&
-      homeHarms(view, next).length === 0 &&
-      (await isUnfiltered(host))
-    )
-      return action('copy', 'restart the copy of the home folders with new settings', async () => {
-        this.#hasRenewed = true;
-        await systemctl(host, 'restart', 'glusterd');
-      });
     if (volume.copies.length === 1 || (await healerPid(host)) !== undefined) return undefined;
     return action('copy', 'restart the self-heal daemon', async () => {
       if (await comesUp(healerPid)) return;
-      const haveCopies = storageMembers(view).every(each => !isHere(each) || hasMark(each, marks.copy));
+      const haveCopies = storageMembers(view).every(each => !isHere(each) || copyHas(each, 'copy'));
       if (haveCopies && this.#healerRestarts.tryNow(view.wallMs)) {
         await gluster(host, `volume start ${volumeName} force`);
         if (await comesUp(healerPid)) return;

@@ -1,12 +1,14 @@
-// A second mount of the replicated home folders, which does not depend on /home. Root keeps its privileges there even while the volume has
-// root squash, as one of 0.2.0 does. The agent uses the mount to create home folders, and an administrator to repair them.
+// A second mount of the replicated home folders, which does not depend on /home. The agent uses the mount to create home folders, and an
+// administrator to repair them.
 import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { mountTimeoutMs } from '../../host/limits.ts';
+import { readScript } from '../../host/scripts.ts';
 import { systemctl } from '../../host/systemd.ts';
 import { messageOf } from '../../model/service-error.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { mountOptions } from './consistency.ts';
-import { glusterTimeoutMs, mountTimeoutMs, takeoverMs } from './limits.ts';
+import { glusterTimeoutMs, takeoverMs } from './limits.ts';
 import { files, volumeName } from './names.ts';
 
 /** The agent has a mount of its own, so that it never unmounts the one that an administrator has just started. */
@@ -14,10 +16,7 @@ const mountPoints = [files.repair, files.agentMount];
 const unitOf = (mountPoint: string) => `${mountPoint.slice(1).replaceAll('/', '-')}.mount`;
 const fileOf = (mountPoint: string) => `/etc/systemd/system/${unitOf(mountPoint)}`;
 
-/** Shell commands that stop both mounts. */
-export const stopRepairMounts = mountPoints
-  .map(each => `[ ! -e ${fileOf(each)} ] || systemctl stop ${unitOf(each)}`)
-  .join('\n');
+export const repairUnits = mountPoints.map(unitOf);
 
 /** Installs the units without starting them. */
 export async function installRepairMount(host: Host, ip: string): Promise<void> {
@@ -53,8 +52,8 @@ export async function removeRepairMount(host: Host): Promise<void> {
   }
 }
 
-/** A shell script and its arguments. It runs in the top folder of the mount. */
-export type Change = readonly [what: string, script: string, ...args: string[]];
+/** A command, which runs in the top folder of the mount. */
+export type Change = readonly [what: string, ...command: string[]];
 
 /**
  * Makes the changes in order, and continues after one has failed, unless it hung. Resolves with a message for each failure.
@@ -70,11 +69,16 @@ export async function changeAsRoot(
   const problems: string[] = [];
   try {
     await fenced(() => systemctl(host, 'start', unit));
-    for (const [what, script, ...args] of changes) {
-      // mount.glusterfs can report success without a mount. The changes must not go to the local disk then.
-      const inMount = `cd ${files.agentMount}; mountpoint . >&2; ${script}`;
+    for (const [what, ...command] of changes) {
+      const inMount = [
+        'sh',
+        '-c',
+        readScript(new URL('./in-mount.sh', import.meta.url)),
+        'sh',
+        files.agentMount,
+      ];
       // timeout(1) also ends the script's children, and does so even if the agent has died.
-      const limited = ['--signal=KILL', String(glusterTimeoutMs / 1000), 'sh', '-ec', inMount, 'sh', ...args];
+      const limited = ['--signal=KILL', String(glusterTimeoutMs / 1000), ...inMount, ...command];
       const { exitCode, stderr } = await fenced(() =>
         host.run('timeout', limited, { timeoutMs: takeoverMs }),
       );

@@ -1,7 +1,9 @@
 // Keeps the home folders from filling a system disk, and shows who uses the space.
 
 import type { Host } from '../../host/host.ts';
-import { hasMark, marks, storageMembers, storageReport } from '../../model/home.ts';
+import type { HomeUsage } from '../../model/home.ts';
+import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { hasOwnDisk } from './disk.ts';
@@ -15,41 +17,33 @@ const freeInodeShareMin = 0.03;
 /** How long du(1) may take. A request to a member ends after 150 s. */
 const usageTimeoutMs = 140_000;
 
-/** Returns the evidence from which the reserve is computed. */
-export async function spaceEvidence(host: Host): Promise<readonly string[]> {
+/** Returns the part of a report from which the reserve is computed. */
+export async function observeSpace(
+  host: Host,
+): Promise<Required<Pick<ServiceReport, 'conditions' | 'status'>>> {
   const size = await host.sizeOf(files.copy);
-  if (await hasOwnDisk(host)) return [marks.ownDisk];
-  if (!size) return [];
-  const inodes = size.freeInodeShare < freeInodeShareMin ? [marks.fewInodes] : [];
-  return [`${marks.sharedDisk}${Math.round(size.bytes / 2 ** 20)}`, ...inodes];
+  if (await hasOwnDisk(host)) return { conditions: ['own-disk'], status: {} };
+  return {
+    conditions: size && size.freeInodeShare < freeInodeShareMin ? ['few-inodes'] : [],
+    status: size ? { sharedDiskMib: Math.round(size.bytes / 2 ** 20) } : {},
+  };
 }
 
 /** Returns the percentage of each copy's disk that GlusterFS leaves free (`storage.reserve`). Pure. */
 export function reservePercent(view: ClusterView): number {
   const members = storageMembers(view);
   // GlusterFS reserves no inodes, so refuse all new data until somebody has deleted files.
-  if (members.some(each => hasMark(each, marks.fewInodes))) return 99;
+  if (members.some(each => copyHas(each, 'few-inodes'))) return 99;
   const percents = members.map(member => {
-    const { evidence = [] } = storageReport(member) ?? {};
-    const mib = Number(
-      evidence.find(each => each.startsWith(marks.sharedDisk))?.slice(marks.sharedDisk.length),
-    );
-    if (!(mib > 0)) return evidence.includes(marks.ownDisk) ? 1 : 10;
+    const mib = storageReport(member)?.status?.sharedDiskMib;
+    if (!mib) return copyHas(member, 'own-disk') ? 1 : 10;
     return Math.min(50, Math.max(10, rootPercent + Math.ceil((100 * reserveMib) / mib)));
   });
   return Math.max(1, ...percents);
 }
 
-export interface Usage {
-  /** The space that the home folders use now, and the space that is left for them, in bytes. */
-  readonly usedBytes: number;
-  readonly freeBytes: number;
-  /** Largest first. */
-  readonly folders: readonly { readonly name: string; readonly bytes: number }[];
-}
-
 /** Measures this member's copy, which is much faster than going through /home. @throws ServiceError */
-export async function usageOn(host: Host, freeBytes: number): Promise<Usage> {
+export async function usageOn(host: Host, freeBytes: number): Promise<HomeUsage> {
   // .glusterfs has a second link to every file.
   const args = [
     '--null',

@@ -4,9 +4,8 @@
 import { basename, dirname } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { entriesAt } from '../../host/owners.ts';
-import { processesWith } from '../../host/port-holders.ts';
 import { isActive } from '../../host/systemd.ts';
-import { hasMark, marks, storageMembers, storageReport } from '../../model/home.ts';
+import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../reconcile/step.ts';
@@ -14,12 +13,13 @@ import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { newVolumeOptions, volumeOptions } from './consistency.ts';
 import type { Coordinator } from './coordinator.ts';
 import { allowStop, isDiskMissing, isMovingCopy, mountDisk, wantsToStopCopy } from './disk.ts';
+import { storageFacts } from './facts.ts';
 import { gluster, peersOn, placeOn, probePeer, type Volume, volumeOn } from './gluster.ts';
-import { glusterPortTimeoutMs, homeCopies, silenceTimeoutS } from './limits.ts';
+import { glusterPortTimeoutMs, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
-import { decideHome, homeHarms, isCoordinator } from './placement.ts';
+import { decideHome, homeDisruptions, isCoordinator } from './placement.ts';
 import { missingDropInStep, type Processes } from './processes.ts';
-import { reservePercent, spaceEvidence } from './space.ts';
+import { observeSpace, reservePercent } from './space.ts';
 
 interface Desired {
   readonly ip: string;
@@ -88,7 +88,7 @@ export async function missingStorageStep(
   coordinator: Coordinator,
 ): Promise<Step | undefined> {
   const own = storageMembers(view).find(({ id }) => id === view.self.id);
-  if (own && (await wantsToStopCopy(host)) && homeHarms(view, own).length === 0)
+  if (own && (await wantsToStopCopy(host)) && homeDisruptions(view, own).length === 0)
     return action('copy', 'take the copy offline to move it to another disk', allowStop);
   if (await isMovingCopy(host)) return waiting('copy', 'the copy is moving to another disk');
   if (await isDiskMissing(host)) return action('volume', `mount ${files.private}`, mountDisk);
@@ -132,25 +132,20 @@ async function missingAddressStep(
 
 const probeStep = (ip: string) => action('volume', `connect to ${ip}`, host => probePeer(host, ip));
 
-/**
- * Makes this machine's copy unreachable for users, also if it is left over from an earlier role. An older agent left it open, so this also
- * ends the programs of users that are already inside.
- */
+/** Makes this machine's copy unreachable for users, also if it is left over from an earlier role. */
 export async function hideCopy(host: Host): Promise<void> {
   if ((await host.listFolder(files.private)).length === 0) return;
   const { mode = 0o700 } = (await entriesAt(host, [`${files.private}/`])).get(`${files.private}/`) ?? {};
-  if (mode === 0o700) return;
-  await host.ensureFolder(files.private, { mode: 0o700 });
-  for (const pid of await processesWith(host, [files.copy, `${files.copy}/*`]))
-    await host.signal(pid, 'SIGKILL');
+  if (mode !== 0o700) await host.ensureFolder(files.private, { mode: 0o700 });
 }
 
-const hasCopy = (node: ViewNode) => hasMark(node, marks.copy);
+const hasCopy = (node: ViewNode) => copyHas(node, 'copy');
 
-export async function evidenceOn(host: Host): Promise<readonly string[]> {
+export async function observeCopy(host: Host): ReturnType<typeof observeSpace> {
+  const { conditions, status } = await observeSpace(host);
   // This folder appears when the copy is first served.
-  const copy = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00') ? [marks.copy] : [];
-  return [...copy, ...(await spaceEvidence(host))];
+  const isThere = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00');
+  return { conditions: isThere ? ['copy', ...conditions] : conditions, status };
 }
 
 /** Returns the volume options. They block addresses outside the cluster. */
@@ -218,8 +213,8 @@ export function planVolume(
       return [waiting('volume', 'waiting for GlusterFS on the other members')];
     const others = storage.filter(each => peers.includes(each));
     const copies =
-      others.length === homeCopies - 1
-        ? `replica ${homeCopies} ${[ip, ...others].map(placeOn).join(' ')}`
+      others.length === storageFacts.copies - 1
+        ? `replica ${storageFacts.copies} ${[ip, ...others].map(placeOn).join(' ')}`
         : placeOn(ip);
     return [change('create the volume', `volume create ${volumeName} ${copies} force`)];
   }
@@ -238,9 +233,14 @@ export function planVolume(
     const command = `volume replace-brick ${volumeName} ${places} commit force`;
     return [change(`replace the copy on ${lost}`, command)];
   }
-  if (volume.copies.length === 1 && fresh.length === homeCopies - 1) {
+  if (volume.copies.length === 1 && fresh.length === storageFacts.copies - 1) {
     const places = fresh.map(placeOn).join(' ');
-    return [change('add two copies', `volume add-brick ${volumeName} replica ${homeCopies} ${places} force`)];
+    return [
+      change(
+        'add two copies',
+        `volume add-brick ${volumeName} replica ${storageFacts.copies} ${places} force`,
+      ),
+    ];
   }
   const former = peers.find(each => !storage.includes(each) && !volume.copies.includes(each));
   if (former) return [change(`disconnect from ${former}`, `peer detach ${former} force`)];

@@ -13,9 +13,8 @@ export const repairedFile = '/run/clusteros-gpus-repaired';
 
 /** The driver creates its device files at first use, which the agent's sandbox forbids. So the agent is the first user, outside of it. */
 const createFiles = [
-  'sh',
-  '-c',
-  'nvidia-modprobe --unified-memory --create-nvidia-device-file=0; nvidia-smi -L',
+  ['nvidia-modprobe', '--unified-memory', '--create-nvidia-device-file=0'],
+  ['nvidia-smi', '-L'],
 ];
 
 const deviceNames = async (host: Host) =>
@@ -76,7 +75,7 @@ class Inventory {
     if (!lacksFiles || (await host.which('nvidia-smi')) === undefined || !this.#creations.tryNow(nowMs))
       return cards;
     // If this fails, the next query says why.
-    await failureUnconfined(host, createFiles, 30);
+    for (const command of createFiles) await failureUnconfined(host, command, 30);
     return ask();
   }
 }

@@ -4,7 +4,8 @@
 import type { Host } from '../../host/host.ts';
 import { settingsIn } from '../../model/k3s.ts';
 import { ServiceError } from '../../model/service-error.ts';
-import type { Assignment, ClusterView } from '../../model/view.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { action, type Step } from '../../reconcile/step.ts';
 import { ownStatus } from './api/member-requests.ts';

@@ -1,7 +1,8 @@
 // Determines whether this machine can run Kubernetes, and why a member has no Kubernetes role. Read-only.
 
 import type { Host } from '../../host/host.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import type { ClusterView } from '../../model/view.ts';
 import { roles } from './names.ts';
 import { foreignK3s, tracesOf } from './node/installation-record.ts';
 import { missingK3s } from './node/service-unit.ts';

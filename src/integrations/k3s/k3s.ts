@@ -1,33 +1,28 @@
 // The Kubernetes integration: wires up its components and handles requests from other members.
 
 import { service } from '../../model/k3s.ts';
-import { type Workload, workloadQuestion } from '../../model/workload.ts';
-import type { Integration } from '../../reconcile/controller.ts';
+import type { Workload } from '../../model/workload.ts';
+import type { Datastore, Integration } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
-import type { ServiceCommands } from '../../reconcile/service-commands.ts';
 import type { Kube } from './api/kube-client.ts';
 import { hasRole } from './api/member-requests.ts';
 import { idleReason, k3sCapabilities } from './capabilities.ts';
-import { settingsChecker } from './config/settings-check.ts';
+import { settingsValidator } from './config/settings-check.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { withdrawK3s } from './datastore/release-role.ts';
-import { k3sHarms, k3sWork } from './leader/availability.ts';
-import { decideK3s, forgetHarm, removalHarm } from './leader/decide.ts';
+import { k3sDisruptions, k3sWork } from './leader/availability.ts';
+import { decideK3s, forgetRefusal, removalRefusal } from './leader/decide.ts';
 import { caSecret, recoverParts, roles, serverToken } from './names.ts';
 import { PodShare } from './node/pod-share.ts';
 import { Restarts } from './node/restarts.ts';
 import { NodeRoles } from './node-roles.ts';
-import { calleesOf, operatorAnswer } from './operator-requests.ts';
+import { operatorRequests } from './operator-requests.ts';
 import { holdersOf } from './view.ts';
 
-const commands: ServiceCommands = {
+const datastore: Datastore = {
   idleReason,
-  forgetHarm,
-  callees(view, verb, argument) {
-    const nodes = calleesOf(view, verb);
-    return nodes && { nodes, question: `operator ${verb} ${argument}` };
-  },
+  forgetRefusal,
   recoverable(view, node) {
     const assignment = holdersOf(view, roles.server).find(each => each.node === node);
     return assignment && { assignment, steps: recoverParts };
@@ -55,38 +50,27 @@ export function k3sIntegration(
     // These secrets are tied to the running cluster. A datastore can be decrypted only with the token that encrypted it, and every server
     // would stop if the certificate authority changed.
     boundSecrets: [serverToken.name, caSecret],
-    settings: settingsChecker,
+    settings: settingsValidator,
     capabilities: host => k3sCapabilities(host, markFile),
     decide: decideK3s,
-    removalHarm,
+    removalDisruption(view, node) {
+      const text = removalRefusal(view, node);
+      return text === '' ? undefined : { text, isPermanent: true };
+    },
     workLeft: k3sWork,
-    stopHarms: k3sHarms,
-    commands,
+    disruptions: k3sDisruptions,
+    datastore,
     withdraw: host => withdrawK3s(host, markFile, wallMs()),
-    async answer(host, question, asker) {
-      const view = nodeRoles.lastView;
-      const [verb, argument = '', ...rest] = question.split(' ');
-      switch (verb) {
-        case workloadQuestion:
-          return JSON.stringify(await workloadOf(kube));
-        case 'node':
-          return JSON.stringify(await coordinator.statusOf(asker));
-        case 'booking':
-          return JSON.stringify(await kube.bookingOn(argument));
-        case 'admit':
-          return JSON.stringify(await coordinator.admit(host, asker, argument));
-        case 'role':
-          return JSON.stringify(hasRole(view, asker, Number(argument)));
-        case 'operator':
-          if (!view) throw new Error('the agent has just started: try again in a moment');
-          return JSON.stringify(
-            await operatorAnswer(host, { ...view, wallMs: wallMs() }, markFile, [argument, rest.join(' ')]),
-          );
-        default:
-          throw new Error(
-            `unknown request "${question}": the member that sent it may be running a newer version of ClusterOS`,
-          );
-      }
+    requests: {
+      'k3s.workload': () => workloadOf(kube),
+      'k3s.node': (_host, _request, asker) => coordinator.statusOf(asker),
+      'k3s.booking': (_host, { name }) => kube.bookingOn(name),
+      'k3s.admit': (host, { role }, asker) => coordinator.admit(host, asker, role),
+      'k3s.hasRole': async (_host, { token }, asker) => hasRole(nodeRoles.lastView, asker, token),
+      ...operatorRequests(markFile, () => {
+        if (!nodeRoles.lastView) throw new Error('the agent has just started: try again in a moment');
+        return { ...nodeRoles.lastView, wallMs: wallMs() };
+      }),
     },
     roleGroups: [nodeRoles, coordinator],
   };

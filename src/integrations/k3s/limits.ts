@@ -44,8 +44,7 @@ export const lostWaitMs = 300_000;
 export const podsShownMax = 5;
 /** Maximum number of blocking pods listed in a `leave` operation's status. The limit leaves room for the commands that delete the pods. */
 export const heldPodsShownMax = 3;
-/** Maximum number of evidence entries in one report. A member record cannot hold more (see `evidenceMax` in the membership code). */
-export const evidenceMax = 16;
+
 /** Interval at which the coordinator polls the nodes. It is long enough to keep the load on the Kubernetes API low. */
 export const keepEveryMs = 10_000;
 /** Interval at which the coordinator polls the nodes while a member is joining, leaving or draining. */

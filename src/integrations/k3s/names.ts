@@ -81,8 +81,9 @@ export const files = {
 
 /** Node label that holds the member ID. */
 export const memberLabel = 'clusteros.io/member';
-/** Evidence that a member's pods may use its GPUs, and the node label that follows from it. */
-export const podGpusMark = 'gpus-for-pods';
+/** Ends a line of k3s's config file while the pods may use the GPUs. */
+export const podGpusComment = 'gpus-for-pods';
+/** The label of a node whose pods may use its GPUs. */
 export const podGpusLabel = 'clusteros.io/pod-gpus';
 /** Prefix of the labels that hold a member's tags. */
 export const tagPrefix = 'tag.clusteros.io/';

@@ -3,8 +3,10 @@
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { service } from '../../model/k3s.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { oneLine, serviceErrorFrom } from '../../model/service-error.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../../model/view.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Fence } from '../../reconcile/fencing.ts';
 import { type Retry, reconcile, Waiting } from '../../reconcile/reconciler.ts';
@@ -19,7 +21,7 @@ import { isOf, type Mark, readMark } from './node/installation-record.ts';
 import type { Means } from './node/local-k3s.ts';
 import { syncFiles } from './node/power-cut.ts';
 import { isRunning, stopWithContainers } from './node/service-unit.ts';
-import { evidence, reportWith } from './reports.ts';
+import { reportWith } from './reports.ts';
 import { offerDevicePlugin } from './server/device-plugin.ts';
 import { offerHomeStorage } from './server/home-storage.ts';
 import { recover } from './server/recover.ts';
@@ -128,7 +130,7 @@ export class NodeRoles implements RoleGroup {
 }
 
 /**
- * Returns the details for a server's report: evidence for the leader, the settings version that k3s is using, and any non-fatal problems.
+ * Returns the details for a server's report: the status for the leader, the settings version that k3s is using, and any non-fatal problems.
  */
 async function serverFacts(host: Host, view: ClusterView, markFile: string): Promise<Partial<ServiceReport>> {
   // Sync the CA files to disk before reporting their hash. Once the leader has recorded the hash, no server will create a new cluster, so
@@ -145,11 +147,11 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
   // The server stays ready even if the home folders are unavailable, because most pods do not need them.
   const homeProblem = await offerHomeStorage(host, view);
   return {
-    evidence: [
-      ...(hash === undefined ? [] : [evidence.ca(hash)]),
-      ...(hasNewToken ? [evidence.token(keyId)] : []),
-      ...(mark?.recovered === undefined ? [] : [evidence.restored(mark.recovered)]),
-    ],
+    status: {
+      ...(hash !== undefined && { caHash: hash }),
+      ...(hasNewToken && { serverTokenId: keyId }),
+      ...(mark?.recovered !== undefined && { recovered: mark.recovered }),
+    },
     detail:
       oneLine(homeProblem) || (isCurrent ? '' : 'waiting for its turn to restart with the new settings'),
     ...(isCurrent && { settingsVersion: view.settings[service]?.version ?? 0 }),

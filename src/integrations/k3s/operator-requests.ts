@@ -2,8 +2,10 @@
 // these requests through any member.
 
 import type { Host } from '../../host/host.ts';
+import type { AnswerTo } from '../../model/requests.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
+import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import { logEndOf } from './datastore/etcd-log.ts';
 import { commandTimeoutMs, credentialLifeMaxMs, snapshotTimeoutMs } from './limits.ts';
 import { folders, roles } from './names.ts';
@@ -12,46 +14,23 @@ import { errorFrom } from './node/failures.ts';
 import { readMark } from './node/installation-record.ts';
 import { isRunning } from './node/service-unit.ts';
 import { kubeconfig } from './server/admin-credential.ts';
-import { holdersOf, isAway, ownRole, readyServers } from './view.ts';
+import { ownRole } from './view.ts';
 
-/** Returns the IDs of the members that can handle `verb`, in order of preference, or undefined if the verb is unknown. */
-export function calleesOf(view: ClusterView, verb: string): readonly string[] | undefined {
-  if (verb === 'kubeconfig' || verb === 'snapshot-save') return readyServers(view).map(({ id }) => id);
-  if (verb !== 'snapshots' && verb !== 'datastore') return undefined;
-  // A server's datastore and snapshots are available even if k3s fails to start.
-  const servers = holdersOf(view, roles.server).filter(({ member }) => !isAway(member));
-  return servers.map(({ node }) => node);
-}
-
-/**
- * Runs a command and returns the result.
- * @throws Error with a message for the operator
- */
-export async function operatorAnswer(
-  host: Host,
-  view: ClusterView,
-  markFile: string,
-  [verb, argument]: readonly [verb: string, argument: string],
-): Promise<object> {
-  switch (verb) {
-    case 'kubeconfig': {
-      const lifeMs = Number(argument);
+export const operatorRequests = (markFile: string, currentView: () => ClusterView) =>
+  ({
+    async 'k3s.kubeconfig'(host, { lifeMs }) {
       if (!Number.isInteger(lifeMs) || lifeMs < 1000 || lifeMs > credentialLifeMaxMs)
         throw new Error('invalid credential lifetime: must be between 1 second and 365 days');
-      const access = { name: view.clusterName, server: urlOf(view.self.ip), lifeMs, nowMs: view.wallMs };
-      return { kubeconfig: await kubeconfig(host, access) };
-    }
-    case 'snapshot-save':
-      await saveSnapshot(host, argument);
-      return { snapshots: await filesIn(host, folders.snapshots) };
-    case 'snapshots':
-      return { snapshots: await filesIn(host, folders.snapshots) };
-    case 'datastore':
-      return await datastoreOf(host, view, markFile);
-    default:
-      throw new Error(`unknown command "${verb}"`);
-  }
-}
+      const { clusterName: name, self, wallMs: nowMs } = currentView();
+      return await kubeconfig(host, { name, server: urlOf(self.ip), lifeMs, nowMs });
+    },
+    async 'k3s.saveSnapshot'(host, { name }) {
+      await saveSnapshot(host, name);
+      return await filesIn(host, folders.snapshots);
+    },
+    'k3s.snapshots': host => filesIn(host, folders.snapshots),
+    'k3s.datastore': async host => datastoreOf(host, currentView(), markFile),
+  }) satisfies RequestHandlers;
 
 interface File {
   readonly name: string;
@@ -85,7 +64,11 @@ async function saveSnapshot(host: Host, name: string): Promise<void> {
  * Describes the datastore on this machine, for comparison with other servers. Ignores a datastore from an earlier role assignment: the
  * cluster has since been restored or rebuilt, so the log indexes are not comparable.
  */
-async function datastoreOf(host: Host, view: ClusterView, markFile: string): Promise<object> {
+async function datastoreOf(
+  host: Host,
+  view: ClusterView,
+  markFile: string,
+): Promise<AnswerTo<'k3s.datastore'>> {
   const assignment = ownRole(view, roles.server);
   const isOwn = assignment !== undefined && (await readMark(host, markFile))?.token === assignment.token;
   const end = isOwn ? await logEndOf(host) : undefined;

@@ -2,8 +2,12 @@
 import { isEvacuating, isHere } from '../../model/drains.ts';
 import { hasJoined, reportOf } from '../../model/joins.ts';
 import { type K3sSettings, service, settingsIn } from '../../model/k3s.ts';
+import type { OperationKind } from '../../model/operations.ts';
+import { runningOperations } from '../../model/operations.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
-import type { Assignment, ClusterView, OperationView, ServiceReport, ViewNode } from '../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { roles } from './names.ts';
 import { compareVersions, skewOf, unsupportedText, versionFrom, versionOf } from './versions.ts';
 
@@ -67,7 +71,7 @@ export function versionProblem(
   const { minimumVersion } = settingsIn(view);
   const [own, least] = [versionOf(member), versionFrom(minimumVersion)];
   return own && least && compareVersions(own, least) < 0
-    ? `k3s is older than ${minimumVersion}, the minimum version in "clusterctl service settings k3s": update k3s`
+    ? `k3s is older than ${minimumVersion}, the minimum version in "clusterctl config show": update k3s`
     : unsupportedText(own);
 }
 
@@ -123,13 +127,8 @@ export function serversWanted(view: ClusterView): number {
 /** Number of etcd members that form a majority of `count` members. */
 export const majorityOf = (count: number) => Math.floor(count / 2) + 1;
 
-export function operationsUnderWay(
-  { operations }: ClusterView,
-  kind: OperationView['kind'],
-): readonly OperationView[] {
-  return operations.filter(
-    each => each.service === service && each.kind === kind && each.outcome === 'running',
-  );
+export function operationsUnderWay<Kind extends OperationKind>(view: ClusterView, kind: Kind) {
+  return runningOperations(view, kind).filter(each => each.service === service);
 }
 
 /** The running `leave` operation of the member `id`. */

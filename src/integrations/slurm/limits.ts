@@ -98,8 +98,6 @@ export const cancelledTasksMax = 5000;
 export const jobsShownMax = 8;
 /** Maximum number of nodes in SLURM. slurmctld must reserve space for dynamic nodes in advance (slurm.conf, MaxNodeCount). */
 export const slurmNodesMax = 1024;
-/** Largest job ID in SLURM (MaxJobId in slurm.conf(5), 0x03ff0000). */
-export const jobIdMax = 67_043_328;
 /** Number of job IDs to skip after the largest known ID when slurmctld starts. Without the gap, IDs could be reused, because srun jobs and array tasks use IDs without creating a job folder. slurmctld can assign up to 2000 IDs per second, but saves its state only every 5 s. */
 export const jobIdGap = 10_000;
 /** Maximum number of job submission records to keep. slurmctld saves its state every 5 s, so this is enough for 200 submissions per second. Each record is a small file in the state folder. */

@@ -6,13 +6,14 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { SerialQueue } from '../../host/serial.ts';
 import { agentUnit, isRestarting } from '../../host/systemd.ts';
-import { shrinkMark } from '../../model/division.ts';
-import { idleMark } from '../../model/drains.ts';
-import { isForced, rebootsIn } from '../../model/operations.ts';
+
+import { rebootsIn } from '../../model/operations.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import { withConditions } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../../model/view.ts';
-import { workloadQuestion } from '../../model/workload.ts';
-import { type Integration, type RoleGroup, resumeQuestion } from '../../reconcile/controller.ts';
+import type { Assignment } from '../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Integration, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
 import { Ledger } from '../../reconcile/ledger.ts';
@@ -29,35 +30,35 @@ import {
 } from './accounting/accounting.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
 import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
-import { historyAnswer } from './accounting/history.ts';
+import { finishedJobs, usedHours } from './accounting/history.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
 import { slurmCapabilities } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
-import { accountingFromStart, settingsChecker } from './config/settings-check.ts';
+import { accountingFromStart, settingsValidator } from './config/settings-check.ts';
 import { missingControllerStep, takenBy } from './controller/controller.ts';
-import { epilogsQuestion, recentEpilogs, registerAgain, registerQuestion } from './controller/ended-jobs.ts';
+import { recentEpilogs, registerAgain } from './controller/ended-jobs.ts';
 import { LeaseLender } from './controller/handover.ts';
 import { ControllerLease } from './controller/lease.ts';
 import { controllerMaintenance } from './controller/maintenance.ts';
 import { jobsOn } from './controller/node-states.ts';
-import { saveQuestion, saveState } from './controller/saved-state.ts';
+import { saveState } from './controller/saved-state.ts';
 import { type ConfRefusal, pauseController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
-import { cancelAnswer, workloadOn } from './controller/workload.ts';
+import { cancelJob, workloadOn } from './controller/workload.ts';
 import { munged, pidOf, pidsOf, slurmctld, slurmd, slurmdbd } from './daemons/daemons.ts';
 import { protectFolders } from './daemons/folders.ts';
 import { accountsWriteMs, jobsShownMax } from './limits.ts';
-import { credentialFor, keyHashQuestion, runningKeyHash } from './machine/munge.ts';
-import { credentialQuestion, mungeCheck } from './machine/munge-check.ts';
-import { QueueUsers, usersQuestion, userWatch } from './machine/user-check.ts';
+import { credentialFor, runningKeyHash } from './machine/munge.ts';
+import { mungeCheck } from './machine/munge-check.ts';
+import { QueueUsers, userWatch } from './machine/user-check.ts';
 import { folders, mungeKey, partsOf, service } from './names.ts';
-import { slurmHarms, slurmWork } from './plan/availability.ts';
+import { slurmDisruptions, slurmWork } from './plan/availability.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
-import { handInAnswer } from './unsaved-jobs/former-state.ts';
+import { acceptJob, takeoverAfter } from './unsaved-jobs/former-state.ts';
 import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
-import { launchesAnswer } from './unsaved-jobs/repeated-jobs.ts';
+import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { missingWorkerStep } from './worker/worker.ts';
@@ -79,7 +80,7 @@ interface Parts extends SlurmOptions {
   /** Runs tasks on the accounting database one at a time. */
   readonly accounting: SerialQueue;
   isEnding: boolean;
-  /** False until this process has corrected the folders, which an older agent may have given to the account slurm. */
+  /** False until this process has corrected the folders, which the packages give to the account slurm. */
   hasProtectedFolders: boolean;
   readonly lease: ControllerLease;
   readonly lender: LeaseLender;
@@ -105,48 +106,47 @@ export function slurmIntegration(options: SlurmOptions): Integration {
   return {
     name: service,
     keys: [mungeKey],
-    settings: settingsChecker,
+    settings: settingsValidator,
     capabilities: slurmCapabilities,
     decide: view => [
       ...(options.startsAccounting ? accountingFromStart(view) : []),
       ...decideSlurm(view, failoverMs(view)),
     ],
     workLeft: slurmWork,
-    stopHarms: slurmHarms,
-    lapse: pauseController,
-    async stop(host, view) {
-      const assignment = controllerAssignment(view);
-      if (assignment?.node !== view.self.id) return undefined;
-      // slurmctld keeps running, or is paused, until the next agent renews its lease.
-      if (view.nodes.length === 1 || (await isRestarting(host, agentUnit))) return undefined;
-      const { role, token } = assignment;
-      const mark = assignmentMark(view.clusterId, token);
-      const lost = await endServing(host, parts, mark, async () => view.roleLease.leftMs() > 0);
-      await parts.copies.release();
-      return { service, role, token, state: 'released', step: '', reason: '', detail: oneLine(lost) };
+    disruptions: slurmDisruptions,
+    exclusiveRole: {
+      renew: (host, leftMs, token) => lease.renew(host, token, leftMs),
+      pause: pauseController,
+      async stop(host, view) {
+        const assignment = controllerAssignment(view);
+        if (assignment?.node !== view.self.id) return undefined;
+        // slurmctld keeps running, or is paused, until the next agent renews its lease.
+        if (view.nodes.length === 1 || (await isRestarting(host, agentUnit))) return undefined;
+        const { role, token } = assignment;
+        const mark = assignmentMark(view.clusterId, token);
+        const lost = await endServing(host, parts, mark, async () => view.roleLease.leftMs() > 0);
+        await parts.copies.release();
+        return { service, role, token, state: 'released', step: '', reason: '', detail: oneLine(lost) };
+      },
     },
     withdraw: withdrawSlurm,
-    renew: (host, leftMs, token) => lease.renew(host, token, leftMs),
-    async answer(host, question) {
-      if (question === credentialQuestion) return credentialFor(host);
-      if (question === keyHashQuestion) return runningKeyHash(host);
-      if (question === registerQuestion) return registerAgain(host);
-      if (question === epilogsQuestion) return recentEpilogs(host);
-      if (question === resumeQuestion)
-        return resumeInSlurm(host, parts.foreignDrain.node?.name ?? '').then(() => '');
-      if (question === saveQuestion) return parts.accounting.run(() => saveState(host));
-      if (question === usersQuestion) return queueUsers.text;
-      if (question === workloadQuestion) return JSON.stringify(await workloadOn(host));
-      const answer =
-        lender.answer(question, await takenBy(host, options.takenFile)) ??
-        (await launchesAnswer(host, question)) ??
-        (await handInAnswer(host, question, parts.takenFile)) ??
-        (await historyAnswer(host, question)) ??
-        (await cancelAnswer(host, question));
-      if (answer !== undefined) return answer;
-      throw new Error(
-        `unknown request "${question}": the node that sent it may be running a newer version of ClusterOS`,
-      );
+    resume: host => resumeInSlurm(host, parts.foreignDrain.node?.name ?? ''),
+    requests: {
+      'slurm.credential': credentialFor,
+      'slurm.keyHash': runningKeyHash,
+      'slurm.register': registerAgain,
+      'slurm.epilogs': recentEpilogs,
+      'slurm.saveState': host => parts.accounting.run(() => saveState(host)),
+      'slurm.queueUsers': async () => queueUsers.users,
+      'slurm.workload': host => workloadOn(host),
+      'slurm.lendLease': async (host, { token }) =>
+        lender.lend(token, await takenBy(host, options.takenFile)),
+      'slurm.launches': launchesBefore,
+      'slurm.takeover': (host, { token }) => takeoverAfter(host, parts.takenFile, token),
+      'slurm.handInJob': (host, job) => acceptJob(host, parts.takenFile, job),
+      'slurm.hours': usedHours,
+      'slurm.finished': finishedJobs,
+      'slurm.cancelJob': cancelJob,
     },
     roleGroups: [controllerGroup(parts), workerGroup(parts), accountingGroup(parts), recoveryGroup(parts)],
   };
@@ -217,7 +217,7 @@ function controllerGroup(parts: Parts): RoleGroup {
       const ignoresLimits = !settingsIn(view).accounting.enabled && hasLimits(view) && ready.detail === '';
       const warning = {
         reason: 'limits-off',
-        detail: 'the limits of users have no effect: see "Turn on accounting" in operations.md',
+        detail: 'the limits of users have no effect: see "Turn on accounting" in slurm.md',
       };
       return [await maintain(maintenance, host, view, ignoresLimits ? { ...ready, ...warning } : ready)];
     },
@@ -251,7 +251,7 @@ function workerGroup(parts: Parts): RoleGroup {
     const cause = await mungeCause(host, view, report);
     const drains = ownNode(view)?.drain !== undefined;
     if (report.state !== 'ready') {
-      const idle = drains && (await cannotHaveJobs(host, view, report)) && { evidence: [idleMark] };
+      const idle = drains && (await cannotHaveJobs(host, view, report)) && { conditions: ['idle'] as const };
       return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
     }
     const ready = await maintain([keepDrain], host, view, withKey(view, report));
@@ -272,7 +272,7 @@ function workerGroup(parts: Parts): RoleGroup {
 
 /** Adds to a worker's report that its resources change when it is idle. */
 function withResize(report: ServiceReport, change: string): ServiceReport {
-  if (change === 'shrinks') return { ...report, evidence: [...(report.evidence ?? []), shrinkMark] };
+  if (change === 'shrinks') return withConditions(report, 'must-shrink');
   const isNews = change === 'grows' && report.state === 'ready' && report.reason === '';
   return isNews
     ? { ...report, detail: 'jobs get the new resources once the node is idle: to hurry that, drain it' }
@@ -379,7 +379,7 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
 /** Adds to the report either the settings version that slurmctld is using, or the reason why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
   if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
-  const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl service configure slurm"`;
+  const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl config edit"`;
   return { ...report, detail };
 }
 
@@ -403,7 +403,7 @@ async function cannotHaveJobs(
   { state, step }: ServiceReport,
 ): Promise<boolean> {
   // A job can hold a working node without running a step there, which only a forced reboot may ignore.
-  const isOverruled = rebootsIn(view).some(each => each.node === view.self.id && isForced(each));
+  const isOverruled = rebootsIn(view).some(each => each.node === view.self.id && each.spec.force);
   const isBroken = state === 'failing' && (step === 'munge' || isOverruled);
   if (!isBroken && (await pidOf(host, slurmd)) !== undefined) return false;
   const steps = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], {

@@ -2,8 +2,11 @@
 // or software version.
 
 import { endedOperationsMax, nodeNameLengthMax, runsMax, serviceRecordsMax } from '../limits.ts';
+import { memberSettingsIn } from '../members.ts';
+import type { Operation } from '../operations.ts';
+import { stepIndexOf } from '../operations.ts';
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
-import type { Assignment, ClusterState, Operation, SavedRecord } from './cluster-state.ts';
+import type { Assignment, ClusterState, SavedRecord } from './cluster-state.ts';
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
 import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
@@ -47,7 +50,7 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
     case 'admit':
       return admitNode(state, command, index);
     case 'remove':
-      return removeNode(state, command.node, index, command.atMs);
+      return removeMember(state, command, index);
     case 'drain':
       return addReason(state, command, index);
     case 'resume':
@@ -62,16 +65,12 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return command.clusterVersion > state.clusterVersion
         ? { clusterVersion: command.clusterVersion }
         : 'already-raised';
-    case 'configure': {
-      const { service, from, settings } = command;
-      if ((state.settings[service]?.version ?? 0) !== from) return 'settings-changed-meanwhile';
-      return { settings: { ...state.settings, [service]: { version: index, settings } } };
-    }
+    case 'configure':
+      return configure(state, command, index);
     case 'secret':
     case 'replace-secret':
       return saveSecret(state, command);
-    case 'restore':
-      return restoreSettings(state, command, index);
+
     case 'replace-cluster-key':
       return replaceClusterKey(state, command);
     case 'create-ticket':
@@ -95,7 +94,7 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
     case 'advance-operation':
       return advanceOperation(state, command);
     case 'run':
-      return { runs: [...(state.runs ?? []), command.run].slice(-runsMax) };
+      return { runs: [...state.runs, command.run].slice(-runsMax) };
     case 'start-upgrade':
       return startUpgrade(state, command, index);
     case 'steer-upgrade':
@@ -115,7 +114,7 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
  */
 function admitNode(
   state: ClusterState,
-  { node: id, name: wanted, replaces }: CommandOf<'admit'>,
+  { node: id, name: wanted, replaces, tags = {} }: CommandOf<'admit'>,
   index: number,
 ): Change {
   if (Object.hasOwn(state.nodes, id)) return 'already-admitted';
@@ -129,7 +128,12 @@ function admitNode(
   const { [id]: _itself, ...others } = change.nodes ?? nodes;
   const name = freeName(others, nodeNameFrom(wanted));
   const approval = { ...state.approval, nodes: state.approval.nodes.filter(each => each !== id) };
-  return { ...change, approval, nodes: { ...others, [id]: { id, name, admittedAt: index } } };
+  const members = memberSettingsIn(state);
+  const takesTags = Object.keys(tags).length > 0 && !Object.hasOwn(members, name);
+  const settings = takesTags
+    ? withSections(state, { members: { ...members, [name]: { tags } } }, index)
+    : state.settings;
+  return { ...change, approval, settings, nodes: { ...others, [id]: { id, name, admittedAt: index } } };
 }
 
 function freeName(nodes: ClusterState['nodes'], wanted: string): string {
@@ -161,7 +165,13 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   const { [id]: _override, ...overrides } = state.voting.overrides;
   const { [id]: _drain, ...drains } = state.drains;
   const isAffected = (each: { readonly node: string }) => each.node === id;
-  const operations = endOperations(state, isAffected, 'node-removed', atMs);
+  // The removal itself still has to replace the keys.
+  const operations = endOperations(
+    state,
+    each => isAffected(each) && each.kind !== 'remove',
+    'node-removed',
+    atMs,
+  );
   return {
     nodes,
     operations,
@@ -173,12 +183,24 @@ function removeNode(state: ClusterState, id: string, index: number, atMs: number
   };
 }
 
+/** Unlike a reinstallation, a removal also deletes the member's tags. */
+function removeMember(state: ClusterState, { node, atMs }: CommandOf<'remove'>, index: number): Change {
+  const change = removeNode(state, node, index, atMs);
+  const name = state.nodes[node]?.name ?? '';
+  if (typeof change === 'string' || !Object.hasOwn(memberSettingsIn(state), name)) return change;
+  const { [name]: _tags, ...members } = memberSettingsIn(state);
+  return { ...change, settings: withSections(state, { members }, index) };
+}
+
 function resumeNode(state: ClusterState, command: CommandOf<'resume'>): Change {
   const lifted = liftReasons(state, command);
-  const isReboot = ({ kind, node, outcome }: Operation) =>
-    kind === 'reboot' && node === command.node && outcome === 'running';
-  if (command.owner !== undefined || !state.operations.some(isReboot)) return lifted;
-  const operations = endOperations(state, isReboot, 'cancelled', command.atMs ?? 0);
+  // A removal can be cancelled only while it waits for the services.
+  const isCancelled = (each: Operation) =>
+    each.node === command.node &&
+    each.outcome === 'running' &&
+    (each.kind === 'reboot' || (each.kind === 'remove' && stepIndexOf(each) === 0));
+  if (command.owner !== undefined || !state.operations.some(isCancelled)) return lifted;
+  const operations = endOperations(state, isCancelled, 'cancelled', command.atMs ?? 0);
   return { ...(typeof lifted !== 'string' && lifted), operations };
 }
 
@@ -196,18 +218,32 @@ function saveSecret(state: ClusterState, command: CommandOf<'secret' | 'replace-
   return { secrets: { ...state.secrets, [command.name]: command.sealed } };
 }
 
-function restoreSettings(state: ClusterState, command: CommandOf<'restore'>, index: number): Change {
-  const restored = Object.entries(command.settings).map(
-    ([service, settings]) => [service, { version: index, settings }] as const,
+function withSections(
+  { settings }: ClusterState,
+  sections: CommandOf<'configure'>['sections'],
+  version: number,
+): ClusterState['settings'] {
+  const changed = Object.entries(sections).map(
+    ([name, each]) => [name, { version, settings: each }] as const,
   );
-  const known = Object.entries(command.overrides).filter(([node]) => Object.hasOwn(state.nodes, node));
+  return { ...settings, ...Object.fromEntries(changed) };
+}
+
+function configure(
+  state: ClusterState,
+  { from, sections, secrets, voting }: CommandOf<'configure'>,
+  index: number,
+): Change {
+  const isStale = (name: string) => (state.settings[name]?.version ?? 0) !== from[name];
+  if (Object.keys({ ...from, ...sections }).some(isStale)) return 'settings-changed-meanwhile';
+  const known = Object.entries(voting?.overrides ?? {}).filter(([node]) => Object.hasOwn(state.nodes, node));
   return {
+    settings: withSections(state, sections, index),
+    secrets: { ...state.secrets, ...secrets },
     voting: {
-      wanted: command.wanted,
+      wanted: voting?.wanted ?? state.voting.wanted,
       overrides: { ...state.voting.overrides, ...Object.fromEntries(known) },
     },
-    settings: { ...state.settings, ...Object.fromEntries(restored) },
-    secrets: { ...state.secrets, ...command.secrets },
   };
 }
 
@@ -279,7 +315,7 @@ function forgetService(
 }
 
 function openOperation(state: ClusterState, command: CommandOf<'open-operation'>, index: number): Change {
-  const { kind: _kind, operation: kind, steps, atMs, argument, ...subject } = command;
+  const { kind: _kind, operation: kind, steps, atMs, ...subject } = command;
   const { node, token, role } = subject;
   if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
   const isSame = (each: Operation) =>
@@ -288,7 +324,7 @@ function openOperation(state: ClusterState, command: CommandOf<'open-operation'>
     each.token === token &&
     each.node === node &&
     each.role === role &&
-    (kind === 'reboot' || each.argument === argument);
+    (kind !== 'recover' || JSON.stringify(each.spec) === JSON.stringify(subject.spec));
   if (state.operations.some(isSame)) return 'already-running';
   const operation: Operation = {
     ...subject,
@@ -299,7 +335,6 @@ function openOperation(state: ClusterState, command: CommandOf<'open-operation'>
     reason: '',
     openedAtMs: atMs,
     closedAtMs: 0,
-    ...(argument !== undefined && { argument }),
   };
   return { operations: keepRecent([...state.operations, operation]) };
 }

@@ -2,18 +2,17 @@
 import { z } from 'zod';
 
 import { votersWanted } from '../limits.ts';
-import type { OperationKind, OperationOutcome, OperationStep, ServiceRecord } from './command.ts';
+import type { Operation } from '../operations.ts';
+import { operationShape } from '../operations.ts';
+import type { ServiceRecord } from './command.ts';
 import type { Sessions } from './sessions.ts';
 import {
   count,
   drainPhase,
-  operationKind,
-  outcome,
   recordedEvent,
   run,
   serviceRecord,
   settings,
-  step,
   table,
   text,
   texts,
@@ -40,36 +39,17 @@ export interface Assignment {
   readonly former?: { readonly node: string; readonly token: number };
 }
 
-export interface Operation {
-  /** Log index of the entry that opened the operation. */
-  readonly id: number;
-  readonly kind: OperationKind;
-  readonly service: string;
-  readonly role: string;
-  readonly node: string;
-  readonly token: number;
-  /** The operation's input, if any, such as a snapshot name. */
-  readonly argument?: string;
-  readonly steps: readonly OperationStep[];
-  readonly outcome: OperationOutcome;
-  readonly reason: string;
-  /** Start time, from the leader's wall clock. For display only. */
-  readonly openedAtMs: number;
-  /** Wall-clock end time; 0 while the operation is running. */
-  readonly closedAtMs: number;
-}
-
 /** Details of a drained node, which does not accept new work. */
 export interface Drain {
   /** All reasons in one line. For display only. */
   readonly reason: string;
   /** Wall-clock time at which the remaining work is moved to other nodes, where possible. If 0, the work is never moved. */
   readonly requeueAtMs: number;
-  /** Log index of the entry that began the drain. This field and the next two are absent before cluster version 3 (drains.ts). */
-  readonly id?: number;
+  /** Log index of the entry that began the drain. */
+  readonly id: number;
   /** The reasons, keyed by their owner, such as `operator` or `health`. */
-  readonly reasons?: Readonly<Record<string, string>>;
-  readonly phase?: 'draining' | 'drained';
+  readonly reasons: Readonly<Record<string, string>>;
+  readonly phase: 'draining' | 'drained';
 }
 
 /** An operator's settings for a service. */
@@ -157,7 +137,7 @@ export interface ClusterState {
   readonly vacant: readonly Assignment[];
   /** The drained nodes, keyed by node ID. */
   readonly drains: Readonly<Record<string, Drain>>;
-  /** Settings, keyed by service. A service without an entry uses the defaults. */
+  /** The sections of the configuration (config.ts). A section without an entry has its defaults. */
   readonly settings: Readonly<Record<string, ServiceSettings>>;
   /**
    * Maps each service to the log index of its latest `forget-service` entry. That entry invalidates all data that the service stored
@@ -176,7 +156,7 @@ export interface ClusterState {
   /** The latest upgrade; absent before the first. */
   readonly upgrade?: Upgrade;
   /** The latest requests of `clusterctl run`. */
-  readonly runs?: readonly z.infer<typeof run>[];
+  readonly runs: readonly z.infer<typeof run>[];
   /** Oldest first. */
   readonly serviceRecords: readonly SavedRecord[];
   /** Oldest first. */
@@ -184,7 +164,7 @@ export interface ClusterState {
 }
 
 /** The highest cluster version that this agent supports. */
-export const clusterVersionMax = 3;
+export const clusterVersionMax = 1;
 
 export const emptyState: ClusterState = {
   clusterVersion: 1,
@@ -205,6 +185,7 @@ export const emptyState: ClusterState = {
   tickets: {},
   approval: { required: false, nodes: [] },
   operations: [],
+  runs: [],
   serviceRecords: [],
   history: [],
 };
@@ -220,23 +201,9 @@ const assignment = z.object({
 const drain = z.object({
   reason: text,
   requeueAtMs: count,
-  id: count.exactOptional(),
-  reasons: table(text).exactOptional(),
-  phase: drainPhase.exactOptional(),
-});
-const operation = z.object({
   id: count,
-  kind: operationKind,
-  service: text,
-  role: text,
-  node: text,
-  token: count,
-  argument: text.exactOptional(),
-  steps: z.array(step),
-  outcome,
-  reason: text,
-  openedAtMs: count,
-  closedAtMs: count,
+  reasons: table(text),
+  phase: drainPhase,
 });
 
 /** Must accept every state that valid commands can produce. Otherwise, a node could not load its own snapshot. */
@@ -259,9 +226,9 @@ const stateShape = z.object({
   clusterKey: z.object({ id: text, former: text }).exactOptional(),
   tickets: table(z.object({ sealed: text, untilMs: count, node: text.exactOptional() })),
   approval: z.object({ required: z.boolean(), nodes: texts }),
-  operations: z.array(operation),
+  operations: z.array(operationShape),
   upgrade: upgradeShape.exactOptional(),
-  runs: z.array(run).exactOptional(),
+  runs: z.array(run),
   serviceRecords: z.array(serviceRecord.extend({ service: text, atMs: count })),
   history: z.array(recordedEvent.extend({ by: text })),
 }) satisfies z.ZodType<ClusterState>;

@@ -2,17 +2,15 @@
 import { z } from 'zod';
 
 import { drainReasonLengthMax, nodeNameLengthMax, recordedEventsMax, serviceRecordsMax } from '../limits.ts';
+import { hasSpecOf, operationKind, outcome, spec, step } from '../operations.ts';
 import {
   count,
   drainPhase,
   isTooDeep,
-  operationKind,
-  outcome,
   recordedEvent,
   run,
   serviceRecord,
   settings,
-  step,
   table,
   text,
   texts,
@@ -24,8 +22,6 @@ const voterCount = count.refine(value => [1, 3, 5].includes(value));
 const drainReason = text.regex(/^[^\p{Cc}"]+$/u).max(drainReasonLengthMax);
 const drainOwner = text.regex(/^[a-z][a-z0-9]{0,31}$/);
 
-export type OperationOutcome = z.infer<typeof outcome>;
-export type OperationStep = z.infer<typeof step>;
 export type RecordedEvent = z.infer<typeof recordedEvent>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 
@@ -34,8 +30,9 @@ const commands = {
   found: z.object({ clusterId: text, clusterName: text, founder: text }),
   /**
    * `replaces`: the ID that this machine had before it was reinstalled. The old node is removed, and the new node takes its name.
+   * `tags`: those from its node.yaml, which apply unless the configuration has some for that name.
    */
-  admit: z.object({ node: text, name: text, replaces: text.optional() }),
+  admit: z.object({ node: text, name: text, replaces: text.optional(), tags: table(text).optional() }),
   /** An operator forces a node to be a voter or a non-voter, or leaves the choice to the leader. */
   'override-voter': z.object({ node: text, override: z.enum(['always', 'never', 'none']) }),
   /** An operator sets the number of voters: 1, 3 or 5. */
@@ -49,18 +46,9 @@ const commands = {
   drain: z.object({ node: text, owner: drainOwner.optional(), reason: drainReason, requeueAtMs: count }),
   /** Lifts the reason of `owner`. Without an owner, an operator lifts all reasons and cancels the node's reboot. */
   resume: z.object({ node: text, owner: drainOwner.optional(), atMs: count.optional() }),
-  /** The leader records whether any work is left in the drain `id`. Needs cluster version 3. */
+  /** The leader records whether any work is left in the drain `id`. */
   'advance-drain': z.object({ node: text, id: count, phase: drainPhase }),
-  /**
-   * An operator restores settings (by service name), secrets and the voter configuration from a backup. Membership and role assignments do
-   * not change.
-   */
-  restore: z.object({
-    wanted: voterCount,
-    overrides: table(z.enum(['always', 'never'])),
-    secrets: table(text),
-    settings: table(settings),
-  }),
+
   /** Raises the cluster version. The leader proposes this command once every node supports the new version. */
   'raise-version': z.object({ clusterVersion: count }),
   /** Adds a secret. The command is refused if a secret with this name exists. */
@@ -76,10 +64,17 @@ const commands = {
   /** An operator replaces an existing secret. */
   'replace-secret': z.object({ name: text, sealed: text }),
   /**
-   * Replaces a service's settings, but only if they were last changed by log entry `from` (0 if there are no settings yet). This check
-   * prevents two operators from overwriting each other's changes. `summary` describes the change for the cluster history.
+   * The only command that changes the configuration. Replaces `sections`, but only if each section in `from` was last changed by that log
+   * entry (0 for never). This check prevents two operators from overwriting each other's changes. `secrets` are encrypted, `voting` comes
+   * from a backup, and `summary` describes the change for the cluster history.
    */
-  configure: z.object({ service: text, from: count, settings, summary: text.optional() }),
+  configure: z.object({
+    from: table(count),
+    sections: table(settings),
+    secrets: table(text).optional(),
+    voting: z.object({ wanted: voterCount, overrides: table(z.enum(['always', 'never'])) }).optional(),
+    summary: text.optional(),
+  }),
   /**
    * An operator replaces the cluster key. `id`: ID of the new key. `from`: ID of the current key, empty for the original key. `former`: the
    * old keys, encrypted with the new key. `secrets`: maps each secret's old ciphertext to its new ciphertext. `having`: the
@@ -109,17 +104,19 @@ const commands = {
   move: z.object({ service: text, role: text, node: text, from: count }),
   run: z.object({ run }),
   ...upgradeCommands,
-  /** `argument` is the operation's input, such as the name of a snapshot. */
-  'open-operation': z.object({
-    operation: operationKind,
-    argument: text.optional(),
-    service: text,
-    role: text,
-    node: text,
-    token: count,
-    steps: texts,
-    atMs: count,
-  }),
+
+  'open-operation': z
+    .object({
+      operation: operationKind,
+      spec,
+      service: text,
+      role: text,
+      node: text,
+      token: count,
+      steps: texts,
+      atMs: count,
+    })
+    .refine(({ operation, spec }) => hasSpecOf(operation, spec)),
   'advance-operation': z.object({
     id: count,
     steps: z.array(step).readonly(),
@@ -134,7 +131,6 @@ export type Command = {
   [Kind in keyof Commands]: { readonly kind: Kind } & Readonly<z.infer<Commands[Kind]>>;
 }[keyof Commands];
 export type CommandOf<Kind extends keyof Commands> = Extract<Command, { readonly kind: Kind }>;
-export type OperationKind = CommandOf<'open-operation'>['operation'];
 
 /** Checks a command, and keeps the fields that only newer agents know. */
 export function commandFrom(value: unknown): Command | { readonly refused: string } {
@@ -153,7 +149,7 @@ const operatorCommandKinds = [
   'remove',
   'drain',
   'resume',
-  'restore',
+
   'move',
   'secret',
   'replace-secret',
@@ -181,8 +177,8 @@ export function operatorCommandFrom(bytes: Uint8Array): OperatorCommand | undefi
   }
   const given = commandFrom(command);
   if ('refused' in given || isTooDeep({ command })) return undefined;
-  // Accept only `recover` and `reboot` operations. The leader opens all other operations itself.
-  if (given.kind === 'open-operation' && !['recover', 'reboot'].includes(given.operation)) return undefined;
+  // The leader opens these operations itself.
+  if (given.kind === 'open-operation' && ['join', 'leave'].includes(given.operation)) return undefined;
   return operatorCommandKinds.some(kind => kind === given.kind) ? (given as OperatorCommand) : undefined;
 }
 

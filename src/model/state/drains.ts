@@ -3,14 +3,10 @@
 import type { ClusterState, Drain } from './cluster-state.ts';
 import type { CommandOf } from './command.ts';
 
-/** The cluster version that introduced owners, phases and reboots. */
-export const availabilityVersion = 3;
-
 type Reasons = Readonly<Record<string, string>>;
 type Change = Pick<ClusterState, 'drains'> | string;
 
-export const reasonsOf = (drain: Drain | undefined): Reasons =>
-  drain ? (drain.reasons ?? { operator: drain.reason }) : {};
+export const reasonsOf = (drain: Drain | undefined): Reasons => drain?.reasons ?? {};
 
 /** Whether the node is going to stop, so that its pods and exclusive roles must move. All other owners only keep new work away. */
 export const evacuates = (reasons: Reasons): boolean =>
@@ -21,14 +17,13 @@ const summaryOf = (reasons: Reasons) => Object.values(reasons).join('; ');
 export function addReason(state: ClusterState, command: CommandOf<'drain'>, index: number): Change {
   const { node, owner = 'operator', reason, requeueAtMs } = command;
   if (!Object.hasOwn(state.nodes, node)) return 'unknown-node';
-  // Older agents apply this entry too, and must arrive at the same state.
-  if (state.clusterVersion < availabilityVersion) return withDrain(state, node, { reason, requeueAtMs });
+
   const former = state.drains[node];
   const reasons = { ...reasonsOf(former), [owner]: reason };
   // An evacuation has more to wait for, so an earlier result no longer counts.
   const isNew = !former || evacuates(reasons) !== evacuates(reasonsOf(former));
   return withDrain(state, node, {
-    ...(isNew ? { id: index, phase: 'draining' } : { id: index, phase: 'draining', ...former }),
+    ...(isNew ? { id: index, phase: 'draining' } : former),
     reason: summaryOf(reasons),
     reasons,
     requeueAtMs: owner === 'operator' ? requeueAtMs : requeueAtMs || (former?.requeueAtMs ?? 0),
@@ -38,7 +33,7 @@ export function addReason(state: ClusterState, command: CommandOf<'drain'>, inde
 export function liftReasons(state: ClusterState, { node, owner }: CommandOf<'resume'>): Change {
   const { [node]: former, ...drains } = state.drains;
   if (!former || !Object.hasOwn(state.drains, node)) return 'not-drained';
-  if (owner === undefined || state.clusterVersion < availabilityVersion) return { drains };
+  if (owner === undefined) return { drains };
   const reasons = Object.fromEntries(Object.entries(reasonsOf(former)).filter(([each]) => each !== owner));
   if (Object.keys(reasons).length === 0) return { drains };
   const requeueAtMs = evacuates(reasons) ? former.requeueAtMs : 0;
@@ -47,7 +42,7 @@ export function liftReasons(state: ClusterState, { node, owner }: CommandOf<'res
 
 export function advanceDrain(state: ClusterState, { node, id, phase }: CommandOf<'advance-drain'>): Change {
   const drain = Object.hasOwn(state.drains, node) ? state.drains[node] : undefined;
-  return drain && (drain.id ?? 0) === id ? withDrain(state, node, { ...drain, phase }) : 'not-drained';
+  return drain && drain.id === id ? withDrain(state, node, { ...drain, phase }) : 'not-drained';
 }
 
 const withDrain = ({ drains }: ClusterState, node: string, drain: Drain) => ({

@@ -69,22 +69,29 @@ function actionText(command: Command, member: string): string {
     case 'require-approval':
       return `turned ${command.required ? 'on' : 'off'} approval for new machines`;
     case 'configure':
-      return `changed the settings of ${command.service}${command.summary ? `: ${command.summary}` : ''}`;
+      return `changed the configuration${command.summary ? `: ${command.summary}` : ''}`;
     case 'move':
       return `moved the ${command.service} ${command.role} to ${member}`;
     case 'forget-service':
       return `discarded all ${command.service} data`;
     case 'open-operation':
-      if (command.operation === 'reboot') return `requested a reboot of ${member}`;
-      return `started recovering ${command.service} from ${member}`;
+      return {
+        recover: `started recovering ${command.service} from ${member}`,
+        reboot: `requested a reboot of ${member}`,
+        remove: `requested the removal of ${member}`,
+        'move-disk': `started moving the home folders on ${member} to another disk`,
+        'first-backup': 'started the first backup',
+        restore: 'started restoring the cluster from a backup',
+        join: '',
+        leave: '',
+      }[command.operation];
     case 'run':
       return `ran as root on ${member}: ${JSON.stringify(command.run.script)}`;
     case 'start-upgrade':
       return 'started an upgrade';
     case 'steer-upgrade':
       return `${command.state === 'running' ? 'resumed' : command.state} the upgrade`;
-    case 'restore':
-      return 'restored a backup';
+
     case 'secret':
       return `added the secret ${command.name}`;
     case 'replace-secret':

@@ -27,17 +27,7 @@ export function isTooDeep(value: unknown, levels = nestingMax): boolean {
 
 export const settings = table(z.unknown());
 export const drainPhase = z.enum(['draining', 'drained']);
-/**
- * `join`: assigns a role to a node. `leave`: removes a role from a node, once other nodes have finished the prerequisite steps. `recover`:
- * rebuilds a service from a snapshot or from one node's data. `reboot`: drains and reboots a node; needs cluster version 3.
- */
-export const operationKind = z.enum(['join', 'leave', 'recover', 'reboot']);
-export const outcome = z.enum(['running', 'done', 'failed']);
-export const step = z.object({
-  name: text,
-  state: z.enum(['pending', 'running', 'done', 'failed']),
-  detail: text,
-});
+
 /** A record that a service shares with all members. Only the service interprets the fields. */
 export const serviceRecord = z.object({
   /** A later record with the same key replaces this one. */

@@ -24,14 +24,13 @@ const plan = z.object({
 });
 const progress = z.object({ step, reboots: z.boolean(), detail: text, atMs: count });
 
-/** `UpgradeView` in src/model/view.ts describes the fields. */
+/** The latest upgrade in the cluster state. */
 export const upgradeShape = plan.extend({
   id: count,
   atMs: count,
   state,
   members: table(progress.extend({ token: count })),
-});
-export type Upgrade = z.infer<typeof upgradeShape>;
+}) satisfies z.ZodType<Upgrade>;
 
 export const upgradeCommands = {
   /** An operator or the schedule starts an upgrade of `nodes`. */
@@ -47,16 +46,16 @@ type Change = { readonly upgrade: Upgrade } | string;
 
 /** The steps during which a member can be rolled back. */
 const steps: readonly z.infer<typeof step>[] = ['install', 'reboot', 'check', 'confirm', 'rollback'];
-const hasMemberInTurn = ({ upgrade, nodes }: State) =>
+const isMemberUpgrading = ({ upgrade, nodes }: State) =>
   Object.entries(upgrade?.members ?? {}).some(
     ([id, each]) => Object.hasOwn(nodes, id) && steps.includes(each.step),
   );
 const hasEnded = (upgrade: Upgrade | undefined) =>
   !upgrade || upgrade.state === 'done' || upgrade.state === 'aborted';
 
-/** Whether a member may still go back to its previous agent. The cluster version must not rise meanwhile. */
-export const mayRollBack = (cluster: State): boolean =>
-  !hasEnded(cluster.upgrade) || hasMemberInTurn(cluster);
+/** The cluster version must not rise while a member may still go back to its previous agent. */
+export const mayRaiseVersion = (cluster: State): boolean =>
+  hasEnded(cluster.upgrade) && !isMemberUpgrading(cluster);
 
 export function startUpgrade(
   cluster: State,
@@ -64,7 +63,7 @@ export function startUpgrade(
   id: number,
 ): Change {
   const isOver = hasEnded(cluster.upgrade) || cluster.upgrade?.state === 'failed';
-  if (!isOver || hasMemberInTurn(cluster)) return 'upgrade-running';
+  if (!isOver || isMemberUpgrading(cluster)) return 'upgrade-running';
   const members = Object.fromEntries(
     nodes.map(node => [node, { step: 'download', reboots: false, detail: '', atMs, token: id } as const]),
   );
@@ -100,4 +99,39 @@ export function advanceUpgrade(
   const fails = (step === 'rollback' || step === 'failed') && !hasEnded(upgrade);
   const members = { ...upgrade.members, [node]: { step, reboots, detail, atMs, token } };
   return { upgrade: { ...upgrade, state: fails ? 'failed' : upgrade.state, members } };
+}
+
+/** One member's part in an upgrade. src/operations/upgrade/README.md describes the steps. */
+export interface UpgradeProgress {
+  readonly step: z.infer<typeof step>;
+  /** Whether the member's upgrade includes a drain and a reboot. */
+  readonly reboots: boolean;
+  /** Why the member has failed, or was skipped. */
+  readonly detail: string;
+  /** The leader's wall-clock time when the step began. */
+  readonly atMs: number;
+  /** Log index of the entry that began the latest download or installation. The member's reports name it. */
+  readonly token: number;
+}
+
+export interface Upgrade {
+  /** Log index of the entry that started the upgrade. */
+  readonly id: number;
+  readonly atMs: number;
+  readonly state: z.infer<typeof state>;
+  /** The frozen versions. `from` is empty for a new package. `members` are the names of the members that found this change. */
+  readonly changes: readonly {
+    readonly name: string;
+    readonly from: string;
+    readonly to: string;
+    /** Such as `debian 13 amd64`. */
+    readonly platform: string;
+    readonly members: readonly string[];
+  }[];
+  /** Where the services have saved their state, for people. */
+  readonly saved: readonly string[];
+  /** Wall-clock time at which the window of a scheduled upgrade closes; otherwise 0. */
+  readonly untilMs: number;
+  /** Keyed by node ID. */
+  readonly members: Readonly<Record<string, UpgradeProgress>>;
 }

@@ -3,26 +3,36 @@
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { hasSystemd, systemctl } from '../../host/systemd.ts';
-import { homeHarms } from '../../integrations/gluster/placement.ts';
-import { k3sHarms } from '../../integrations/k3s/leader/availability.ts';
-import { service } from '../../model/checks.ts';
+import { homeDisruptions } from '../../integrations/gluster/backend.ts';
+import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
+import type { Condition } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
-import type { ClusterView } from '../../model/view.ts';
-import type { RoleGroup } from '../../reconcile/controller.ts';
-import { obstacleTo, rebootMarks, rebootTimeoutMs } from './reboot.ts';
+import { isOnLoopback } from '../../model/view.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { obstacleTo, rebootTimeoutMs } from './reboot.ts';
 
 const quorums = [
-  { name: 'home', stopHarms: homeHarms },
-  { name: 'k3s', stopHarms: k3sHarms },
+  { name: 'home', disruptions: homeDisruptions },
+  { name: 'k3s', disruptions: k3sDisruptions },
 ];
 
-const ready = { service, role: 'reboot', state: 'ready', step: '', reason: '', detail: '' } as const;
+const ready = {
+  service: 'reboot',
+  role: 'reboot',
+  state: 'ready',
+  step: '',
+  reason: '',
+  detail: '',
+} as const;
 /** Disappears with the reboot. */
 const pendingFile = '/run/clusteros-reboot';
 
-/** @param isExempt whether this agent must leave its machine alone */
-export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => boolean): RoleGroup {
+export const rebootController = ({ dataDir }: Pick<Context, 'dataDir'>) =>
+  ({ name: 'reboot', roleGroups: [rebootGroup(dataDir)] }) satisfies Controller;
+
+export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup {
   /** Contains the cluster and the ID of the last reboot that this member began, and the wall-clock time at which it did. */
   const begunFile = `${dataDir}/reboot`;
   let isWaiting = false;
@@ -49,11 +59,8 @@ export function rebootGroup(dataDir: string, isExempt: (view: ClusterView) => bo
           // An agent that crashed before it could ask for the reboot asks now.
           if (isPending && asked !== name) await reboot(host, name);
           const isOverdue = view.wallMs - Number(atMs) >= rebootTimeoutMs;
-          const evidence = [
-            ...(isPending ? [] : [rebootMarks.rebooted(id)]),
-            ...(isOverdue ? [rebootMarks.overdue(id)] : []),
-          ];
-          return [{ ...report, evidence }];
+          const conditions: Condition[] = isPending ? [] : ['rebooted'];
+          return [{ ...report, conditions: isOverdue ? [...conditions, 'overdue'] : conditions }];
         }
         // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
         const own = view.nodes.find(each => each.id === view.self.id);

@@ -1,49 +1,25 @@
 // Reboots members one at a time. The progress is in the operations, so a new leader continues where the old one stopped. Pure.
 
-import { type Services, stopHarms } from '../../model/availability.ts';
+import { disruptions, type Services } from '../../model/availability.ts';
 import { checksRole, passesChecks } from '../../model/checks.ts';
-import { hasOwners, isHere, keepReason } from '../../model/drains.ts';
+import { isHere, keepReason } from '../../model/drains.ts';
 import { hasJoined, reportOf } from '../../model/joins.ts';
-import type { StepName } from '../../model/operations.ts';
-import { isForced, rebootsIn, stepNames, stepOf } from '../../model/operations.ts';
+import type { OperationView, Reboot, RebootStep, SpecOf } from '../../model/operations.ts';
+import { rebootSteps, rebootsIn, stepOf } from '../../model/operations.ts';
+import { hasCondition } from '../../model/report.ts';
 import { oneLine } from '../../model/service-error.ts';
-import type { ClusterView, Decision, OperationView, ViewNode } from '../../model/view.ts';
+import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 
 const owner = 'reboot';
 
 /** A member that has not returned after this long has failed to boot. A server's firmware alone can take five minutes. */
 export const rebootTimeoutMs = 20 * 60_000;
 
-/** The evidence that a member reports about the reboot `id`. */
-export const rebootMarks = {
-  rebooted: (id: number) => `rebooted=${id}`,
-  /** `rebootTimeoutMs` has passed since the member began to reboot. */
-  overdue: (id: number) => `overdue=${id}`,
-};
-
-export interface RebootOptions {
-  /** Reboot even if that breaks something. */
-  readonly force: boolean;
-  /** Time after the start of the drain at which the remaining work moves to other members; undefined for never. */
-  readonly requeueAfterMs: number | undefined;
-}
-
 /** The fields of the command that opens the operation. */
-export function rebootOperation({ force, requeueAfterMs }: RebootOptions) {
-  const words = [force ? 'force' : '', requeueAfterMs === undefined ? '' : `requeue=${requeueAfterMs}`];
-  const argument = words.join(' ').trim();
-  return {
-    operation: 'reboot',
-    service: 'machine',
-    role: owner,
-    token: 0,
-    steps: stepNames,
-    argument,
-  } as const;
-}
+export const rebootOperation = (spec: SpecOf<'reboot'>) =>
+  ({ operation: 'reboot', service: 'machine', role: owner, token: 0, steps: rebootSteps, spec }) as const;
 
 export function decideReboots(view: ClusterView, services: Services): Decision[] {
-  if (!hasOwners(view)) return [];
   const reboots = rebootsIn(view).flatMap(operation => {
     const node = view.nodes.find(({ id }) => id === operation.node);
     return node ? [{ operation, node, obstacle: obstacleTo(view, services, operation, node) }] : [];
@@ -72,13 +48,13 @@ export const isBeingUpgraded = ({ upgrade }: ClusterView, { id }: ViewNode): boo
   ['evacuate', 'install', 'reboot', 'check', 'confirm'].includes(upgrade?.members[id]?.step ?? '');
 
 /** Returns why the node must not reboot now; empty if it may. */
-export function obstacleTo(view: ClusterView, services: Services, operation: OperationView, node: ViewNode) {
+export function obstacleTo(view: ClusterView, services: Services, operation: Reboot, node: ViewNode) {
   if (!isHere(node)) return `${node.name} is offline`;
-  if (isForced(operation)) return '';
+  if (operation.spec.force) return '';
   const upgrading = view.nodes.find(each => each.id !== node.id && isBeingUpgraded(view, each));
   if (upgrading) return `${upgrading.name} is being upgraded`;
   return oneLine(
-    stopHarms(view, services, node)
+    disruptions(view, services, node)
       .map(({ text }) => text)
       .join('; '),
   );
@@ -86,19 +62,19 @@ export function obstacleTo(view: ClusterView, services: Services, operation: Ope
 
 function progressOf(
   view: ClusterView,
-  { operation, node, obstacle }: { operation: OperationView; node: ViewNode; obstacle: string },
+  { operation, node, obstacle }: { operation: Reboot; node: ViewNode; obstacle: string },
 ): Decision[] {
-  const { id, argument = '' } = operation;
+  const { id, spec } = operation;
   const step = stepOf(operation);
   const draining = 'waiting for the work on the member to end';
   if (step === 'wait') return at(operation, 'drain', draining);
   if (step === 'drain') {
-    const afterMs = Number(/requeue=(\d+)/.exec(argument)?.[1]);
+    const afterMs = spec.requeueAfterMs;
     const drain = keepReason(
       node,
       owner,
       'reboot',
-      Number.isNaN(afterMs) ? 0 : Math.round(view.wallMs) + afterMs,
+      afterMs === undefined ? 0 : Math.round(view.wallMs) + afterMs,
     );
     if (drain.length > 0) return drain;
     if (node.drain?.phase !== 'drained') return at(operation, 'drain', draining);
@@ -107,12 +83,12 @@ function progressOf(
   }
   if (node.awayMs >= rebootTimeoutMs)
     return failed(operation, 'not-back', `${node.name} has not come back: check the machine`);
-  const own = node.reports.find(({ role }) => role === owner);
-  if (own?.state === 'failing' && own.token === id) return failed(operation, own.reason, own.detail);
-  const hasRebooted = isHere(node) && own?.evidence?.includes(rebootMarks.rebooted(id)) === true;
+  const own = node.reports.find(({ role, token }) => role === owner && token === id);
+  if (own?.state === 'failing') return failed(operation, own.reason, own.detail);
+  const hasRebooted = isHere(node) && hasCondition(own, 'rebooted');
   const problem = hasRebooted ? problemOf(view, node) : `${node.name} has not rebooted`;
-  if (problem === '') return [...keepReason(node, owner, ''), ...advance(operation, stepNames.length, '')];
-  if (own?.evidence?.includes(rebootMarks.overdue(id))) return failed(operation, 'not-healthy', problem);
+  if (problem === '') return [...keepReason(node, owner, ''), ...advance(operation, rebootSteps.length, '')];
+  if (hasCondition(own, 'overdue')) return failed(operation, 'not-healthy', problem);
   return hasRebooted ? at(operation, 'check', 'waiting for the roles and the health checks') : [];
 }
 
@@ -129,11 +105,11 @@ export function problemOf(view: ClusterView, node: ViewNode): string {
   return isFit ? '' : `${node.name} has not run its health checks`;
 }
 
-const at = (operation: OperationView, step: StepName, detail: string) =>
-  advance(operation, stepNames.indexOf(step), detail);
+const at = (operation: Reboot, step: RebootStep, detail: string) =>
+  advance(operation, rebootSteps.indexOf(step), detail);
 
-const failed = (operation: OperationView, reason: string, detail: string) =>
-  advance(operation, stepNames.indexOf(stepOf(operation)), detail, reason);
+const failed = (operation: Reboot, reason: string, detail: string) =>
+  advance(operation, rebootSteps.indexOf(stepOf(operation)), detail, reason);
 
 /** Returns the decision that makes `index` the current step, unless it already is. @param reason makes the operation fail */
 function advance(
@@ -142,7 +118,7 @@ function advance(
   detail: string,
   reason = '',
 ): Decision[] {
-  const steps = stepNames.map((name, each) => {
+  const steps = rebootSteps.map((name, each) => {
     if (each !== index) return { name, state: each < index ? 'done' : 'pending', detail: '' } as const;
     return { name, state: reason === '' ? 'running' : 'failed', detail } as const;
   });
@@ -150,6 +126,6 @@ function advance(
     steps.every(({ state, detail }, each) => former[each]?.state === state && former[each].detail === detail)
   )
     return [];
-  const outcome = reason !== '' ? 'failed' : index < stepNames.length ? 'running' : 'done';
+  const outcome = reason !== '' ? 'failed' : index < rebootSteps.length ? 'running' : 'done';
   return [{ kind: 'advance-operation', id, steps, outcome, reason }];
 }

@@ -1,30 +1,16 @@
 // Combines the members' surveys into the plan of an upgrade, and checks the version rules. Pure.
-import { z } from 'zod';
+import type { z } from 'zod';
 import { partOf } from '../../integrations/apt/guarded.ts';
 import { unsupportedText, versionFrom } from '../../integrations/k3s/versions.ts';
 import { releaseOf } from '../../integrations/slurm/plan/versions.ts';
-import { type Services, stopHarms } from '../../model/availability.ts';
+import { disruptions, type Services } from '../../model/availability.ts';
 import { isEvacuating } from '../../model/drains.ts';
-import type { ClusterView, UpgradeView } from '../../model/view.ts';
+import type { Upgrade } from '../../model/state/upgrade.ts';
+import type { Survey } from '../../model/upgrade.ts';
+import { changeShape } from '../../model/upgrade.ts';
+import type { ClusterView } from '../../model/view.ts';
 
-const version = z.string().regex(/^(\d[\w.+:~-]*)?$/);
-/** These texts end up in a shell script, so the patterns allow nothing else than Debian does. */
-export const changeShape = z.object({
-  name: z.string().regex(/^[a-z0-9][a-z0-9+.:-]*$/),
-  from: version,
-  to: version,
-});
 type Change = z.infer<typeof changeShape>;
-
-export const surveyShape = z.object({
-  platform: z.string(),
-  changes: z.array(changeShape),
-  /** Updates that would remove another package. */
-  heldBack: z.array(changeShape),
-  needsReboot: z.boolean(),
-  notes: z.array(z.string()),
-});
-export type Survey = z.infer<typeof surveyShape>;
 
 /** Whether replacing the package under a running job could break the job. */
 export const needsDrain = (name: string): boolean =>
@@ -34,9 +20,9 @@ export const needsDrain = (name: string): boolean =>
 export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string {
   if (from === '') return '';
   if (name === 'base-files' && Number.parseInt(from, 10) !== Number.parseInt(to, 10))
-    return 'its apt sources lead to another release of the distribution: see "Move from Debian 12 to 13" in operations.md';
+    return 'its apt sources lead to another release of the distribution: see "Move from Debian 12 to 13" in software.md';
   if (/^slurm(d|ctld|dbd)$/.test(name) && releaseOf(from) !== releaseOf(to))
-    return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in operations.md`;
+    return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in software.md`;
   if (name !== 'clusteros-k3s') return '';
   const [before, after] = [versionFrom(`v${from}`), versionFrom(`v${to}`)];
   if (before && after && after.minor > before.minor + 1)
@@ -103,7 +89,7 @@ export function planFrom(view: ClusterView, services: Services, surveys: Readonl
     ...view.nodes
       .filter(({ name }) => affected.includes(name))
       .flatMap(node =>
-        stopHarms(view, services, node)
+        disruptions(view, services, node)
           .filter(({ isPermanent }) => isPermanent)
           .map(({ text }) => `while ${node.name} restarts, ${text}`),
       ),
@@ -112,7 +98,7 @@ export function planFrom(view: ClusterView, services: Services, surveys: Readonl
 }
 
 /** The frozen changes for one member. A member that was offline during the survey takes the updates of its platform. */
-export function changesFor({ changes }: UpgradeView, member: string, platform: string): readonly Change[] {
+export function changesFor({ changes }: Upgrade, member: string, platform: string): readonly Change[] {
   const own = changes.filter(({ members }) => members.includes(member));
   const chosen =
     own.length > 0 ? own : changes.filter(each => each.platform === platform && each.from !== '');

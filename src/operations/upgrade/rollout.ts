@@ -1,14 +1,15 @@
 // Runs on the leader, and moves the members through an upgrade one at a time (README.md). Pure.
 
-import { type Services, stopHarms, workLeft } from '../../model/availability.ts';
+import { disruptions, type Services, workLeft } from '../../model/availability.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
 import { rebootsIn } from '../../model/operations.ts';
+import type { Condition } from '../../model/report.ts';
+import { hasCondition } from '../../model/report.ts';
 import { oneLine } from '../../model/service-error.ts';
-import { service } from '../../model/upgrade.ts';
-import type { ClusterView, Decision, UpgradeProgress, UpgradeView, ViewNode } from '../../model/view.ts';
+import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
+import { service, upgradeRoles } from '../../model/upgrade.ts';
+import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { isBeingUpgraded, problemOf, rebootOperation, rebootTimeoutMs } from '../reboot/reboot.ts';
-import type { Mark } from './marks.ts';
-import { roles } from './marks.ts';
 
 /** How long the others wait for a member's jobs, and for its pods and roles. */
 const patienceMs = { drain: 60_000, evacuate: 600_000 };
@@ -19,18 +20,18 @@ interface Member extends UpgradeProgress {
   readonly node: ViewNode;
   /** What the member itself says about this step. */
   readonly says: string;
-  readonly has: (mark: Mark) => boolean;
+  readonly has: (condition: Condition) => boolean;
 }
 
 class Rollout {
   readonly #view: ClusterView;
   readonly #services: Services;
-  readonly #upgrade: UpgradeView;
+  readonly #upgrade: Upgrade;
   /** In the order of their turns. */
   readonly #members: readonly Member[];
   readonly #active: Member | undefined;
 
-  constructor(view: ClusterView, services: Services, upgrade: UpgradeView) {
+  constructor(view: ClusterView, services: Services, upgrade: Upgrade) {
     this.#view = view;
     this.#services = services;
     this.#upgrade = upgrade;
@@ -41,14 +42,14 @@ class Rollout {
         each =>
           isHere(node) &&
           each.service === service &&
-          each.role === roles.turn &&
+          each.role === upgradeRoles.step &&
           each.token === progress.token,
       );
       return {
         ...progress,
         node,
         says: report?.detail ?? '',
-        has: (mark: Mark) => report?.evidence?.includes(mark) === true,
+        has: (condition: Condition) => hasCondition(report, condition),
       };
     });
     // The canary should be healthy, so that a failure means something, and should have few roles, so that a failure costs little.
@@ -94,15 +95,15 @@ class Rollout {
     ];
   }
 
-  /** What would break if the member stopped now. The operator has accepted the permanent harms with the plan. */
-  #harmOf({ node }: Member): string {
+  /** What would break if the member stopped now. The operator has accepted the permanent disruptions with the plan. */
+  #disruptionOf({ node }: Member): string {
     if (!isHere(node)) return 'offline';
     const reboot = rebootsIn(this.#view).find(({ steps }) => steps[0]?.state === 'done');
     if (reboot) return 'waiting for a reboot that an operator has requested';
     // An operator's drain can last for weeks, so a drained member counts for the quorums as long as it runs. The plan says so.
     const view = { ...this.#view, nodes: this.#view.nodes.map(({ drain: _drain, ...rest }) => rest) };
     const own = view.nodes.find(({ id }) => id === node.id) ?? node;
-    return stopHarms(view, this.#services, own).find(({ isPermanent }) => !isPermanent)?.text ?? '';
+    return disruptions(view, this.#services, own).find(({ isPermanent }) => !isPermanent)?.text ?? '';
   }
 
   #workOn({ node }: Member): string {
@@ -137,7 +138,7 @@ class Rollout {
     const isRebootDue = rebootsIn(this.#view).some(each =>
       this.#view.nodes.some(other => other.id === each.node && isHere(other)),
     );
-    return isRebootDue ? 'waiting for a reboot that an operator has requested' : this.#harmOf(member);
+    return isRebootDue ? 'waiting for a reboot that an operator has requested' : this.#disruptionOf(member);
   }
 
   #progressOf(member: Member): Decision[] {
@@ -178,13 +179,13 @@ class Rollout {
     if (this.#upgrade.state !== 'running') return this.#move(member, 'queued');
     if (step === 'busy') return [];
     const isDrained = node.drain?.phase === 'drained' && (step === 'drain' || service in reasonsOf(node));
-    const harm = this.#harmOf(member);
-    if (isDrained && harm === '') return this.#move(member, step === 'drain' ? 'evacuate' : 'install');
+    const disruption = this.#disruptionOf(member);
+    if (isDrained && disruption === '') return this.#move(member, step === 'drain' ? 'evacuate' : 'install');
     if (isHere(node) && this.#view.wallMs - atMs < patienceMs[step]) return [];
     const mayStay =
       step === 'drain' &&
       this.#members.filter(each => each.step === 'busy').length < this.#view.nodes.length / 3;
-    return this.#move(member, mayStay ? 'busy' : 'queued', this.#workOn(member) || harm);
+    return this.#move(member, mayStay ? 'busy' : 'queued', this.#workOn(member) || disruption);
   }
 
   #rebootProgress(member: Member): Decision[] {
@@ -200,11 +201,9 @@ class Rollout {
         'rollback',
         `the reboot failed: ${operation.steps.find(({ state }) => state === 'failed')?.detail ?? operation.reason}`,
       );
-    if (operation || this.#harmOf(member) !== '') return [];
-    const force = stopHarms(this.#view, this.#services, node).length > 0;
-    return [
-      { kind: 'open-operation', ...rebootOperation({ force, requeueAfterMs: undefined }), node: node.id },
-    ];
+    if (operation || this.#disruptionOf(member) !== '') return [];
+    const force = disruptions(this.#view, this.#services, node).length > 0;
+    return [{ kind: 'open-operation', ...rebootOperation({ force }), node: node.id }];
   }
 
   #detailOf(member: Member): string {
@@ -213,7 +212,7 @@ class Rollout {
     if (!isHere(node)) return 'offline';
     if (step === 'queued' || step === 'busy')
       return this.#upgrade.state === 'running' ? this.#obstacleTo(member) : '';
-    if (step === 'drain' || step === 'evacuate') return this.#workOn(member) || this.#harmOf(member);
+    if (step === 'drain' || step === 'evacuate') return this.#workOn(member) || this.#disruptionOf(member);
     return step === 'check' ? this.#checkProblem(member) : says;
   }
 
@@ -248,7 +247,7 @@ class Rollout {
 }
 
 /** The owner `updates` only keeps new jobs away. Under the owner `upgrade`, the member counts as stopped, and gives up its pods and roles. */
-function drainsOf({ members }: UpgradeView, node: ViewNode): Decision[] {
+function drainsOf({ members }: Upgrade, node: ViewNode): Decision[] {
   const { step = 'done', reboots = false } = members[node.id] ?? {};
   const stops = reboots && ['evacuate', 'install', 'reboot', 'check', 'confirm', 'rollback'].includes(step);
   return [

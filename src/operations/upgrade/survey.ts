@@ -5,13 +5,14 @@ import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
 import { ask, dpkgMark, refresh, simulate } from '../../integrations/apt/apt.ts';
 import { guardedPatterns, partOf } from '../../integrations/apt/guarded.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
+import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import { service } from '../../model/upgrade.ts';
-import type { ClusterView, ServiceReport } from '../../model/view.ts';
+import type { Survey } from '../../model/upgrade.ts';
+import { service, upgradeRoles } from '../../model/upgrade.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
-import { pendingEvidence, roles } from './marks.ts';
-import type { Survey } from './plan.ts';
-import { failedKernelMark, kernelPin } from './scripts.ts';
+import { failedKernelPrefix, kernelPin } from './scripts.ts';
 
 const hourMs = 3_600_000;
 /** A machine that has just booted has more urgent work than to download package lists. */
@@ -21,7 +22,7 @@ const lists = '/var/lib/apt/lists';
 
 export const guardFiles = {
   '/etc/apt/apt.conf.d/52clusteros': `${confMark}\nUnattended-Upgrade::Package-Blacklist { ${guardedPatterns.map(each => `"(${each})";`).join(' ')} };\nUnattended-Upgrade::Automatic-Reboot "false";\n`,
-  '/etc/needrestart/conf.d/clusteros.conf': `${confMark}\n$nrconf{override_rc}{qr(^(clusteros-|node-agent|glusterd|k3s))} = 0;\n`,
+  '/etc/needrestart/conf.d/clusteros.conf': `${confMark}\n$nrconf{override_rc}{qr(^(clusteros-|node-agent|${storageFacts.unit}|k3s))} = 0;\n`,
 };
 
 export const platformOf = async (host: Host) =>
@@ -37,7 +38,7 @@ export async function kernelsOf(host: Host): Promise<{ running: string; newest: 
   const pin = await textOrEmpty(host, kernelPin);
   const rivals = installed.includes(running)
     ? installed.filter(
-        each => flavourOf(each) === flavourOf(running) && !pin.includes(`${failedKernelMark}${each}\n`),
+        each => flavourOf(each) === flavourOf(running) && !pin.includes(`${failedKernelPrefix}${each}\n`),
       )
     : [];
   return {
@@ -54,9 +55,11 @@ export async function needsReboot(host: Host): Promise<boolean> {
 
 /** Whether GRUB can boot a kernel only once. On LVM, RAID or btrfs, it cannot note that it has done so (grub-reboot(8)). */
 export async function canBootOnce(host: Host): Promise<boolean> {
-  const test =
-    '[ -z "$(grub-probe --target=abstraction $0)" ] && grub-probe --target=fs $0 | grep -Eqx "ext2|xfs|fat"';
-  return (await host.run('sh', ['-c', test, '/boot/grub/grub.cfg'], { timeoutMs: 60_000 })).exitCode === 0;
+  const probe = (target: string) =>
+    host.run('grub-probe', [`--target=${target}`, '/boot/grub/grub.cfg'], { timeoutMs: 60_000 });
+  return (
+    (await probe('abstraction')).stdout.trim() === '' && /^(ext2|xfs|fat)$/m.test((await probe('fs')).stdout)
+  );
 }
 
 const pendingOn = (host: Host) => simulate(host, 'upgrade', '--with-new-pkgs');
@@ -102,12 +105,19 @@ async function listsMark(host: Host): Promise<string> {
 
 /** Reports pending security updates and a needed reboot. Runs apt only if something has changed. */
 export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promise<boolean>): RoleGroup {
-  const base = { service, role: roles.updates, token: 0, state: 'ready', step: '', reason: '' } as const;
+  const base = {
+    service,
+    role: upgradeRoles.updates,
+    token: 0,
+    state: 'ready',
+    step: '',
+    reason: '',
+  } as const;
   let refreshAtMs: number | undefined;
   let refreshErrors: readonly string[] = [];
   let counted = { mark: '', updates: 0, error: '' };
   return {
-    name: roles.updates,
+    name: upgradeRoles.updates,
     isBackground: true,
     restMs: () => 30_000,
     async pass(host, view): Promise<readonly ServiceReport[]> {
@@ -134,12 +144,12 @@ export function updatesGroup(isManaged: (host: Host, view: ClusterView) => Promi
         );
       // Three failures in a row take a day.
       const detail = oneLine(counted.error || (refreshErrors[2] ?? ''));
-      const evidence = pendingEvidence({
+      const updates = {
         securityUpdates: counted.updates,
         needsReboot: await needsReboot(host),
         updatesUnknown: detail !== '',
-      });
-      return evidence.length === 0 ? [] : [{ ...base, detail, evidence }];
+      };
+      return Object.values(updates).some(Boolean) ? [{ ...base, detail, status: { updates } }] : [];
     },
   };
 }

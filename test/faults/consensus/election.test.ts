@@ -30,8 +30,8 @@ const test = testUnless(missingForLab(), 200_000);
 const cluster = new LabCluster({ 'integrations.slurm.enabled': false });
 after(() => cluster.stop());
 
-const leaderSeenBy = async (on: Machine) => (await clusterctl(on, ['leader'])) as LeaderRow;
-const voting = async (on: Machine) => (await clusterctl(on, ['voters'])) as VotingRow[];
+const leaderSeenBy = async (on: Machine) => (await clusterctl(on, ['cluster', 'leader'])) as LeaderRow;
+const voting = async (on: Machine) => (await clusterctl(on, ['cluster', 'voters'])) as VotingRow[];
 const isVoting = ({ role }: VotingRow) => role === 'leader' || role === 'voter';
 
 /** Waits until the host reports a confirmed leader. On a busy computer, a single confirmation can time out. */
@@ -72,7 +72,7 @@ test('an operator can transfer leadership to a given voter from any node', async
   const { host, leader } = await besideLeader();
   const target = (await voting(host)).find(({ role }) => role === 'voter');
   assert.ok(target);
-  const next = (await clusterctl(host, ['leader', 'transfer', target.name])) as LeaderRow;
+  const next = (await clusterctl(host, ['cluster', 'leader', 'transfer', target.name])) as LeaderRow;
   // A slow disk can cost an extra election, so only tests with a virtual clock check the exact term (S6 and transfer.txt).
   for (const { name, term } of [next, await confirmedLeader(host)]) {
     assert.equal(name, target.name);
@@ -138,7 +138,7 @@ test('a cluster with one voter gets as many voters as it can if the operator ask
     ['1', 1],
     ['5', 3],
   ] as const) {
-    await clusterctlText(host, ['voters', '--count', count]);
+    await clusterctlText(host, ['cluster', 'voters', '--count', count]);
     const isReached = async () => (await voting(host)).filter(isVoting).length === expected;
     await waitFor(isReached, {
       timeoutMs: recoveryTimeoutMs,

@@ -72,7 +72,9 @@ function supervise(): { readonly exits: Exit[]; readonly words: string[]; stop()
 /** Transfers leadership to the node with the small disk. */
 async function haveItLead(): Promise<void> {
   const leads = async () => {
-    const { name } = (await clusterctl(host(), ['leader', 'transfer', small])) as { readonly name: string };
+    const { name } = (await clusterctl(host(), ['cluster', 'leader', 'transfer', small])) as {
+      readonly name: string;
+    };
     return name === small;
   };
   await waitFor(leads, { timeoutMs: recoveryTimeoutMs, what: `${small} to lead` });

@@ -35,7 +35,7 @@ testUnless(missingForSlurm())('jobs keep running while each of two versions lead
     waitFor(
       async () =>
         (await membersOn(a)).some(each => each.name === name && each.role === 'leader') ||
-        (await clusterctlText(a, ['leader', 'transfer', name])),
+        (await clusterctlText(a, ['cluster', 'leader', 'transfer', name])),
       { what: `${name} to lead`, timeoutMs },
     );
   const long = await a.spawn([
@@ -60,7 +60,7 @@ testUnless(missingForSlurm())('jobs keep running while each of two versions lead
   ] as const) {
     await lead(leader.name);
     await newer.untilEvent('banner.older-members', { timeoutMs });
-    await clusterctlText(other, ['ticket', 'create']);
+    await clusterctlText(other, ['invite', '--ticket']);
     const { stdout, stderr } = await other.run(['srun', '-N3', '--mem=10', 'hostname'], { timeoutMs });
     assert.equal(stdout.match(/node-/g)?.length, 3, stderr);
   }

@@ -1,4 +1,4 @@
-// Tests the commands that recover a lost cluster: `node-agent recover`, `clusterctl backup` and `clusterctl restore`.
+// Tests the commands that recover a lost cluster: `node-agent recover`, `clusterctl backup export` and `clusterctl backup restore --file`.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import {
@@ -34,7 +34,7 @@ async function statusOf(on: Machine): Promise<Status> {
   return JSON.parse(stdout) as Status;
 }
 const votersAimedFor = async (on: Machine) =>
-  JSON.parse(await clusterctlText(on, ['voters', '-o', 'json'])).length;
+  JSON.parse(await clusterctlText(on, ['cluster', 'voters', '-o', 'json'])).length;
 
 async function recover(on: Machine, ...flags: string[]) {
   const argv = [nodeAgent, 'recover', '--from-this-node', '--config', on.paths.config, ...flags];
@@ -48,9 +48,9 @@ test('a backup can be created on any node, and restoring an unchanged cluster ch
   const allVote = async () => (await votersAimedFor(first)) === 3;
   await waitFor(allVote, { timeoutMs: 20_000, what: 'three nodes to be admitted' });
   await clusterctlText(first, ['member', 'demote', 'node-c']);
-  for (const host of cluster.hosts) await clusterctlText(host, ['backup', backupFile]);
+  for (const host of cluster.hosts) await clusterctlText(host, ['backup', 'export', backupFile]);
   assert.match(
-    await clusterctlText(first, ['restore', backupFile, '--yes', '-o', 'json']),
+    await clusterctlText(first, ['backup', 'restore', '--file', backupFile, '--yes', '-o', 'json']),
     /"changes": \[\]/,
   );
 });
@@ -60,12 +60,15 @@ test('a restore reverts changes that an operator made after the backup', async (
   assert.ok(first && second);
   await clusterctlText(second, ['member', 'demote', 'node-c', '--auto']);
   const overrideOf = async () =>
-    ((await clusterctl(first, ['voters'])) as { name: string; override: string }[]).find(
+    ((await clusterctl(first, ['cluster', 'voters'])) as { name: string; override: string }[]).find(
       ({ name }) => name === 'node-c',
     )?.override;
   await waitFor(async () => (await overrideOf()) === '', { what: 'the override to be removed' });
-  assert.equal(await clusterctlText(second, ['restore', backupFile, '--dry-run']), 'node-c: never a voter\n');
-  await clusterctlText(second, ['restore', backupFile, '--yes']);
+  assert.equal(
+    await clusterctlText(second, ['backup', 'restore', '--file', backupFile, '--dry-run']),
+    'node-c: never a voter\n',
+  );
+  await clusterctlText(second, ['backup', 'restore', '--file', backupFile, '--yes']);
   await waitFor(async () => (await overrideOf()) === 'never', { what: 'the override to be restored' });
   await clusterctlText(second, ['member', 'demote', 'node-c', '--auto']);
 });

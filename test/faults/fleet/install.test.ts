@@ -71,7 +71,7 @@ test('a download that is cut off executes nothing', async () => {
 
 test('an image is kept only if it matches the signed checksums', async () => {
   const { site, server } = world;
-  const [cwd, name] = [join(site.folder, 'release'), 'cluster-os-0.2.0.raw.gz'];
+  const [cwd, name] = [join(site.folder, 'release'), 'cluster-os-0.3.0.raw.gz'];
   writeFileSync(join(cwd, name), 'image'.repeat(100));
   appendFileSync(join(cwd, 'SHA256SUMS'), must('sha256sum', [name], { cwd }));
   const line = world.initLine.replace(/init$/, 'image');

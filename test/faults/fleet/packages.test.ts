@@ -64,13 +64,13 @@ test('a package reaches three members, and one with a tag only its member', asyn
   assert.deepEqual(await versionsOf([a, b, c], 'r-base'), ['1', '1', '1']);
   assert.deepEqual(await versionsOf([b], 'libtop'), ['']);
   await expect('clusterctl package add in-house', 0, /node-c +ready +2 packages installed\nnode-d +offline/);
-  assert.match(await shell(a, 'clusterctl backup -'), /"in-house"/);
+  assert.match(await shell(a, 'clusterctl backup export -'), /"in-house"/);
 });
 
 test('a node with the key that is not a member, and an ordinary user, can use nothing', async () => {
-  await shell(a, 'clusterctl approval on; clusterctl user add ada');
+  await shell(a, 'clusterctl invite approval on; clusterctl user add ada');
   await shell(e, 'systemctl start node-agent');
-  await untilOutput(a, 'clusterctl approval', /node-e/);
+  await untilOutput(a, 'clusterctl invite approval', /node-e/);
   for (const command of [
     'run -- touch /root/owned',
     'logs node-a',

@@ -72,7 +72,7 @@ test('graphics in the processor are offered only on request, and users can open 
   await untilGres(c, 'gpu:rx7900xtx:1');
   assert.equal(await given('-w node-c --gres=gpu:1'), 'node-c 1');
   await atHome(c, ': <>/dev/kfd <>/dev/dri/renderD129');
-  await shell(a, 'clusterctl share set --integrated-gpus --yes');
+  await shell(a, 'clusterctl member share set --integrated-gpus --yes');
   await untilGres(c, 'gpu:amd1586:1,gpu:rx7900xtx:1');
 });
 
@@ -107,7 +107,7 @@ test('after a driver mismatch, no card is offered, and a job that waits for one 
 
 test('two jobs share one card as shards, on the members with a tag', async () => {
   await shell(a, 'clusterctl member tag node-b use=course');
-  await guide.follow('clusterctl share set --tag use=course --gpu-shards 4', shellOn(a, '/root'));
+  await guide.follow('clusterctl member share set --tag use=course --gpu-shards 4', shellOn(a, '/root'));
   await untilGres(b, 'gpu:t4:2,shard:(t4:)?8');
   const jobs = [await submit('--gres=shard:1', 'sleep 600'), await submit('--gres=shard:1', 'sleep 600')];
   await untilOutput(a, 'clusterctl gpu list', new RegExp(`node-b .* ${jobs.toSorted()} +ok`));

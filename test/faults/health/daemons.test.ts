@@ -1,7 +1,7 @@
 // Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { createScript } from '../../../src/controllers/homes/entries.ts';
+import { entryScript } from '../../../src/controllers/homes/entries.ts';
 import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
@@ -79,11 +79,11 @@ test('/home is mounted again while a shell is inside it, and a job that is launc
 
 test('members that create the same home folders at once leave three equal copies', async () => {
   for (const each of lab.hosts) {
-    each.writeFile('/opt/create.sh', createScript);
+    each.writeFile('/opt/create.sh', entryScript);
     await shell(each, 'systemctl start srv-clusteros-repair.mount; mkdir -p /srv/clusteros/repair/race');
   }
   const race = `cd /srv/clusteros/repair
-    for n in $(seq 100); do sh -e /opt/create.sh race/$n 65534 ''; touch /home/race/$n/$(hostname); done`;
+    for n in $(seq 100); do sh /opt/create.sh create race/$n 65534 ''; touch /home/race/$n/$(hostname); done`;
   await Promise.all(lab.hosts.map(each => attempt(each, race)));
   for (const each of lab.hosts) {
     await shell(each, 'systemctl stop srv-clusteros-repair.mount');

@@ -12,6 +12,7 @@ import {
 } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { configureLine } from '../../harness/configure.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
@@ -27,10 +28,7 @@ let spare: Host;
 after(() => lab?.stop());
 
 const configure = (settings: string) =>
-  shell(
-    controller,
-    `echo '{partitions: [{name: main, default: true}], ${settings}}' | clusterctl service configure slurm --file - --yes`,
-  );
+  shell(controller, configureLine('slurm', `{partitions: [{name: main, default: true}], ${settings}}`));
 const sbatch = async (options: string) =>
   (await done(controller, asUser(`sbatch --parsable --mem=10 -o /dev/null ${options}`))).trim();
 

@@ -30,7 +30,7 @@ test('three reboots that are requested at once run one at a time, and lose no jo
     if (halts.length !== 2) return;
     const [leader = ''] =
       /node-./.exec(
-        await untilOutput(login, 'clusterctl leader -o json', new RegExp(`"name": "(?!${name})`)),
+        await untilOutput(login, 'clusterctl cluster leader -o json', new RegExp(`"name": "(?!${name})`)),
       ) ?? [];
     await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
     t.diagnostic(`killed the leader on ${leader}`);

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { mountOptions } from '../../../src/integrations/gluster/consistency.ts';
 import { clusterctl, done, until } from '../../harness/cluster/agent-service.ts';
 import { shell } from '../../harness/cluster/cluster.ts';
 import { control, startMembers, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
@@ -121,29 +120,6 @@ test('without two of three copies, the cluster names the machines to start, and 
   await lab.powerOn('node-c');
   await untilBooted(c);
   assert.equal((await untilCopied(a)).length, 3);
-});
-
-test('a mount with the options of an older agent is reported while it is in use, and then replaced', async () => {
-  await shell(
-    b,
-    `systemctl stop node-agent
-sed -i 's/${mountOptions.join()},//' /etc/systemd/system/home.mount; systemctl daemon-reload; systemctl restart home.mount
-systemd-run --unit=pod --service-type=exec unshare --mount sleep 1000
-systemd-run --uid=ada --unit=work sleep 1000; systemctl start node-agent`,
-  );
-  await until(a, { what: 'the warning' }, async () =>
-    /node-b: \/home can serve old files/.test((await clusterctl(a, ['status'])).stdout),
-  );
-  await shell(b, 'systemctl is-active work; systemctl stop work');
-  await until(a, { what: 'the warning about the pod' }, async () =>
-    /node-b: pods or containers still use an earlier mount/.test((await clusterctl(a, ['status'])).stdout),
-  );
-  await shell(b, 'systemctl stop pod');
-  await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');
-  for (const value of ['1', '2']) {
-    await asAda(a, `echo ${value} >p`);
-    assert.equal((await asAda(b, 'cat p')).stdout, `${value}\n`);
-  }
 });
 
 test('another member creates a home folder while the glusterd of the coordinator hangs', async () => {

@@ -59,7 +59,7 @@ async function killLeader(step: string): Promise<void> {
   const leader = await waitFor(
     async () => {
       for (const name of names) {
-        const { stdout } = await ctl(cluster.lab.host(name), ['leader', '-o', 'json']);
+        const { stdout } = await ctl(cluster.lab.host(name), ['cluster', 'leader', '-o', 'json']);
         const found = names.find(each => stdout.includes(`"${each}"`));
         if (found !== undefined) return found;
       }
@@ -97,7 +97,7 @@ async function untilGrown(servers: number): Promise<void> {
 test('five machines start with one Kubernetes server', async () => {
   await cluster.start(5);
   // Change the setting before the first role is assigned, so that there is never more than one server.
-  await waitFor(async () => (await ctl(anyHost(), ['leader'])).exitCode === 0 || undefined, {
+  await waitFor(async () => (await ctl(anyHost(), ['cluster', 'leader'])).exitCode === 0 || undefined, {
     what: 'a leader',
   });
   await configure(anyHost(), { servers: 1 });

@@ -79,13 +79,13 @@ test('after the loss of all datastores, Kubernetes can be restored from a snapsh
   await shell(cluster.first, `cp ${folder}/safe-* ${elsewhere}/`);
   for (const host of cluster.lab.hosts) await shell(host, removal);
   await bringBack();
-  await done(cluster.first, ['k3s', 'restore', '--snapshot', 'safe', '--yes'], 600_000);
+  await done(cluster.first, ['k3s', 'recover', '--snapshot', 'safe', '--yes'], 600_000);
   await untilAllWell();
   await kubectl(cluster.first, ['get', 'configmap', 'kept']);
 });
 
 test('a snapshot that is older than the server token can be restored', async () => {
-  await done(cluster.first, ['k3s', 'restore', '--snapshot', 'former', '--yes'], 600_000);
+  await done(cluster.first, ['k3s', 'recover', '--snapshot', 'former', '--yes'], 600_000);
   await untilAllWell();
   const { exitCode } = await ctl(cluster.first, ['service', 'rotate-key', 'k3s', '--dry-run']);
   assert.equal(exitCode, 0);
@@ -102,7 +102,7 @@ test('after "k3s forget", an old snapshot is rejected, and the new cluster keeps
   const { exitCode } = await ctl(cluster.first, ['status']);
   assert.equal(exitCode, 0, '"clusterctl status" reports a problem after "k3s forget"');
   await bringBack();
-  const refused = await ctl(cluster.first, ['k3s', 'restore', '--snapshot', 'safe', '--yes'], 60_000);
+  const refused = await ctl(cluster.first, ['k3s', 'recover', '--snapshot', 'safe', '--yes'], 60_000);
   assert.match(refused.stderr, /belongs to another Kubernetes cluster/);
   assert.equal((await membersWith('server', cluster.first)).length, 3);
   await untilAllWell();

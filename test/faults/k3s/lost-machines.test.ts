@@ -1,5 +1,5 @@
 // Two of three machines lose their disks, so ClusterOS and Kubernetes both lose their majority. The test recovers them with the steps from
-// docs/operations.md.
+// docs/kubernetes.md.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { nodeAgent } from '../../harness/agents/agent-host.ts';
@@ -37,7 +37,7 @@ test('the remaining machine recovers with its data, and the reinstalled machines
   const recovered = await left.run(recover, { timeoutMs: 60_000, env: { PATH: k3sPath } });
   assert.equal(recovered.exitCode, 0, recovered.stderr);
   await cluster.restart(left.name);
-  await waitFor(async () => (await ctl(left, ['leader'])).exitCode === 0 || undefined, {
+  await waitFor(async () => (await ctl(left, ['cluster', 'leader'])).exitCode === 0 || undefined, {
     what: 'a leader',
     timeoutMs: 60_000,
   });

@@ -1,4 +1,4 @@
-// Follows the Kubernetes tasks of docs/operations.md on two machines with systemd, from a third machine with SSH.
+// Follows the Kubernetes tasks of docs/kubernetes.md on two machines with systemd, from a third machine with SSH.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { clusterctl, done, until } from '../../harness/cluster/agent-service.ts';
@@ -85,7 +85,7 @@ test('restart k3s, as after an upgrade', async () => {
 
 test('save and restore a snapshot', async () => {
   await guide.follow('Snapshots', on(server), {
-    before: line => (line.includes('restore') ? kubectl('create', 'configmap', 'later') : undefined),
+    before: line => (line.includes('--snapshot') ? kubectl('create', 'configmap', 'later') : undefined),
   });
   await untilReady();
   assert.doesNotMatch(await kubectl('get', 'configmaps'), /later/);

@@ -81,13 +81,13 @@ test('a server that was off during a restore joins the restored cluster', async 
   await kubectl(coordinator, ['create', 'configmap', 'after-the-snapshot']);
   await cluster.lab.powerOff(away);
   const on = ['--server', coordinator.name, '--yes'];
-  const unknown = await ctl(cluster.first, ['k3s', 'restore', '--snapshot', 'nothing', ...on]);
+  const unknown = await ctl(cluster.first, ['k3s', 'recover', '--snapshot', 'nothing', ...on]);
   assert.equal(unknown.exitCode, 5);
   await waitFor(async () => (await ctl(cluster.first, ['members'])).stdout.includes('dead'), {
     what: `${away} to be marked dead`,
     timeoutMs: 60_000,
   });
-  await done(cluster.first, ['k3s', 'restore', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
+  await done(cluster.first, ['k3s', 'recover', '--snapshot', snapshot?.name ?? '', ...on], 600_000);
   await cluster.lab.powerOn(away);
   await number(cluster.lab.host(away));
   await cluster.restart(away);

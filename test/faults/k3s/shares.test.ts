@@ -95,7 +95,7 @@ test('a larger share reaches the pods only after the job has ended', async () =>
 });
 
 test('the share returns to the jobs, and the offers never added up to more than the machine has', async t => {
-  await done(cluster.first, ['share', 'reset', '--tag', 'use=serving', '--yes']);
+  await done(cluster.first, ['member', 'share', 'reset', '--tag', 'use=serving', '--yes']);
   await untilOffers(1024);
   await untilKube('get pod big', /OutOfmemory/);
   await untilKube('get pods -n kube-system -l app=clusteros-nvidia-device-plugin', /No resources/);

@@ -1,4 +1,4 @@
-// Upgrades k3s as described in docs/operations.md: one machine at a time, servers first. Kubernetes must keep its objects, and every node
+// Upgrades k3s as described in docs/kubernetes.md: one machine at a time, servers first. Kubernetes must keep its objects, and every node
 // must report the new release. The older release is the same k3s with a different version number.
 
 import assert from 'node:assert/strict';
@@ -87,7 +87,7 @@ test('installing the old program and restoring a snapshot downgrades k3s', async
   const [agent = ''] = await membersWith('agent', cluster.first);
   await kubectl(cluster.first, ['create', 'configmap', 'after']);
   for (const { name } of cluster.lab.hosts) await install(name, olderK3sVersion);
-  await done(cluster.first, ['k3s', 'restore', '--snapshot', 'before-upgrade', '--yes'], 600_000);
+  await done(cluster.first, ['k3s', 'recover', '--snapshot', 'before-upgrade', '--yes'], 600_000);
   await untilRoles(cluster.first, { server: 3, agent: 1 });
   await restartK3s(agent);
   for (const { name } of cluster.lab.hosts) await untilRunning(name, olderK3sVersion);

@@ -31,7 +31,7 @@ interface OperationRow {
   readonly steps: readonly { readonly name: string; readonly state: string }[];
 }
 
-const leaderSeenBy = async (on: Host) => (await clusterctl(on, ['leader'])) as LeaderRow;
+const leaderSeenBy = async (on: Host) => (await clusterctl(on, ['cluster', 'leader'])) as LeaderRow;
 /** Waits until a live member is the SLURM controller and `on` can reach it. */
 async function controllerServes(on: Host): Promise<void> {
   const isReached = async () =>

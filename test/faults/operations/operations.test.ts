@@ -1,10 +1,11 @@
-// Follows docs/operations.md and docs/getting-started.md on machines with systemd. The commands come from the pages themselves, so a test
+// Follows the pages in docs/ on machines with systemd. The commands come from the pages themselves, so a test
 // fails if a documented command stops working. The tests run in order on one cluster.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import type { MemberRow } from '../../harness/agents/agent-host.ts';
 import { agentUnit, done, installAgents, until as untilOn } from '../../harness/cluster/agent-service.ts';
 import { allowSsh, control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
+import { withoutSection } from '../../harness/configure.ts';
 import { exampleOf, type runBy } from '../../harness/documented-commands.ts';
 import { type FollowOptions, Guide, replaced, shellOn } from '../../harness/guide.ts';
 import { programsPath } from '../../harness/image/programs-disk.ts';
@@ -36,11 +37,15 @@ function follow(entry: Entry, { on = () => a, values, ...options }: Options = {}
   return guide.follow(entry, shell, { ...options, values: { atlas: b.name, ...values } });
 }
 
-/** Like `follow`, but the editor replaces the file with the YAML example under the heading. */
+/** Like `follow`, but the editor replaces a section with the YAML example under the heading. */
 function followWithExample(task: Entry): Promise<string> {
   const names = { atlas: b.name, ceres: c.name, dione: a.name };
   a.writeFile('/root/example.yaml', replaced(exampleOf(task), names));
-  return follow(task, { values: { editor: 'cp example.yaml' } });
+  const [section = ''] = exampleOf(task).split(':');
+  a.writeFile('/root/edit', `sed -i '${withoutSection(section)}' "$1"; cat /root/example.yaml >>"$1"`);
+  return follow(task, {
+    values: { 'clusterctl config edit': "EDITOR='sh /root/edit' clusterctl config edit" },
+  });
 }
 
 const until = (what: string, look: () => Promise<boolean>) => untilOn(a, { what, timeoutMs: 90_000 }, look);
@@ -63,8 +68,8 @@ test('check the cluster', async () => {
 
 test('give people access', async () => {
   await follow('Give people access from their own computers');
-  await follow('clusterctl access grant tag:monitoring viewer');
-  const list = await control(a, 'access', 'list');
+  await follow('clusterctl user access grant tag:monitoring viewer');
+  const list = await control(a, 'user', 'access', 'list');
   assert.match(list, /tag:monitoring +viewer/);
   assert.match(list, /ada@example.com +administrator/);
   assert.doesNotMatch(list, /bob@/);
@@ -82,12 +87,22 @@ test('drain a machine', async () => {
   await untilHealthy();
 });
 
+test('keep the configuration in git', async () => {
+  const editor = "sed -i 's/^users: .*/users: [{ name: gil }]/'";
+  assert.match(
+    await follow('Keep the configuration in git', { values: { editor }, mayExitWith: 6 }),
+    /user gil is new/,
+  );
+  await done(b, ['id', 'gil']);
+  await control(a, 'user', 'remove', 'gil', '--yes');
+});
+
 test('change the SLURM settings, and restore them from a backup', async () => {
-  a.writeFile('/root/plain.yaml', await control(a, 'service', 'settings', 'slurm'));
+  a.writeFile('/root/plain.yaml', await control(a, 'config', 'show'));
   await followWithExample('Change SLURM settings');
   const reset = async () => {
-    await control(a, 'service', 'configure', 'slurm', '--file', '/root/plain.yaml', '--yes');
-    assert.doesNotMatch(await control(a, 'service', 'settings', 'slurm'), /a100/);
+    await control(a, 'config', 'apply', '-f', '/root/plain.yaml', '--yes');
+    assert.doesNotMatch(await control(a, 'config', 'show'), /a100/);
   };
   await follow('Back up and restore', { before: line => (line.endsWith('--dry-run') ? reset() : undefined) });
   await until('the partition gpu to return', async () => {
@@ -98,9 +113,9 @@ test('change the SLURM settings, and restore them from a backup', async () => {
 
 test('change the Kubernetes settings before k3s is installed', async () => {
   await followWithExample('Change Kubernetes settings');
-  assert.match(await control(a, 'service', 'settings', 'k3s'), /serviceCidr: 10.96.0.0\/16/);
-  const plan = await control(a, 'restore', '/root/cluster.json', '--dry-run');
-  assert.match(plan, /^k3s settings: not restored because the backup has no settings/m);
+  assert.match(await control(a, 'config', 'show'), /serviceCidr: 10.96.0.0\/16/);
+  const plan = await control(a, 'backup', 'restore', '--file', '/root/cluster.json', '--dry-run');
+  assert.match(plan, /^k3s settings: not restored because the backup has none/m);
 });
 
 test('move the SLURM controller', async () => {

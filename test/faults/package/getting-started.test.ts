@@ -8,6 +8,7 @@ import { after } from 'node:test';
 import { ownArchitecture } from '../../../deploy/package/architectures.ts';
 import { done, until, untilHealthy } from '../../harness/cluster/agent-service.ts';
 import { allowSsh, control, untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { configureCommand } from '../../harness/configure.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
@@ -89,11 +90,7 @@ test('a laptop can install the package, log in and forward the web page', async 
 });
 
 test('with accounting, sacctmgr can list runaway jobs', async () => {
-  member.writeFile(
-    '/root/slurm.yaml',
-    'partitions: [{ name: main, default: true }]\naccounting: { enabled: true }\n',
-  );
-  await control(member, 'service', 'configure', 'slurm', '--file', '/root/slurm.yaml', '--yes');
+  await done(member, configureCommand('slurm', { accounting: { enabled: true } }, '--yes', 'clusterctl'));
   await until(member, { what: 'slurmctld to register', timeoutMs: 90_000 }, async () => {
     return /\|6817$/m.test((await onMember('sacctmgr -nP show cluster format=cluster,controlport')).stdout);
   });

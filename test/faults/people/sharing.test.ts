@@ -6,6 +6,7 @@ import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts
 import { controllerOf, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
 import { attempt, untilNode, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { giveUv, newProject, type People, sciencePackages, startLab } from '../../harness/cluster/people.ts';
+import { configureLine } from '../../harness/configure.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards } from '../../harness/gpu/stand-ins.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
@@ -26,9 +27,9 @@ test('a user can read the state of the cluster, but can change nothing and read 
   for (const command of [
     'member drain node-b --reason x',
     'user set ada --sudo',
-    'backup -',
-    'home backup password',
-    'notify test',
+    'backup export -',
+    'backup password',
+    'cluster notify test',
     'run -- id',
   ]) {
     const { exitCode, text } = await people.login('ada', people.a, `clusterctl ${command}`);
@@ -133,7 +134,7 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
     await bob('sbatch --parsable --account=elsewhere --begin=now+1hour -o /dev/null --wrap true')
   ).trim();
   t.diagnostic(await guide.follow('Share the cluster fairly', shellOn(a, '/root')));
-  const [first] = JSON.parse(await bob('clusterctl usage -o json'));
+  const [first] = JSON.parse(await bob('clusterctl user usage -o json'));
   assert.ok(
     first.user === 'ada' && first.gpuHours > 0 && first.coreHours > first.gpuHours && first.homeBytes > 0,
     JSON.stringify(first),
@@ -194,11 +195,9 @@ test('limits and waiting jobs survive a move of the controller', async () => {
 });
 
 test('a partition can have a number as its name', async () => {
-  people.a.writeFile(
-    '/root/slurm.yaml',
-    'accounting: { enabled: true }\npartitions: [{ name: main, default: true }, { name: 2080 }]\n',
-  );
-  await shell(people.a, 'clusterctl service configure slurm --file /root/slurm.yaml --yes --timeout 2m');
+  const settings =
+    '{ accounting: { enabled: true }, partitions: [{ name: main, default: true }, { name: 2080 }] }';
+  await shell(people.a, configureLine('slurm', settings, '--yes --timeout 2m'));
   await untilOutput(people.a, 'sinfo -h -p 2080 -t idle -o %D', /^3/);
   await ada('srun -p 2080 true');
 });
@@ -222,10 +221,10 @@ test('a job that asks for mail gets a warning or a notification, and a lost lead
   assert.doesNotMatch(await ada(submit), /no mail/);
   await untilOutput(outside, 'cat /root/messages', /"job".*ada: .*train.*COMPLETED/);
   assert.doesNotMatch(
-    await shell(b, 'clusterctl backup -; clusterctl events; journalctl -u node-agent'),
+    await shell(b, 'clusterctl backup export -; clusterctl events; journalctl -u node-agent'),
     /hidden-path/,
   );
-  const leader = lab.host(JSON.parse(await ada('clusterctl leader -o json')).name);
+  const leader = lab.host(JSON.parse(await ada('clusterctl cluster leader -o json')).name);
   await shell(leader, 'systemctl stop node-agent');
   await untilOutput(outside, 'cat /root/messages', new RegExp(`needs attention.*${leader.name}`));
   await shell(leader, 'systemctl start node-agent');
@@ -267,7 +266,7 @@ mkdir -p /run/class/power_supply/BAT0; cp -a /sys/class/net /run/class; mount --
 echo Discharging >/sys/class/power_supply/BAT0/status; systemctl start node-agent`,
   );
   await untilNode(a, outside.name, /drained .*it runs on battery/);
-  assert.match(await ada('clusterctl voters'), /node-d +observer/);
+  assert.match(await ada('clusterctl cluster voters'), /node-d +observer/);
   await shell(outside, 'systemctl stop node-agent');
   await untilStatus(a, /HEALTHY.*node-d is away/s);
 });

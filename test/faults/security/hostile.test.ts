@@ -105,7 +105,7 @@ test('an attacker with the cluster key can neither stop an agent nor disrupt the
   await untilCluster(first, 60, 'leader');
   // The leader may still be recording events, so the state can change between two backups.
   const haveSameState = async () => {
-    const states = await Promise.all(hosts.map(host => clusterctlText(host, ['backup', '-'])));
+    const states = await Promise.all(hosts.map(host => clusterctlText(host, ['backup', 'export', '-'])));
     const checksums = states.map(text => (JSON.parse(text) as { readonly checksum: string }).checksum);
     return new Set(checksums).size === 1;
   };

@@ -9,6 +9,7 @@ import {
   untilCluster,
 } from '../../harness/agents/agent-host.ts';
 import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { configureCommand } from '../../harness/configure.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { missingForAccounting } from '../../harness/lab/requirements.ts';
 import { controllerSeenBy } from '../../harness/slurm/slurm-controller.ts';
@@ -24,9 +25,12 @@ const names = ['node-a', 'node-b', 'node-c'];
 const partition = { name: 'main', default: true };
 
 async function configure(host: Host, settings: object): Promise<void> {
-  const file = '/var/lib/clusteros/slurm-settings.yaml';
-  host.writeFile(file, JSON.stringify({ partitions: [partition], ...settings }), { mode: 0o600 });
-  const argv = [clusterctlProgram, 'service', 'configure', 'slurm', '--file', file, '--yes'];
+  const argv = configureCommand(
+    'slurm',
+    { partitions: [partition], ...settings },
+    '--yes',
+    clusterctlProgram,
+  );
   const { exitCode, stderr } = await host.run(argv, { timeoutMs: 60_000 });
   assert.equal(exitCode, 0, stderr);
 }

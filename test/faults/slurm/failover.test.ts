@@ -5,7 +5,6 @@ import { after } from 'node:test';
 import {
   clusterctl,
   clusterctlProgram,
-  clusterctlText,
   type MemberRow,
   membersOn,
   untilCluster,
@@ -14,7 +13,7 @@ import { LabCluster } from '../../harness/agents/lab-cluster.ts';
 import { untilProbeRounds } from '../../harness/agents/probe-rounds.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { missingForSlurm } from '../../harness/lab/requirements.ts';
-import { PortWatch, trustArguments } from '../../harness/slurm/port-watch.ts';
+import { PortWatch, trust } from '../../harness/slurm/port-watch.ts';
 import {
   controllerSeenBy,
   serves,
@@ -93,7 +92,7 @@ test('two standbys have a copy of the job queue', async () => {
   );
   const host = cluster.lab.host('node-d');
   await untilCluster(host, 130, 'members=4', 'healthy');
-  await clusterctlText(host, trustArguments(host, cluster.bystander), 60_000);
+  await trust(host, cluster.bystander);
   await shortenFailover(host);
   holders.push(await settled(host));
 });

@@ -188,7 +188,7 @@ async function allWell(): Promise<void> {
       timeoutMs: 60_000,
       what: 'two standbys to have a current copy of the queue',
       explain: async () =>
-        `${await clusterctlText(observer(), ['service', 'show', 'slurm'])}${await clusterctlText(observer(), ['voters'])}`,
+        `${await clusterctlText(observer(), ['service', 'show', 'slurm'])}${await clusterctlText(observer(), ['cluster', 'voters'])}`,
     },
   );
 }
@@ -415,7 +415,7 @@ test('if a node is cloned to another machine, only one of the two agents continu
       { recursive: true },
     );
   // The leader sends this entry to the frozen original.
-  await clusterctlText(observer(), ['approval', 'on']);
+  await clusterctlText(observer(), ['invite', 'approval', 'on']);
   const clone = await startAgent(bystander, { peers: cluster.hosts.map(peerAddress), settings: { name } });
   await clone.untilEvent('agent.ready');
   for (const host of cluster.hosts.filter(each => each !== original))

@@ -23,7 +23,7 @@ const isAccepted = async (host: Host, text: string) =>
   (await host.run(['unmunge'], { input: text })).exitCode === 0;
 /**
  * Returns whether SLURM repeats a job that ended on a disconnected machine while the key was being replaced. SLURM 24.11 does this, and
- * 22.05 does not (docs/operations.md).
+ * 22.05 does not (docs/slurm.md).
  */
 const startsAgain = async (host: Host) => !/ 22\./.test((await host.run(['sinfo', '--version'])).stdout);
 

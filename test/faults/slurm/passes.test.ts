@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import type { ServiceReport } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { Lab } from '../../harness/lab/lab.ts';
 import { shell } from '../../harness/lab/machine.ts';

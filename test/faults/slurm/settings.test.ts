@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { clusterctlProgram, clusterctlText, untilCluster } from '../../harness/agents/agent-host.ts';
 import { LabCluster } from '../../harness/agents/lab-cluster.ts';
+import { configureCommand } from '../../harness/configure.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { must } from '../../harness/lab/machine.ts';
 import { missingForSlurm } from '../../harness/lab/requirements.ts';
@@ -39,9 +40,7 @@ async function giveUsers(host: Host): Promise<void> {
 }
 
 async function configure(settings: object, ...flags: string[]) {
-  const file = '/var/lib/clusteros/slurm-settings.yaml';
-  holder.writeFile(file, JSON.stringify(settings), { mode: 0o600 });
-  const argv = [clusterctlProgram, 'service', 'configure', 'slurm', '--file', file, ...flags];
+  const argv = configureCommand('slurm', settings, flags.join(' '), clusterctlProgram);
   return holder.run(argv, { timeoutMs: 60_000 });
 }
 
@@ -142,13 +141,13 @@ test('if slurmctld does not start with new settings, the problem is reported, an
   assert.equal(back.exitCode, 0, back.stderr);
 });
 
-test('a partition with a running job is only removed with --force', async () => {
+test('a partition with a running job is only removed after a confirmation', async () => {
   const job = await submit(holder, 'sleep 300', '--mem', '10', '-p', 'fast');
   await untilJob(holder, job, /JobState=RUNNING/, 20_000);
-  const refused = await configure({ partitions: [main] }, '--yes');
+  const refused = await configure({ partitions: [main] });
   assert.match(
     refused.stderr,
-    /these settings would terminate 1 job in partition fast, which is being removed.*--force/,
+    /This will terminate 1 job in partition fast, which is being removed.\nerror: confirmation required/,
   );
   const dry = await configure({ partitions: [main] }, '--dry-run');
   assert.equal(

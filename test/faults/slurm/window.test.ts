@@ -31,7 +31,7 @@ const test = testUnless(missingForSlurm(), 300_000);
 const cluster = new LabCluster({});
 after(() => cluster.stop());
 
-const recoveredOn = async (on: Host) => (await clusterctl(on, ['slurm', 'recovered'])) as Recovered[];
+const recoveredOn = async (on: Host) => (await clusterctl(on, ['service', 'recovered-jobs'])) as Recovered[];
 
 interface Row {
   readonly id: string;
@@ -143,7 +143,7 @@ test('unsaved jobs are submitted again exactly once, on hold and unchanged, and 
         what: `${host.name} to list the recovered jobs`,
       });
   assert.equal(cluster.eventsOf(one.name, 'job.recovered').length, listed.length);
-  assert.match(await clusterctlText(one, ['slurm', 'recovered']), /OLD ID +NEW ID +USER/);
+  assert.match(await clusterctlText(one, ['service', 'recovered-jobs']), /OLD ID +NEW ID +USER/);
 
   const textOf = async (name: string) => {
     const row = (await queue(one)).find(each => each.name === name);

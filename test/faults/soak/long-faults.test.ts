@@ -14,6 +14,7 @@ import {
   untilSettled,
 } from '../../harness/cluster/cluster.ts';
 import { control } from '../../harness/cluster/systemd-cluster.ts';
+import { configureLine } from '../../harness/configure.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { slowDisk } from '../../harness/soak/faults.ts';
@@ -31,7 +32,10 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   // Three jobs need three CPUs on the worker.
   await shell(
     controller,
-    `echo '{accounting: {enabled: true}, partitions: [{name: main, default: true, options: {OverSubscribe: "FORCE:4"}}]}' | clusterctl service configure slurm --file - --yes`,
+    configureLine(
+      'slurm',
+      `{accounting: {enabled: true}, partitions: [{name: main, default: true, options: {OverSubscribe: "FORCE:4"}}]}`,
+    ),
   );
   await untilSettled(lab);
   const task = (name: string) =>
@@ -75,7 +79,7 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
 
 test('voters that need two seconds per write elect a leader, and status names the slow disks', async t => {
   const leaderOn = async (host: Host) => {
-    const { exitCode, stdout } = await host.run(['clusterctl', 'leader', '-o', 'json']);
+    const { exitCode, stdout } = await host.run(['clusterctl', 'cluster', 'leader', '-o', 'json']);
     return exitCode === 0
       ? (JSON.parse(stdout) as { readonly name: string; readonly term: number })
       : undefined;

@@ -117,7 +117,7 @@ test('after a power cut, a user sees the job that only the former controller had
   );
   await lab.powerOn(host.name);
   await untilBooted(host);
-  const recovered = () => done(other, asUser('clusterctl slurm recovered'));
+  const recovered = () => done(other, asUser('clusterctl service recovered-jobs'));
   const expected = [
     new RegExp(`^${lost} +\\d+ +ada +precious`, 'm'),
     new RegExp(`^${twice} +${twice} +ada .*may have run twice`, 'm'),

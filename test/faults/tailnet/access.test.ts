@@ -97,7 +97,7 @@ testUnless(missing, buildTimeoutMs)('without settings, nobody can connect over t
   assert.equal(refused.exitCode, 3, refused.stderr);
   assert.match(
     refused.stderr,
-    /cannot reach any member of the cluster \(100\.64\.\d+\.\d+: .*run "clusterctl access grant"/,
+    /cannot reach any member of the cluster \(100\.64\.\d+\.\d+: .*run "clusterctl user access grant"/,
   );
   assert.equal(await pageStatus(), '000');
 });
@@ -109,7 +109,7 @@ test('a person without a role sees nothing', async () => {
   assert.equal(refused.exitCode, 4, refused.stderr);
   assert.match(
     refused.stderr,
-    /lab does not have access to this cluster: .*"clusterctl access grant lab viewer"/,
+    /lab does not have access to this cluster: .*"clusterctl user access grant lab viewer"/,
   );
 });
 

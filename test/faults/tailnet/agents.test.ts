@@ -166,10 +166,10 @@ test('a member creates a key with the OAuth client stored in the cluster, and a 
     { what: 'the API' },
   );
   const client = ['--id', 'kX', '--secret-file', '-', '--api-url', 'http://127.0.0.1:8090'];
-  const argv = [clusterctlProgram, 'tailnet-key', 'keep-client', ...client];
+  const argv = [clusterctlProgram, 'key', 'tailnet', 'keep-client', ...client];
   const kept = await first.host.run(argv, { input: `${secret}\n` });
   assert.equal(kept.exitCode, 0, kept.stderr);
-  await guide.follow('clusterctl tailnet-key create --ttl 15m', script =>
+  await guide.follow('clusterctl key tailnet create --ttl 15m', script =>
     shellOn(second.host, '/run', dirname(clusterctlProgram))(`${script} > tailnet.key`),
   );
   guide.assertFinished();

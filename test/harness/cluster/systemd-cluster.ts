@@ -8,7 +8,7 @@ import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { explainFailure } from '../post-mortem.ts';
-import { trustArguments, turnsOf } from '../slurm/port-watch.ts';
+import { trust, turnsOf } from '../slurm/port-watch.ts';
 import { serves } from '../slurm/slurm-controller.ts';
 import { waitFor } from '../wait-for.ts';
 import { agentUnit, clusterctl, done, installAgents, until, untilHealthy } from './agent-service.ts';
@@ -66,7 +66,7 @@ export class SystemdCluster {
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
     for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
-    await control(this.#first, ...trustArguments(this.#first, this.#bystander));
+    await trust(this.#first, this.#bystander, 'clusterctl');
     const ips = this.#members.map(({ ip }) => ip).join(' ');
     const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/harness/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;

@@ -106,11 +106,11 @@ export async function done(host: Host, args: readonly string[], timeoutMs?: numb
 }
 
 export async function configure(host: Host, settings: object): Promise<void> {
-  host.writeFile('/etc/clusteros/wanted.yaml', JSON.stringify(settings));
-  const file = ['--file', '/etc/clusteros/wanted.yaml'];
+  const present = JSON.parse((await ctl(host, ['config', 'show', '-o', 'json'])).stdout);
+  host.writeFile('/etc/clusteros/wanted.yaml', JSON.stringify({ ...present, k3s: settings }));
   const { exitCode, stderr } = await ctl(
     host,
-    ['service', 'configure', 'k3s', ...file, '--yes', '--force'],
+    ['config', 'apply', '-f', '/etc/clusteros/wanted.yaml', '--yes'],
     60_000,
   );
   // Exit code 6 means that not all servers are using the new settings yet.

@@ -19,7 +19,7 @@ export async function startCleanMachines() {
   const [a, b, c, server] = lab.hosts as [Host, Host, Host, Host];
   const site = new Site(server.ip);
   site.publish('debian', debs);
-  site.release({ VERSION: '0.2.0' });
+  site.release({ VERSION: '0.3.0' });
   for (const host of lab.hosts) {
     await untilBooted(host);
     site.useAsMirror(host);

@@ -1,6 +1,8 @@
 // Detects whether two members serve the same port at the same time. A host outside the cluster connects to the port on all members ten
 // times a second, and records which members accept. If two members accept at the same time, their turns interleave.
 import { fileURLToPath } from 'node:url';
+import { clusterctlProgram } from '../agents/agent-host.ts';
+import { configureCommand } from '../configure.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 
@@ -17,7 +19,7 @@ export class PortWatch {
     this.#child = child;
   }
 
-  /** Starts connecting to `ips` from `bystander`, until `end` is called. The members' firewalls must let it in (`trustArguments`). */
+  /** Starts connecting to `ips` from `bystander`, until `end` is called. The members' firewalls must let it in (`trust`). */
   static async begin(bystander: Host, port: number, ips: readonly string[]): Promise<PortWatch> {
     const script = fileURLToPath(new URL('../fixtures/port-asker.ts', import.meta.url));
     return new PortWatch(await bystander.spawn([process.execPath, script, String(port), ...ips]));
@@ -40,8 +42,11 @@ export function turnsOf(taken: readonly Taken[]): readonly string[] {
   return inOrder.map(({ host }) => host).filter((host, at, all) => host !== all[at - 1]);
 }
 
-/** The arguments of clusterctl that let `bystander` through the members' firewalls. They refer to a file that this function writes on `on`. */
-export function trustArguments(on: Host, bystander: Host): readonly string[] {
-  on.writeFile('/run/trusted.yaml', `trustedNetworks: [ ${bystander.ip} ]`);
-  return ['service', 'configure', 'firewall', '--file', '/run/trusted.yaml', '--yes'];
+/** Lets `bystander` through the members' firewalls. */
+export async function trust(on: Host, bystander: Host, program = clusterctlProgram): Promise<void> {
+  const { exitCode, stderr } = await on.run(
+    configureCommand('firewall', { trustedNetworks: [bystander.ip] }, '--yes', program),
+    { timeoutMs: 60_000 },
+  );
+  if (exitCode !== 0) throw new Error(stderr);
 }

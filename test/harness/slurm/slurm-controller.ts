@@ -1,5 +1,6 @@
 // Finds the member that is the SLURM controller, as reported by the agent on one host.
-import { clusterctlText, type MemberRow, membersOn } from '../agents/agent-host.ts';
+import { clusterctlProgram, type MemberRow, membersOn } from '../agents/agent-host.ts';
+import { configureCommand } from '../configure.ts';
 import type { Host } from '../lab/host.ts';
 import { type WaitOptions, waitFor } from '../wait-for.ts';
 
@@ -25,12 +26,11 @@ export function controllerSeenBy(on: Host, { except, ...options }: ControllerOpt
 
 /** Makes the controller role move after five seconds instead of thirty, for tests with several failovers. Resets all other settings. */
 export async function shortenFailover(on: Host): Promise<void> {
-  on.writeFile('/run/failover.yaml', '{ partitions: [{ name: main, default: true }], failoverSeconds: 5 }');
-  await clusterctlText(
-    on,
-    ['service', 'configure', 'slurm', '--file', '/run/failover.yaml', '--yes'],
-    60_000,
+  const { exitCode, stderr } = await on.run(
+    configureCommand('slurm', { failoverSeconds: 5 }, '--yes', clusterctlProgram),
+    { timeoutMs: 60_000 },
   );
+  if (exitCode !== 0) throw new Error(stderr);
 }
 
 /** Waits until two standbys have a current copy of the job queue. */

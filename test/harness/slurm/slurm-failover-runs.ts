@@ -10,12 +10,12 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { AgentEvent } from '../agents/agent-host.ts';
-import { clusterctlText, membersOn, untilCluster } from '../agents/agent-host.ts';
+import { membersOn, untilCluster } from '../agents/agent-host.ts';
 import { LabCluster } from '../agents/lab-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { missingForSlurm } from '../lab/requirements.ts';
 import { waitFor } from '../wait-for.ts';
-import { PortWatch, trustArguments } from './port-watch.ts';
+import { PortWatch, trust } from './port-watch.ts';
 import { serves } from './slurm-controller.ts';
 import { SlurmLoad } from './slurm-load.ts';
 import { queueKept, runAsUser, submit, untilEndedOnce } from './slurm-queue.ts';
@@ -160,7 +160,7 @@ try {
   const watch = await PortWatch.begin(cluster.bystander, 6817, ips);
   const { first } = cluster;
   await untilCluster(first, 60, 'members=5');
-  await clusterctlText(first, trustArguments(first, cluster.bystander), 60_000);
+  await trust(first, cluster.bystander);
   for (let n = 1; n <= runs; n++) {
     const run = await failOver();
     done.push(run);

@@ -56,7 +56,7 @@ export class WriteTrial {
     await Promise.all(hosts.map(({ name }) => this.#cluster.agentOn(name).untilEvent('agent.ready')));
     const members = await waitFor(
       async () => {
-        const seen = await Promise.all(hosts.map(host => ask(host, client => client.members())));
+        const seen = await Promise.all(hosts.map(host => ask(host, client => client.listMembers())));
         const all = seen.every(
           ({ members }) =>
             members.filter(({ role }) => role === 'leader' || role === 'voter').length === hosts.length,
@@ -115,7 +115,7 @@ export class WriteTrial {
     return await waitFor(
       async () => {
         for (const host of this.#cluster.hosts.filter(({ isOn }) => isOn)) {
-          const reported = await ask(host, client => client.leader()).catch(() => undefined);
+          const reported = await ask(host, client => client.getLeader()).catch(() => undefined);
           if (reported?.confirmed) return reported.name;
         }
         return undefined;
@@ -210,7 +210,9 @@ export class WriteTrial {
   async #agreement(): Promise<number> {
     return await waitFor(
       async () => {
-        const all = await Promise.all(this.#cluster.hosts.map(host => ask(host, client => client.status())));
+        const all = await Promise.all(
+          this.#cluster.hosts.map(host => ask(host, client => client.getStatus())),
+        );
         const indexes = new Set(all.flatMap(({ logIndex, appliedIndex }) => [logIndex, appliedIndex]));
         const [index] = indexes;
         return indexes.size === 1 ? index : undefined;

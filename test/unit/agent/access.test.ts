@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js';
+import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import type { Caller } from '../../../src/agent/admin/caller.ts';
 import type { AdminContext } from '../../../src/agent/admin/handler.ts';
 import { denied } from '../../../src/agent/admin/refusal.ts';
 import { adminHandlers, requests } from '../../../src/agent/admin/requests.ts';
-import { v1 } from '../../../src/api/proto.ts';
+import { apiMethods } from '../../../src/api/proto.ts';
 import { accessRoles } from '../../../src/model/access.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 
-const { service } = v1.AdminService;
+const service = apiMethods;
 
 /** Sends an empty request for each method, and returns the names of the methods that refuse the caller. */
 async function refusedTo(t: TestContext, callerOf: () => Promise<Caller>): Promise<readonly string[]> {
@@ -24,7 +24,7 @@ async function refusedTo(t: TestContext, callerOf: () => Promise<Caller>): Promi
       error ? reject(error) : resolve(),
     ),
   );
-  const client = new v1.AdminService(address, credentials.createInsecure());
+  const client = new Client(address, credentials.createInsecure());
   t.after(() => {
     client.close();
     server.forceShutdown();
@@ -63,6 +63,8 @@ for (const [rank, role] of accessRoles.entries())
     const caller: Caller = { name: 'ada', grantee: 'ada', role, account: '' };
     // A viewer without an account owns no jobs.
     if (role === 'viewer') wanted.push('CancelJob');
+    // Without a munge credential, only an administrator may ask about backups.
+    if (role !== 'administrator') wanted.push('ListBackups', 'RestoreFiles', 'GetRestoreStatus');
     assert.deepEqual(await refusedTo(t, async () => caller), wanted.sort());
   });
 

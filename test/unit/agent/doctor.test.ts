@@ -324,8 +324,12 @@ for (const [what, change, expected] of hostChanges)
     assert.deepEqual(await kubernetesFinding(t, [{ role: 'server' }], change), expected));
 
 test('the doctor reports the state of all Kubernetes roles', async t => {
-  const starting = { state: 'starting', detail: 'waiting for its node' };
-  const failing = { state: 'failing', reason: 'no-default-route', detail: 'no default routes: add one' };
+  const starting = { state: 'starting', detail: 'waiting for its node' } as const;
+  const failing = {
+    state: 'failing',
+    reason: 'no-default-route',
+    detail: 'no default routes: add one',
+  } as const;
   for (const [reports, expected] of [
     [[{ role: 'coordinator' }, { role: 'server' }], ok('k3s', 'coordinator ready, server ready')],
     [[{ state: 'absent', detail: absent }], skipped('k3s', absent)],

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Executor } from '../../../src/agent/loops/executor.ts';
-import type { ServiceReport } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import type { RoleGroup } from '../../../src/reconcile/controller.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView, viewNode } from '../integrations/views.ts';
+import { clusterView, operatorDrain, viewNode } from '../integrations/views.ts';
 
 const ready = {
   service: 's',
@@ -60,17 +60,17 @@ function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
   return { seen, executor, consensus, runUntil };
 }
 
-test('a pass that throws fails its roles, keeps their evidence, and is retried with backoff', async () => {
+test('a pass that throws fails its roles, keeps their conditions, and is retried with backoff', async () => {
   let isBroken = false;
   const { seen, runUntil } = bench({
-    pass: async () => (isBroken ? Promise.reject(new Error('EIO')) : [{ ...ready, evidence: ['copy'] }]),
+    pass: async () => (isBroken ? Promise.reject(new Error('EIO')) : [{ ...ready, conditions: ['copy'] }]),
   });
   await runUntil(1);
   isBroken = true;
   await runUntil(100);
   assert.deepEqual(seen.passesAtS, [0, 10, 14, 22, 38, 68, 98]);
   assert.deepEqual(seen.reports, [
-    { ...ready, evidence: ['copy'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
+    { ...ready, conditions: ['copy'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
   ]);
   isBroken = false;
   await runUntil(130);
@@ -95,7 +95,7 @@ test('a group that rests for long gets a pass when its daemon exits, and when an
 });
 
 test('a report names the drain that the pass knew of', async () => {
-  const drain = { id: 41, reason: 'fans', requeueAtMs: 0 };
+  const drain = { ...operatorDrain('fans'), id: 7 };
   const { seen, runUntil } = bench({ pass: async () => [ready] }, viewNode({ id: 'a', drain }));
   await runUntil(1);
   assert.equal(seen.reports[0]?.drainId, 41);

@@ -3,19 +3,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { backupFrom, backupText } from '../../../src/agent/admin/backup.ts';
+import { backupFrom, backupText } from '../../../src/agent/admin/state-backup.ts';
 import { decodeFrame } from '../../../src/agent/peers/codec.ts';
 import { definitions } from '../../../src/agent/registry.ts';
 import { v1 } from '../../../src/api/proto.ts';
 import { payloadFrom } from '../../../src/election/entry.ts';
 import { snapshotContent, snapshotText } from '../../../src/election/snapshot.ts';
-import { admissionFrom } from '../../../src/integrations/k3s/api/member-requests.ts';
+
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
+import type { Section } from '../../../src/model/config.ts';
+import { configIn, withDefaults } from '../../../src/model/config.ts';
+import { answerFrom } from '../../../src/model/requests.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
 import type { Command } from '../../../src/model/state/command.ts';
 import { operatorCommandFrom } from '../../../src/model/state/command.ts';
-import { workloadFrom } from '../../../src/model/workload.ts';
 import type { Context } from '../../../src/reconcile/definition.ts';
 import { oddValues, variantsOf } from '../../harness/variants.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
@@ -36,11 +38,11 @@ const commands: readonly Command[] = [
   { kind: 'drain', node: id, reason: 'fans', requeueAtMs: 0 },
   { kind: 'resume', node: id },
   {
-    kind: 'restore',
-    wanted: 3,
-    overrides: { [id]: 'always' },
+    kind: 'configure',
+    from: { a: 0 },
+    sections: { a: { b: 1 } },
     secrets: { a: 'b' },
-    settings: { a: { b: 1 } },
+    voting: { wanted: 3, overrides: { [id]: 'always' } },
   },
   { kind: 'raise-version', clusterVersion: 3 },
   { kind: 'secret', name: 'new', sealed: 'x' },
@@ -51,7 +53,7 @@ const commands: readonly Command[] = [
     atMs: 1,
     records: [{ key: 'job/1', event: 'job.lost', message: 'x', fields: { formerId: 1, user: 'ada' } }],
   },
-  { kind: 'configure', service: 'slurm', from: 0, settings: { a: [1] } },
+  { kind: 'configure', from: { slurm: 0 }, sections: { slurm: { a: [1] } } },
   { kind: 'replace-cluster-key', id: 'k', from: '', former: 'x', secrets: { x: 'y' }, having: [id] },
   { kind: 'create-ticket', ticket: 't', sealed: 'x', atMs: 1, untilMs: 2 },
   { kind: 'use-ticket', ticket: 'ticket', node: other, atMs: 1 },
@@ -164,7 +166,19 @@ const claim = claimOf(id, {
   clusterId: id,
   capabilities: ['cores=8'],
   tags: { site: 'north' },
-  services: [{ ...report, keyId: 'k', settingsVersion: 1, evidence: ['copy'] }],
+  services: [
+    {
+      ...report,
+      keyId: 'k',
+      settingsVersion: 1,
+      conditions: ['copy'],
+      status: {
+        sharedDiskMib: 1,
+        takenHomes: [{ home: '/home/a', uid: 1 }],
+        failedChecks: [{ name: 'a', effect: 'drain' }],
+      },
+    },
+  ],
   lossy: [other],
   problems: ['disk-full'],
   formerClusters: [other],
@@ -206,7 +220,7 @@ const decoders: readonly (readonly [string, readonly unknown[], (text: string) =
   [
     'a workload',
     [{ jobs: [{ id: '1' }], jobCounts: [{ partition: 'main', state: 'PENDING', count: 1 }], problem: '' }],
-    workloadFrom,
+    json => answerFrom('slurm.workload', json),
   ],
   [
     'an admission to Kubernetes',
@@ -214,7 +228,7 @@ const decoders: readonly (readonly [string, readonly unknown[], (text: string) =
       { kind: 'welcome', token: 'x' },
       { kind: 'wait', detail: 'x' },
     ],
-    admissionFrom,
+    json => answerFrom('k3s.admit', json),
   ],
 ];
 
@@ -303,16 +317,16 @@ for (const { name, create } of definitions)
         assignments: state.assignments,
         settings: { [name]: { version: 1, settings: given } },
       });
-    assert.ok(integration.settings.inForce({ settings: settings[name] }), 'the sample settings are invalid');
+    assert.ok(withDefaults(name as Section, settings[name]), 'the sample settings are invalid');
     const host = new MemoryHost();
     host.programs.set('getent', () => ({ exitCode: 2 }));
     for (const each of variantsOf(settings[name])) {
-      integration.settings.inForce({ settings: each });
-      integration.decide(viewWith(each));
-      await integration.settings.judge(host, viewWith(settings[name]), each);
+      configIn(viewWith(each));
+      integration.decide?.(viewWith(each));
+      await integration.settings?.validate(host, viewWith(settings[name]), each);
     }
     for (const each of variantsOf({ ...claim, capabilities })) {
       const read = claimFrom(JSON.stringify(each) ?? '');
-      if (typeof read !== 'string') integration.decide(viewWith(settings[name], read));
+      if (typeof read !== 'string') integration.decide?.(viewWith(settings[name], read));
     }
   });

@@ -172,10 +172,8 @@ test('settings that are refused because of a conflict leave their secret as it w
   await startAgent(t, [...flags, '--set=bootstrap=expect:1'], 'agent.ready');
   const client = openAdminClient(`unix:${folder}/agent.sock`, 60_000);
   t.after(() => client.close());
-  const service = 'backup';
-  const set = (password: string) =>
-    client.configure({ service, from: 0, settings: Buffer.from(JSON.stringify({ password })) });
-  await set('first');
-  await assert.rejects(set('second'), { code: 'settings-changed-meanwhile' });
-  assert.equal((await client.callService({ service, verb: 'password' })).answer, '"first"');
+  const set = (webhook: string) => client.applyConfig({ document: '{}', version: 0, webhook });
+  await set('https://127.0.0.1:1/');
+  await assert.rejects(set('https://127.0.0.2:1/'), { code: 'settings-changed-meanwhile' });
+  await assert.rejects(client.testNotification(), /127\.0\.0\.1:1/);
 });

@@ -11,10 +11,10 @@ test('a page keeps the last list of jobs if the next request for it fails', asyn
   let requests = 0;
   const feed = new OverviewFeed({
     ...quietAdmin,
-    workload: async () => {
+    getWorkload: async () => {
       requests += 1;
       if (requests > 1) throw new Error('no answer');
-      return { ...(await quietAdmin.workload()), problems: ['from the first list'] };
+      return { ...(await quietAdmin.getWorkload()), problems: ['from the first list'] };
     },
   });
   const page = new PassThrough();

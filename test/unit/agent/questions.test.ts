@@ -5,7 +5,7 @@ import { status } from '@grpc/grpc-js';
 import { handshakeBurst } from '../../../src/agent/limits.ts';
 import { PeerCalls } from '../../../src/agent/peers/calls.ts';
 import type { PeerHandlers } from '../../../src/agent/peers/handlers.ts';
-import { TagError } from '../../../src/agent/storage/tags.ts';
+
 import { openLoopback } from './loopback.ts';
 
 /** @param started resolves when the agent has started */
@@ -16,19 +16,16 @@ async function openAgent(t: TestContext, name: string, started = Promise.resolve
   const decided: string[] = [];
   const answers: PeerHandlers = {
     usage: async () => ({ load: 0.5, memoryAvailableMib: 1024 }),
-    links: async ({ members }) => ({ links: members.map(member => ({ member, state: `seen by ${name}` })) }),
-    tag: async ({ set }) => {
-      if (set.site === 'bad') throw new TagError('the site is bad');
-      return { tags: set };
-    },
+    links: async ({ members }) => ({ links: members.map(member => ({ member, heardMs: name.length })) }),
+
     recordVersion: async () => ({ bootId: name, incarnation: 1 }),
     confirm: async () => ({ index: 7 }),
     handOver: async ({ target }) => ({ refused: `not to ${target}` }),
     expectKey: async () => ({ proof: name, using: '' }),
     describeCopy: async () => ({}),
-    counterpart: async ({ service, question }) => {
-      if (service !== 'slurm') throw new Error(`${service} is not enabled on this agent`);
-      return { answer: `${name} has ${question}` };
+    counterpart: async request => {
+      if (!request.name.startsWith('slurm.')) throw new Error('k3s is not enabled on this agent');
+      return { json: JSON.stringify(`${name} has a key`) };
     },
     decide: async ({ command, client, seq }) => {
       decided.push(`${command} of ${client} ${seq}`);
@@ -48,16 +45,15 @@ test('a member answers each kind of request', async t => {
   const [{ calls }, b] = await pair(t);
   const links = await calls.links(b, ['x']);
   assert.deepEqual(
-    links?.map(({ member, state }) => [member, state]),
-    [['x', 'seen by b']],
+    links?.map(({ member, heardMs }) => [member, heardMs]),
+    [['x', 1]],
   );
   assert.deepEqual(await calls.usage(b), { load: 0.5, memoryAvailableMib: 1024, gpus: [], disks: [] });
-  assert.deepEqual(await calls.tag(b, { site: 'east' }, []), { site: 'east' });
   assert.deepEqual(await calls.confirm(b), { index: 7 });
   assert.equal(await calls.handOver(b, 'c'), 'not to c');
   assert.deepEqual(await calls.expectKey(b, new Uint8Array()), { proof: 'b', using: '' });
-  assert.equal(await calls.callService(b, 'slurm', 'a key'), 'b has a key');
-  assert.equal(await calls.counterpart(b, 'k3s', 'a key'), undefined);
+  assert.equal(await calls.ask(b, 'slurm.keyHash', null), 'b has a key');
+  await assert.rejects(calls.ask(b, 'slurm.epilogs', null), /invalid answer to slurm.epilogs/);
   const { refused } = await calls.decide(b, { kind: 'want-voters', count: 3 }, { client: 'c', seq: 2 });
   assert.equal(refused, '');
   assert.deepEqual(b.decided, ['{"kind":"want-voters","count":3} of c 2']);
@@ -65,11 +61,8 @@ test('a member answers each kind of request', async t => {
 
 test('the errors for failed requests contain the reason, and a gRPC code', async t => {
   const [{ calls }, b] = await pair(t);
-  await assert.rejects(calls.tag(b, { site: 'bad' }, []), {
-    code: status.INVALID_ARGUMENT,
-    message: 'the site is bad',
-  });
-  await assert.rejects(calls.ask(b, 'k3s', 'a key'), { message: 'k3s is not enabled on this agent' });
+
+  await assert.rejects(calls.ask(b, 'k3s.node', null), { message: 'k3s is not enabled on this agent' });
   await b.transport.close();
   await assert.rejects(calls.confirm(b), { code: status.UNAVAILABLE });
 });
@@ -79,12 +72,11 @@ test('only admitted members may send requests', async t => {
   const requests: Readonly<Record<keyof PeerHandlers, () => Promise<unknown>>> = {
     usage: () => calls.usage(b),
     links: () => calls.links(b, []),
-    tag: () => calls.tag(b, { site: 'east' }, []),
     recordVersion: () => calls.recordVersion(b),
     confirm: () => calls.confirm(b),
     handOver: () => calls.handOver(b, ''),
     decide: () => calls.decide(b, { kind: 'want-voters', count: 3 }, { client: 'c', seq: 2 }),
-    counterpart: () => calls.ask(b, 'slurm', 'a key'),
+    counterpart: () => calls.ask(b, 'slurm.keyHash', null),
     expectKey: () => calls.expectKey(b, new Uint8Array(32)),
     describeCopy: () => calls.describeCopy(b),
   };
@@ -103,8 +95,7 @@ test('only admitted members may send requests', async t => {
 test('refused requests do not use up the handshake limit', async t => {
   const [{ calls, id }, b] = await pair(t);
   for (let n = 0; n < handshakeBurst; n++) {
-    await assert.rejects(calls.tag(b, { site: 'bad' }, []), { code: status.INVALID_ARGUMENT });
-    await assert.rejects(calls.ask(b, 'k3s', 'a key'), { code: status.UNKNOWN });
+    await assert.rejects(calls.ask(b, 'k3s.node', null), { code: status.UNKNOWN });
     b.strangers.add(id);
     await assert.rejects(calls.confirm(b), { code: status.PERMISSION_DENIED });
     b.strangers.clear();
@@ -116,7 +107,7 @@ test('the request after a timeout gets a new connection', async t => {
   const [a, b] = await pair(t);
   const connect = t.mock.method(a.transport, 'client');
   b.answers.counterpart = () => new Promise(() => {});
-  await assert.rejects(a.calls.ask(b, 'slurm', 'a key', 50), { code: status.DEADLINE_EXCEEDED });
+  await assert.rejects(a.calls.ask(b, 'slurm.keyHash', null, 50), { code: status.DEADLINE_EXCEEDED });
   assert.deepEqual(await a.calls.confirm(b), { index: 7 });
   assert.equal(connect.mock.callCount(), 2);
 });
@@ -148,16 +139,16 @@ test('a request that fails late does not end the connection of a newer request',
   const [a, b] = await pair(t);
   const connect = t.mock.method(a.transport, 'client');
   const broken = (message: string) => Object.assign(new Error(message), { code: status.UNAVAILABLE });
-  b.answers.tag = () => Promise.reject(broken('broken'));
+  b.answers.handOver = () => Promise.reject(broken('broken'));
   const late = Promise.withResolvers<never>();
   const isAsked = Promise.withResolvers<void>();
   b.answers.counterpart = () => {
     isAsked.resolve();
     return late.promise;
   };
-  const first = assert.rejects(a.calls.ask(b, 'slurm', 'a key'), { message: 'too late' });
+  const first = assert.rejects(a.calls.ask(b, 'slurm.keyHash', null), { message: 'too late' });
   await isAsked.promise;
-  await assert.rejects(a.calls.tag(b, {}, []), { message: 'broken' });
+  await assert.rejects(a.calls.handOver(b, ''), { message: 'broken' });
   const newer = a.calls.confirm(b);
   late.reject(broken('too late'));
   await first;

@@ -2,20 +2,20 @@
 import type { LocalAdmin } from '../../../src/agent/admin/local-admin.ts';
 import type { Agent } from '../../../src/agent/agent.ts';
 import type { Measured } from '../../../src/agent/http/metrics.ts';
-import { v1 } from '../../../src/api/proto.ts';
+import { apiMethods } from '../../../src/api/proto.ts';
 import { Counters } from '../../../src/membership/counters.ts';
 import type { MemberState } from '../../../src/membership/member.ts';
 
-const { service } = v1.AdminService;
+const service = apiMethods;
 const nothing = Buffer.alloc(0);
 
 /** Every reply has its default values. */
 export const quietAdmin: LocalAdmin = {
-  status: async () => service.Status.responseDeserialize(nothing),
-  members: async () => service.Members.responseDeserialize(nothing),
-  operations: async () => service.Operations.responseDeserialize(nothing),
-  leader: async () => service.Leader.responseDeserialize(nothing),
-  workload: async () => service.Workload.responseDeserialize(nothing),
+  getStatus: async () => service.GetStatus.responseDeserialize(nothing),
+  listMembers: async () => service.ListMembers.responseDeserialize(nothing),
+  listOperations: async () => service.ListOperations.responseDeserialize(nothing),
+  getLeader: async () => service.GetLeader.responseDeserialize(nothing),
+  getWorkload: async () => service.GetWorkload.responseDeserialize(nothing),
   history: () => [],
 };
 

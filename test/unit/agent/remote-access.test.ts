@@ -5,10 +5,11 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { status } from '@grpc/grpc-js';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
+import type { AdminContext, AdminMethod } from '../../../src/agent/admin/handler.ts';
 import { RemoteAccess } from '../../../src/agent/http/remote-access.ts';
 import { callsPerConnectionMax, messageBytesMax, requestArrivalMs } from '../../../src/agent/limits.ts';
 import { remotePort } from '../../../src/api/limits.ts';
+import { apiMethods } from '../../../src/api/proto.ts';
 import { realHost } from '../../../src/host/host.ts';
 import { isRoot } from '../../harness/lab/requirements.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -43,7 +44,7 @@ async function sessionOf(t: TestContext, role: string) {
   await once(session, 'remoteSettings');
   /** Announces a request of the largest size, but sends only its beginning. Resolves with the agent's gRPC status. */
   const beginRequest = async (method: string) => {
-    const path = `/clusteros.v1.AdminService/${method}`;
+    const path = apiMethods[method as AdminMethod].path;
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
     const beginning = Buffer.alloc(1000);
     beginning.writeUInt32BE(messageBytesMax, 1);

@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
+import { askFirst } from '../../../src/agent/admin/ask.ts';
 import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { removeMember, tagMember } from '../../../src/agent/admin/members.ts';
-import { callService, showService } from '../../../src/agent/admin/services.ts';
-import { TagError } from '../../../src/agent/storage/tags.ts';
+import { removeMember } from '../../../src/agent/admin/members.ts';
+import { unavailable } from '../../../src/agent/admin/refusal.ts';
+import { showService } from '../../../src/agent/admin/services.ts';
+import { viewNode } from '../integrations/views.ts';
 
 const names: Readonly<Record<string, string>> = { a: 'atlas', b: 'borea' };
 const report = (service: string, role: string, token: number) => ({ service, role, token, state: 'ready' });
@@ -27,26 +29,22 @@ const assignments = [
  * An agent on atlas, which is the SLURM controller and the Kubernetes coordinator. borea is a second Kubernetes server.
  * @param answer answers an operator's command for Kubernetes on the member with this id
  */
-function admin(
-  answer: (id: string) => Promise<string> = async id => `from ${names[id]}`,
-  nodes = ['a', 'b'],
-) {
-  const callees = (_view: unknown, verb: string) =>
-    verb === 'datastore' ? { nodes, question: verb } : undefined;
+function admin(answer: (id: string) => Promise<string> = async id => `from ${names[id]}`) {
   return {
     agent: {
-      options: { id: 'a', integrations: [{ name: 'k3s', commands: { callees, idleReason: () => '' } }] },
+      options: { id: 'a', controllers: [{ name: 'k3s' }] },
       records: () => records,
       record: (id: string) => records.find(each => each.id === id),
       nameOf: (id: string) => names[id] ?? id,
       isRemoved: () => false,
       view: () => ({}),
-      state: { assignments },
+      isAdmitted: () => true,
+      state: { assignments, operations: [] },
     },
     copies: { service: 'slurm' },
     peers: {
       describeCopy: async () => ({ token: 5, generation: 3, atMs: 1000 }),
-      callService: ({ id }: { readonly id: string }) => answer(id),
+      ask: ({ id }: { readonly id: string }) => answer(id),
     },
   } as unknown as AdminContext;
 }
@@ -76,53 +74,45 @@ test('state copies are shown only for the service that has them', async () => {
   ]);
 });
 
-const asked = { service: 'k3s', verb: 'datastore', argument: '', member: '' };
+const ask = (context: AdminContext, ids = ['a', 'b']) =>
+  askFirst(
+    context,
+    ids.map(id => viewNode({ id, name: names[id] ?? '' })),
+    unavailable('nobody-answers', 'no server'),
+    'k3s.kubeconfig',
+    { lifeMs: 1000 },
+  );
 const failing = (code: status, message: string) => () =>
   Promise.reject(Object.assign(new Error(message), { code }));
 
 test('the first reachable member answers, and no other member is asked after an error', async () => {
   const isAway = failing(status.UNAVAILABLE, 'no connection');
   const first = admin(id => (id === 'a' ? isAway() : Promise.resolve('an answer')));
-  assert.deepEqual(await callService(first, asked), { answer: 'an answer', member: 'borea' });
-  await assert.rejects(callService(admin(failing(status.INTERNAL, 'the disk is full')), asked), {
+  assert.deepEqual(await ask(first), { answer: 'an answer', member: 'borea' });
+  await assert.rejects(ask(admin(failing(status.INTERNAL, 'the disk is full'))), {
     code: status.FAILED_PRECONDITION,
     reason: 'member-failed',
     message: 'atlas: the disk is full',
   });
 });
 
-test('if no member answers, the error names the member and the command to run next', async () => {
+test('if no member answers, the error names the last one', async () => {
   const isAway = failing(status.UNAVAILABLE, 'no connection');
-  const see = 'run "clusterctl service show k3s"';
-  for (const [all, problem] of [
-    [admin(isAway), 'borea: no connection'],
-    [admin(isAway, []), 'no member can run "datastore" for k3s'],
-  ] as const)
-    await assert.rejects(callService(all, asked), {
-      code: status.UNAVAILABLE,
-      reason: 'nobody-answers',
-      message: `${problem}: ${see}`,
-    });
-  await assert.rejects(callService(admin(), { ...asked, verb: 'sing' }), { reason: 'no-such-verb' });
-});
-
-test('an invalid tag of the own node is reported without the name of the error class', async () => {
-  const peers = { tag: () => Promise.reject(new TagError('the tag is too long')) };
-  const own = { ...admin(), peers } as unknown as AdminContext;
-  await assert.rejects(tagMember(own, { member: 'atlas', set: {}, remove: [] }), {
-    reason: 'bad-tag',
-    message: 'the tag is too long',
-  });
+  const refusal = { code: status.UNAVAILABLE, reason: 'nobody-answers' };
+  await assert.rejects(ask(admin(isAway)), { ...refusal, message: 'borea: no connection' });
+  await assert.rejects(ask(admin(isAway), []), { ...refusal, message: 'no server' });
 });
 
 test('if a service objects to the removal of a member, --force is suggested only when it would help', async () => {
   const context = admin();
-  Object.assign(context.agent.options, { integrations: [{ removalHarm: () => 'it has the only copy' }] });
+  Object.assign(context.agent.options, {
+    controllers: [{ removalDisruption: () => ({ text: 'it has the only copy', isPermanent: true }) }],
+  });
   for (const force of [false, true])
-    await assert.rejects(async () => removeMember(context, { member: 'atlas', force }), {
+    await assert.rejects(async () => removeMember(context, { member: 'atlas', force, rotate: '' }), {
       message: 'it has the only copy',
     });
-  await assert.rejects(async () => removeMember(context, { member: 'borea', force: false }), {
+  await assert.rejects(async () => removeMember(context, { member: 'borea', force: false, rotate: '' }), {
     message: 'it has the only copy; use --force to remove it anyway',
   });
 });

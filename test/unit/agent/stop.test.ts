@@ -11,11 +11,16 @@ test('an agent stops its services and leaves, even if a pass never ends', async 
   const stuck: Integration = {
     name: 'stuck',
     keys: [],
-    settings: { inForce: () => ({}), judge: async () => ({ refused: 'this service has no settings' }) },
+    settings: { validate: async () => ({ refused: 'this service has no settings' }) },
+    requests: {},
     capabilities: async () => [],
     decide: () => [],
     withdraw: async () => '',
-    stop: async () => void calls.push('stop'),
+    exclusiveRole: {
+      renew: async () => {},
+      pause: async () => false,
+      stop: async () => void calls.push('stop'),
+    },
     roleGroups: [{ name: 'worker', pass: () => new Promise(() => calls.push('pass')) }],
   };
   const world = new World({ seed: 1, nodes: 1, integrations: () => [stuck], host: () => new MemoryHost() });

@@ -275,8 +275,8 @@ test(
   },
 );
 
-test('the example in docs/operations.md is valid', () => {
-  const page = readFileSync(new URL('../../../docs/operations.md', import.meta.url), 'utf8');
+test('the example in docs/boot.md is valid', () => {
+  const page = readFileSync(new URL('../../../docs/boot.md', import.meta.url), 'utf8');
   const [example = ''] = /^ {4}# the country that the machine is in[\s\S]*?(?=\n\n)/m.exec(page) ?? [];
   const { country, networks } = read(...example.replaceAll('=...', '=12345678').split('\n'));
   assert.equal(country, 'DE');

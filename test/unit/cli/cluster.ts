@@ -1,5 +1,6 @@
 // Replies of a fake agent on atlas, the leader of a cluster with the members atlas, borea, ceres and dione.
 import type { Member } from '../../../src/api/gen/clusteros/v1/Member.ts';
+import type { ReportState } from '../../../src/api/gen/clusteros/v1/ReportState.ts';
 import type { ServicePart } from '../../../src/api/gen/clusteros/v1/ServicePart.ts';
 import { version } from '../../../src/api/version.ts';
 
@@ -10,7 +11,7 @@ export const nowMs = Date.parse('2026-11-23T12:00:00Z');
 const names = ['atlas', 'borea', 'ceres', 'dione'] as const;
 export const idOf = (name: (typeof names)[number]) => `0${'abcd'[names.indexOf(name)]}`.repeat(16);
 
-export function report(service: string, role: string, state = 'ready', detail = '') {
+export function report(service: string, role: string, state: ReportState = 'ready', detail = '') {
   const failed = state === 'failing';
   const [step, reason] = failed ? ['start-slurmd', 'config-differs'] : ['', ''];
   return { service, role, token: 21, state, detail, step, reason };
@@ -127,7 +128,7 @@ export function healthy() {
 export function ailing() {
   const replies = healthy();
   const failing = report('slurm', 'worker', 'failing', 'slurmd exited: see "journalctl -u slurmd"');
-  replies.members.members = [
+  replies.listMembers.members = [
     member('atlas', { services: [report('slurm', 'controller'), report('k3s', 'server')] }),
     member('borea', {
       seenMs: 2000,
@@ -143,9 +144,9 @@ export function ailing() {
       services: [],
     }),
   ];
-  replies.members.votersAnswering = 2;
-  Object.assign(replies.status, { votersAnswering: 2, operationsRunning: 1, operationsFailed: 1 });
-  replies.operations.operations = [
+  replies.listMembers.votersAnswering = 2;
+  Object.assign(replies.getStatus, { votersAnswering: 2, operationsRunning: 1, operationsFailed: 1 });
+  replies.listOperations.operations = [
     operation(21, 'atlas', 'done'),
     operation(22, 'borea', 'failed'),
     operation(23, 'ceres', 'running'),
@@ -161,12 +162,12 @@ export function part(member: string, report: ServicePart['report'], more: Servic
 /** A healthy cluster with three Kubernetes servers. atlas is the coordinator and has the newest datastore. */
 export function kubernetes() {
   const replies = healthy();
-  replies.members.members = (['atlas', 'borea', 'ceres'] as const).map(name =>
+  replies.listMembers.members = (['atlas', 'borea', 'ceres'] as const).map(name =>
     member(name, {
       services: [...(name === 'atlas' ? [report('k3s', 'coordinator')] : []), report('k3s', 'server')],
     }),
   );
-  const parts = replies.members.members.flatMap(({ name, services }) =>
+  const parts = replies.listMembers.members.flatMap(({ name, services }) =>
     services.map(each => part(name, each, { holds: each.role === 'coordinator' })),
   );
   const datastore = (term: number, index: number, ageS: number) => ({

@@ -1,4 +1,4 @@
-// A fake agent, which serves AdminService on a unix socket. It gives the replies that a test defines, and records the requests.
+// A fake agent, which serves the API on a unix socket. It gives the replies that a test defines, and records the requests.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,11 +11,13 @@ import {
   status,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import { reasonKey } from '../../../src/api/admin-client.ts';
-import { v1 } from '../../../src/api/proto.ts';
+import type { HealthSource } from '../../../src/agent/admin/health-checks.ts';
+import { healthOf } from '../../../src/agent/admin/health-checks.ts';
+import { AdminError, reasonKey } from '../../../src/api/admin-client.ts';
+import { apiMethods } from '../../../src/api/proto.ts';
 
 /**
- * The reply to each method of AdminService, such as `members`. It can also be an error, or a function of the request. The reply of a method
+ * The reply to each method of the API, such as `listMembers`. It can also be an error, or a function of the request. The reply of a method
  * with a stream is a list of messages. A method without a reply never responds.
  */
 export type Replies = Record<string, unknown>;
@@ -23,7 +25,7 @@ export type Replies = Record<string, unknown>;
 interface Request {
   readonly follow?: boolean;
   readonly dryRun?: boolean;
-  readonly verb?: string;
+  readonly member?: string;
 }
 
 export interface FakeAgent extends AsyncDisposable {
@@ -48,10 +50,24 @@ export async function fakeAgent(replies: Replies, folder?: string): Promise<Fake
     requests.push([name, request]);
     const reply = replies[name];
     return typeof reply === 'function' ? reply(request) : reply;
+  }; // Like a real agent, this one computes the health from its other replies.
+  const asked = (method: 'GetStatus' | 'ListMembers' | 'ListOperations' | 'GetLeader') => async () => {
+    const reply = replyTo(`${method[0]?.toLowerCase()}${method.slice(1)}`, {});
+    if (reply === undefined) return new Promise(() => {});
+    if (reply instanceof Error)
+      throw method === 'GetLeader' ? new AdminError('unavailable', reply.message) : reply;
+    return apiMethods[method].responseDeserialize(apiMethods[method].responseSerialize(reply));
   };
+  const source = {
+    getStatus: asked('GetStatus'),
+    listMembers: asked('ListMembers'),
+    listOperations: asked('ListOperations'),
+    getLeader: asked('GetLeader'),
+  } as HealthSource;
   const unary =
     (name: string): handleUnaryCall<Request, unknown> =>
     ({ request }, answer) => {
+      if (name === 'getHealth') return void healthOf(source).then(health => answer(null, health), answer);
       const reply = replyTo(name, request);
       if (reply instanceof Error) answer(reply);
       else if (reply !== undefined) answer(null, reply);
@@ -70,12 +86,12 @@ export async function fakeAgent(replies: Replies, folder?: string): Promise<Fake
       watches.add(send);
       for (const end of ['cancelled', 'error', 'close']) call.on(end, () => watches.delete(send));
     };
-  const methods = Object.entries(v1.AdminService.service).map(([key, { responseStream }]) => {
+  const methods = Object.entries(apiMethods).map(([key, { responseStream }]) => {
     const name = `${key[0]?.toLowerCase()}${key.slice(1)}`;
     return [key, (responseStream ? stream : unary)(name) as UntypedHandleCall] as const;
   });
   const server = new Server();
-  server.addService(v1.AdminService.service, Object.fromEntries(methods));
+  server.addService(apiMethods, Object.fromEntries(methods));
   await new Promise<void>((resolve, reject) => {
     server.bindAsync(endpoint, ServerCredentials.createInsecure(), error =>
       error ? reject(error) : resolve(),

@@ -19,7 +19,7 @@ import { type Replies, refusal, unknownMember } from './fake-agent.ts';
 /** Returns a healthy cluster in which the members have changed. */
 function withMembers(...members: ReturnType<typeof member>[]) {
   const replies = healthy();
-  replies.members.members = members;
+  replies.listMembers.members = members;
   return replies;
 }
 
@@ -53,7 +53,7 @@ const slurm = {
 
 function brokenKubernetes() {
   const replies = kubernetes();
-  const [coordinator, server, , ceres] = replies.showService.parts;
+  const [coordinator, server, , ceres] = replies.getService.parts;
   const detail = 'listing its nodes failed: connect ECONNREFUSED 127.0.0.1:6443';
   Object.assign(coordinator?.report ?? {}, { state: 'failing', reason: 'api-unreachable', detail });
   Object.assign(server ?? {}, { memberState: 'dead' });
@@ -73,7 +73,7 @@ function kubernetesOperations() {
     { ...server, kind: 'leave', steps: steps('running', 'pending') },
     { ...server, kind: 'recover', steps: steps('done', 'running') },
   ];
-  replies.operations.operations = [
+  replies.listOperations.operations = [
     operation(41, 'borea', 'running', leave),
     operation(42, 'atlas', 'failed', { ...recover, reason: 'superseded' }),
     operation(43, 'ceres', 'running', recover),
@@ -154,7 +154,7 @@ const noLeader = 'the cluster would have no leader: a quorum needs 2 of 3 voters
 const drained = withMembers(
   member('atlas', { drainPhase: 'drained' }),
   member('borea', { drainPhase: 'draining', workLeft: ['SLURM job 17 (games) is still running'] }),
-  member('ceres', { drainPhase: 'drained', stopHarms: [noLeader] }),
+  member('ceres', { drainPhase: 'drained', disruptions: [noLeader] }),
 );
 const unknownWork = withMembers(
   member('borea', {

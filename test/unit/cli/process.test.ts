@@ -65,8 +65,8 @@ test('events -w prints the recorded events, and then new events as they occur', 
   await using agent = await fakeAgent(replies);
   const watch = startClusterctl('events -w -o name --member ceres', agent.endpoint);
   await watch.lines(1);
-  replies.events.push(event(0, 'member.alive', 'borea', 'borea is alive'));
-  replies.events.push(event(0, 'member.failed', 'ceres', 'ceres has failed'));
+  replies.streamEvents.push(event(0, 'member.alive', 'borea', 'borea is alive'));
+  replies.streamEvents.push(event(0, 'member.failed', 'ceres', 'ceres has failed'));
   agent.announce();
   await watch.lines(2);
   watch.process.kill('SIGINT');
@@ -102,7 +102,7 @@ test('Ctrl-C during wait exits with 130', async () => {
 
 test('a slow reader of a pipe gets the whole output, and a reader can close the pipe', async () => {
   const replies = healthy();
-  replies.members.members = Array.from({ length: 500 }, (_, n) => ({
+  replies.listMembers.members = Array.from({ length: 500 }, (_, n) => ({
     ...member('atlas'),
     id: `m${n}`,
     name: `node-${n}`,

@@ -1,6 +1,7 @@
 // Tests the functions that parse and format texts for clusterctl and the web page.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import type { LinkState } from '../../../src/api/gen/clusteros/v1/LinkState.ts';
 import type { Member__Output } from '../../../src/api/gen/clusteros/v1/Member.ts';
 import { expandNodes } from '../../../src/api/overview.ts';
 import { ageText, durationMsFrom, spanText } from '../../../src/api/text.ts';
@@ -46,7 +47,7 @@ for (const [pairs, expected] of [
   ],
 ] as const)
   test(`member show says "${expected}" for the links "${pairs}"`, () => {
-    const link = (state = '') => ({ member: '', state, rttMs: 1, loss: 0, heardMs: 1 });
+    const link = (state = '') => ({ member: '', state: state as LinkState, rttMs: 1, loss: 0, heardMs: 1 });
     const links = pairs
       .split(' ')
       .filter(Boolean)

@@ -32,7 +32,8 @@ const report = {
   detail: '',
   keyId: 'k',
   settingsVersion: 3,
-  evidence: ['idle'],
+  conditions: ['idle'],
+  status: { foreignDrain: 'fans' },
   drainId: 9,
 } as const;
 writeFileSync(join(out, 'member-record.json'), claimText(claimOf(id, { version, services: [report] })));
@@ -44,11 +45,11 @@ try {
   for (const line of [
     'wait --for healthy',
     'member tag atlas site=north',
-    'access grant ada@example.com operator',
-    'approval on',
-    'ticket create',
+    'user access grant ada@example.com operator',
+    'invite approval on',
+    'invite --ticket',
     'member drain atlas --reason fans',
-    `backup ${out}/backup.json`,
+    `backup export ${out}/backup.json`,
   ])
     must(clusterctlProgram, line.split(' '), { env });
 } finally {

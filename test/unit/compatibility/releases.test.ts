@@ -1,9 +1,9 @@
 // Every version must read what each release has sent and saved, and must tolerate what a later one adds (docs/compatibility.md).
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { backupFrom } from '../../../src/agent/admin/backup.ts';
 import { decodeFrame } from '../../../src/agent/peers/codec.ts';
 import { openAdminClient } from '../../../src/api/admin-client.ts';
 import { v1 } from '../../../src/api/proto.ts';
@@ -24,7 +24,35 @@ test('this version has been recorded', () => {
   assert.ok(readdirSync(fixtures).includes(version), 'run "node test/unit/compatibility/record.ts"');
 });
 
-for (const release of readdirSync(fixtures)) {
+/** The last version before the formats changed. Only its backups can still be read. */
+const former = '0.2.0';
+
+test(`an agent that finds a data folder of ${former} changes nothing, and says what to do`, async t => {
+  const folder = await temporaryFolder(t);
+  must('tar', ['-xzf', join(fixtures, former, 'data.tar.gz'), '--no-same-owner', '-C', folder]);
+  const flags = await fixtureFlags(folder);
+  const listing = () => must('find', [folder, '-printf', '%p %s %m %T@\\n']);
+  const before = listing();
+  for (const verb of ['start', 'init']) {
+    const { status, stderr } = spawnSync(nodeAgent, [verb, ...flags], { encoding: 'utf8' });
+    assert.equal(status, 2);
+    assert.match(stderr, /is from ClusterOS 0.2.0.*Nothing was changed.*clusterctl backup restore --file/);
+  }
+  assert.deepEqual(listing(), before);
+});
+
+test(`a backup of ${former} restores`, async t => {
+  const folder = await temporaryFolder(t);
+  await startAgent(t, await fixtureFlags(folder));
+  const client = openAdminClient(`unix:${folder}/agent.sock`, 30_000);
+  t.after(() => client.close());
+  await client.importState({ content: Buffer.from(read(former, 'backup.json')) });
+  assert.deepEqual(JSON.parse((await client.getConfig()).json).access, [
+    { who: 'ada@example.com', role: 'operator' },
+  ]);
+});
+
+for (const release of readdirSync(fixtures).filter(each => each !== former)) {
   test(`the messages of ${release} still mean the same`, () => {
     for (const line of read(release, 'frames.jsonl').trim().split('\n')) {
       const { bytes, message } = JSON.parse(line);
@@ -41,18 +69,22 @@ for (const release of readdirSync(fixtures)) {
     await startAgent(t, await fixtureFlags(folder));
     const client = openAdminClient(`unix:${folder}/agent.sock`, 10_000);
     t.after(() => client.close());
-    const { content } = await waitFor(() => client.backup(), { what: 'a backup' });
-    const { clusterVersion: _raised, ...recorded } = backupFrom(read(release, 'backup.json')).state;
-    assert.partialDeepStrictEqual(backupFrom(content.toString()).state, recorded);
-    assert.deepEqual((await client.members()).members[0]?.tags, { site: 'north' });
+    const { content } = await waitFor(() => client.exportState(), { what: 'a backup' });
+    const { clusterVersion: _raised, ...recorded } = JSON.parse(read(release, 'backup.json')).decided.state;
+    await client.importState({ content: Buffer.from(read(release, 'backup.json')), dryRun: true });
+    assert.partialDeepStrictEqual(JSON.parse(content.toString()).decided.state, recorded);
+    assert.deepEqual((await client.listMembers()).members[0]?.tags, { site: 'north' });
   });
 }
 
-test('an unknown field, report state or kind of evidence does not cost a member record', () => {
+test('an unknown field, report state, condition or kind of evidence does not cost a member record', () => {
   const body = read(version, 'member-record.json')
     .replace('"draining"', '"warming","degrees":3')
+    .replace('"idle"', '"idle","humming"')
     .replace('{', '{"rack":7,');
-  assert.partialDeepStrictEqual(claimFrom(body), { services: [{ role: 'worker', state: 'starting' }] });
+  assert.partialDeepStrictEqual(claimFrom(body), {
+    services: [{ role: 'worker', state: 'starting', conditions: ['idle'] }],
+  });
   const frame = requestDeserialize(
     requestSerialize({ records: { records: [{ body, accusations: [{ evidence: 'asleep' }] }] } }),
   );

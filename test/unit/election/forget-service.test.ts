@@ -21,7 +21,7 @@ test('forgetting a service removes its role assignments and secrets, but not its
     { kind: 'assign', service: 'slurm', role: 'worker', node: 'a' },
     { kind: 'secret', name: 'k3s/ca', sealed: 'x' },
     { kind: 'secret', name: 'slurm/munge.key', sealed: 'y' },
-    { kind: 'configure', service: 'k3s', from: 0, settings: { servers: 1 } },
+    { kind: 'configure', from: { k3s: 0 }, sections: { k3s: { servers: 1 } } },
     ...(['k3s', 'slurm'] as const).map(
       (service): Command => ({
         kind: 'open-operation',

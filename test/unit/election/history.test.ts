@@ -22,7 +22,7 @@ test('the history names the operator, and keeps the name of a removed member', (
     messagesAfter([
       { kind: 'drain', node: 'b', reason: 'new disk', requeueAtMs: 0 },
       { kind: 'remove', node: 'b', atMs: 5 },
-      { kind: 'configure', service: 'slurm', from: 0, settings: {} },
+      { kind: 'configure', from: { slurm: 0 }, sections: { slurm: {} } },
     ]),
     [
       'ada@example.com drained borea: new disk',

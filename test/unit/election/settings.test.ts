@@ -1,7 +1,7 @@
 // Tests an operator's settings for a service, and how they are restored from a backup.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupFrom, backupText, restoreOf } from '../../../src/agent/admin/backup.ts';
+import { backupFrom, backupText, missingSecrets } from '../../../src/agent/admin/state-backup.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';
@@ -9,9 +9,8 @@ import { type Command, operatorCommandFrom } from '../../../src/model/state/comm
 
 const configure = (from: number, settings: Record<string, unknown>): Command => ({
   kind: 'configure',
-  service: 'slurm',
-  from,
-  settings,
+  from: { slurm: from },
+  sections: { slurm: settings },
 });
 
 /** Creates the state of an existing cluster. */
@@ -37,31 +36,9 @@ test('an operator cannot overwrite settings that have changed in the meantime', 
 test('an operator can configure a service, but malformed commands are refused', () => {
   const read = (command: unknown) => operatorCommandFrom(Buffer.from(JSON.stringify(command)));
   assert.deepEqual(read(configure(0, { a: [1, 'x'] })), configure(0, { a: [1, 'x'] }));
-  assert.equal(read({ kind: 'configure', service: 'slurm', from: -1, settings: {} }), undefined);
-  assert.equal(read({ kind: 'configure', service: 'slurm', from: 0, settings: ['a'] }), undefined);
-  assert.equal(read({ kind: 'configure', service: 'slurm', from: 0 }), undefined);
-});
-
-test('a restore replaces the settings of a service, and reports the change', () => {
-  const backup = backupOf(stateWith({ settings: { slurm: { version: 7, settings: { a: 1 } } } }));
-  const { command, changes } = restoreOf(backup, emptyState, sealer);
-  assert.deepEqual(changes, ['slurm settings: restored']);
-  const after = applyCommand(emptyState, command, 20).state;
-  assert.deepEqual(after.settings, { slurm: { version: 20, settings: { a: 1 } } });
-  assert.deepEqual(restoreOf(backup, after, sealer).changes, []);
-});
-
-test('settings that cannot change now are kept, and the reason is reported', () => {
-  const settings = { slurm: { version: 7, settings: { a: 1 } }, k3s: { version: 8, settings: { b: 2 } } };
-  const backup = backupOf(stateWith({ settings }));
-  const present = { ...emptyState, settings: { k3s: { version: 3, settings: { b: 1 } } } };
-  const { command, changes } = restoreOf(backup, present, sealer, [], { k3s: 'b cannot be changed' });
-  assert.deepEqual(changes, [
-    'k3s settings: not restored because b cannot be changed',
-    'slurm settings: restored',
-  ]);
-  const after = applyCommand(present, command, 20).state;
-  assert.deepEqual(after.settings, { ...present.settings, slurm: { version: 20, settings: { a: 1 } } });
+  assert.equal(read({ kind: 'configure', from: { slurm: -1 }, sections: {} }), undefined);
+  assert.equal(read({ kind: 'configure', from: {}, sections: { slurm: ['a'] } }), undefined);
+  assert.equal(read({ kind: 'configure', from: {} }), undefined);
 });
 
 test('a restore skips secrets that must match the data on the machines', () => {
@@ -72,14 +49,11 @@ test('a restore skips secrets that must match the data on the machines', () => {
     'slurm/munge.key': sealed('a'),
   };
   const backup = backupOf(stateWith({ secrets }));
-  for (const present of [stateWith({}), stateWith({ secrets: { 'k3s/ca': sealed('present') } })]) {
-    const { command, changes } = restoreOf(backup, present, sealer, ['k3s/ca', 'k3s/server.token']);
-    assert.deepEqual(changes, ['secret slurm/munge.key: restored']);
-    const after = applyCommand(present, command, 20).state;
-    assert.equal(after.secrets['k3s/ca'], present.secrets['k3s/ca']);
-    assert.equal(after.secrets['k3s/server.token'], undefined);
-    assert.deepEqual(restoreOf(backup, after, sealer, ['k3s/ca', 'k3s/server.token']).changes, []);
-  }
-  const replaced = stateWith({ secrets: { 'slurm/munge.key': sealed('newer') } });
-  assert.deepEqual(restoreOf(backup, replaced, sealer, ['k3s/ca', 'k3s/server.token']).changes, []);
+  const missingIn = (present: ClusterState['secrets']) =>
+    Object.keys(
+      missingSecrets(backup, stateWith({ secrets: present }), sealer, ['k3s/ca', 'k3s/server.token'], false),
+    );
+  assert.deepEqual(missingIn({}), ['slurm/munge.key']);
+  assert.deepEqual(missingIn({ 'k3s/ca': sealed('present') }), ['slurm/munge.key']);
+  assert.deepEqual(missingIn({ 'slurm/munge.key': sealed('newer') }), []);
 });

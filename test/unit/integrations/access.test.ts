@@ -1,7 +1,7 @@
 // Tests which role the settings give to a person or device on the tailnet.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { accessIntegration } from '../../../src/controllers/access/access.ts';
+import { accessController } from '../../../src/controllers/access/access.ts';
 import { realHost } from '../../../src/host/host.ts';
 import { type AccessEntry, grantFor, settingsFrom } from '../../../src/model/access.ts';
 import { clusterView } from './views.ts';
@@ -66,8 +66,8 @@ test('the reply says if an account does not exist on this member', async () => {
   const view = clusterView({ self: { id: 'a', name: 'a', ip: '100.64.0.1' }, nodes: [] });
   const changesFor = async (account: string) => {
     const wanted = { entries: [{ who: 'ada@example.com', role: 'viewer', account }] };
-    const judged = await accessIntegration.settings.judge(realHost(), view, wanted);
-    return 'refused' in judged ? judged.refused : judged.changes.join();
+    const validated = await accessController.settings.validate(realHost(), view, wanted);
+    return 'refused' in validated ? validated.refused : validated.changes.join();
   };
   assert.equal(await changesFor('root'), 'ada@example.com is now a viewer with the account root');
   assert.match(

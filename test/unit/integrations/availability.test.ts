@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reservePercent } from '../../../src/integrations/gluster/space.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import { rebootTimeoutMs } from '../../../src/operations/reboot/reboot.ts';
 import { Cluster } from './deciding-cluster.ts';
 
-const failing = (...evidence: string[]) => ({ state: 'failing', evidence }) as const;
+const failed = (effect: string, name: string) => ({ status: { failedChecks: [{ name, effect }] } });
+const failing = (effect: string, name: string) => ({ state: 'failing', ...failed(effect, name) }) as const;
 
 test('a member is drained only once it was seen without work, and stays drained while it is off', () => {
   const cluster = new Cluster();
@@ -37,8 +39,8 @@ test('neither a report about an earlier drain nor one of a stopped agent ends a 
 test('each owner lifts only its own reason, and an operator lifts all of them for good', () => {
   const cluster = new Cluster();
   cluster.drain('b');
-  cluster.report('b', 'checks', failing('drain=disks'));
-  cluster.report('b', 'worker', { state: 'drained', evidence: ['drained-in-slurm=Kill "task" failed'] });
+  cluster.report('b', 'checks', failing('drain', 'disks'));
+  cluster.report('b', 'worker', { state: 'drained', status: { foreignDrain: 'Kill "task" failed' } });
   assert.deepEqual(cluster.owners('b'), ['operator', 'health', 'slurm']);
   cluster.report('b', 'checks', { state: 'starting' });
   assert.deepEqual(
@@ -58,29 +60,21 @@ test('a check that fails on every member drains nobody, unless no job could run'
     ['block', 3],
   ] as const) {
     const cluster = new Cluster();
-    for (const id of ['a', 'b']) cluster.report(id, 'checks', failing(`${effect}=x`));
+    for (const id of ['a', 'b']) cluster.report(id, 'checks', failing(effect, 'x'));
     assert.deepEqual(Object.keys(cluster.state.drains), ['a', 'b']);
-    for (const id of ['c', 'a', 'b']) cluster.report(id, 'checks', failing(`${effect}=x`));
+    for (const id of ['c', 'a', 'b']) cluster.report(id, 'checks', failing(effect, 'x'));
     assert.equal(Object.keys(cluster.state.drains).length, drained);
-    for (const change of [{ state: 'starting' }, { evidence: ['overruled=x'] }] as const) {
+    for (const change of [{ state: 'starting' }, failed('overruled', 'x')] as const) {
       cluster.report('c', 'checks', change);
       assert.deepEqual(cluster.owners('a'), drained > 0 ? ['health'] : [], JSON.stringify(change));
     }
   }
 });
 
-test('before cluster version 3, the state is the one that older agents compute', () => {
-  const cluster = new Cluster(['a', 'b', 'c'], 2);
-  cluster.drain('b');
-  cluster.report('b', 'worker', { state: 'drained' });
-  cluster.report('c', 'checks', failing('drain=disks'));
-  assert.deepEqual(cluster.state.drains, { b: { reason: 'fans', requeueAtMs: 0 } });
-});
-
 test('stopping a member breaks a quorum if another one is off or drained for maintenance, and always if it is the only one', () => {
   const cluster = new Cluster();
   assert.deepEqual(cluster.harms('a'), []);
-  cluster.report('b', 'checks', failing('drain=disks'));
+  cluster.report('b', 'checks', failing('drain', 'disks'));
   assert.deepEqual(cluster.harms('a'), [], 'a member that fails a check still votes');
   cluster.drain('b');
   assert.deepEqual(
@@ -107,7 +101,7 @@ test('members reboot one at a time, and the next one waits until the copies have
   assert.deepEqual(cluster.reboots(), ['reboot', 'wait']);
   cluster.change('a', { state: 'left' });
   cluster.report('a', 'checks', { state: 'starting' });
-  cluster.report('a', 'storage', { evidence: ['incomplete'] });
+  cluster.report('a', 'storage', { conditions: ['incomplete'] });
   cluster.back('a');
   assert.deepEqual(cluster.reboots(), ['check', 'wait']);
   cluster.report('a', 'checks');
@@ -132,22 +126,22 @@ test("a member that does not come back, or not healthy, fails its reboot and tho
 });
 
 test('the reserve suits the smallest system disk, and stops all writes when its inodes run out', () => {
-  const reserveWith = (...evidence: readonly string[][]) => {
+  const reserveWith = (...reports: readonly Partial<ServiceReport>[]) => {
     const cluster = new Cluster();
     for (const [at, id] of ['a', 'b', 'c'].entries())
-      cluster.report(id, 'storage', { evidence: evidence[at] ?? ['own-disk'] });
+      cluster.report(id, 'storage', reports[at] ?? { conditions: ['own-disk'] });
     return reservePercent(cluster.view);
   };
-  const disk = (gib: number) => [`shared-disk-mib=${gib * 1024}`];
+  const disk = (gib: number) => ({ status: { sharedDiskMib: gib * 1024 } });
   assert.deepEqual(
     [
       reserveWith(),
       reserveWith(disk(500)),
       reserveWith(disk(500), disk(32)),
       reserveWith(disk(3)),
-      reserveWith([]),
+      reserveWith({}),
     ],
     [1, 10, 18, 50, 10],
   );
-  assert.equal(reserveWith([...disk(500), 'few-inodes']), 99);
+  assert.equal(reserveWith({ ...disk(500), conditions: ['few-inodes'] }), 99);
 });

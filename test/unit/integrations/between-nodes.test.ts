@@ -1,6 +1,7 @@
 // Tests that a worker detects and reports problems between itself and the controller, on two fake machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { answerRequest } from '../../../src/reconcile/counterparts.ts';
 import type { MemoryHost } from './memory-host.ts';
 import { Bench, reportOf } from './slurm-bench.ts';
 
@@ -94,9 +95,10 @@ test("the worker reports that the controller's munged uses the wrong key, and re
 
 test('a node gives other nodes only a credential of an unprivileged user, and rejects unknown questions', async () => {
   const { atlas } = await readyPair();
-  const ask = async (question: string) => atlas.slurm.answer?.(atlas.host, question, 'borea');
+  const ask = (name: string) =>
+    answerRequest(atlas.slurm.requests, atlas.host, { name, json: 'null', asker: 'borea' });
   atlas.host.commands.length = 0;
-  await ask('credential');
+  await ask('slurm.credential');
   assert.deepEqual(atlas.host.commands, [
     'setpriv --reuid munge --regid munge --clear-groups munge --no-input',
   ]);

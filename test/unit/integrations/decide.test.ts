@@ -6,8 +6,9 @@ import fc from 'fast-check';
 import { accountingFromStart } from '../../../src/integrations/slurm/config/settings-check.ts';
 import { partsOf } from '../../../src/integrations/slurm/names.ts';
 import { decideSlurm } from '../../../src/integrations/slurm/plan/decide.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import { settingsOf } from '../../../src/model/slurm.ts';
-import type { ServiceReport, ViewNode } from '../../../src/model/view.ts';
+import type { ViewNode } from '../../../src/model/view.ts';
 import { applied, emptyLog as empty, type LogState as Log } from './k3s/log-state.ts';
 import { clusterView, viewNode } from './views.ts';
 

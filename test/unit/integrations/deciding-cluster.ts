@@ -1,30 +1,31 @@
 // Applies the leader's decisions about drains, reboots and upgrades to a real cluster state.
 import assert from 'node:assert/strict';
 import { payloadFrom } from '../../../src/election/entry.ts';
-import { homeHarms } from '../../../src/integrations/gluster/placement.ts';
+import { homeDisruptions } from '../../../src/integrations/gluster/placement.ts';
 import { slurmDrains, slurmWork } from '../../../src/integrations/slurm/plan/availability.ts';
-import { decidePhases, stopHarms } from '../../../src/model/availability.ts';
+import { decidePhases, disruptions } from '../../../src/model/availability.ts';
 import { decideHealth } from '../../../src/model/checks.ts';
 import { stepOf } from '../../../src/model/operations.ts';
+import type { Condition, ServiceReport } from '../../../src/model/report.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
 import type { Command } from '../../../src/model/state/command.ts';
 import { evacuates, reasonsOf } from '../../../src/model/state/drains.ts';
-import type { ServiceReport, ViewNode } from '../../../src/model/view.ts';
+import type { ViewNode } from '../../../src/model/view.ts';
 import { decideReboots, rebootOperation } from '../../../src/operations/reboot/reboot.ts';
 import { decideUpgrade } from '../../../src/operations/upgrade/rollout.ts';
 import { clusterView, viewNode } from './views.ts';
 
 export const services = [
   { name: 'slurm', workLeft: slurmWork },
-  { name: 'home', stopHarms: homeHarms },
+  { name: 'home', disruptions: homeDisruptions },
 ];
 const roles = {
   worker: 'slurm',
   storage: 'home',
   checks: 'health',
   reboot: 'health',
-  turn: 'upgrade',
+  step: 'upgrade',
 } as const;
 
 /** A cluster of voters that run jobs and store the home folders. Their reports change only when a test says so. */
@@ -34,13 +35,13 @@ export class Cluster {
   wallMs = 0;
   #index = 100;
 
-  constructor(ids = ['a', 'b', 'c'], clusterVersion = 3) {
+  constructor(ids = ['a', 'b', 'c']) {
     const assignments = ids.flatMap(node =>
       (['worker', 'storage'] as const).map(role => ({ service: roles[role], role, node, token: 0 })),
     );
     const nodes = Object.fromEntries(ids.map(id => [id, { id, name: id, admittedAt: 1 }]));
     const settings = { home: { version: 1, settings: { storage: 'replicated' } } };
-    this.state = { ...emptyState, clusterVersion, nodes, assignments, settings };
+    this.state = { ...emptyState, nodes, assignments, settings };
     for (const id of ids) this.nodes.set(id, viewNode({ id }));
     for (const id of ids) for (const role of ['worker', 'storage', 'checks'] as const) this.report(id, role);
   }
@@ -115,19 +116,19 @@ export class Cluster {
   drain = (node: string) => this.apply({ kind: 'drain', node, reason: 'fans', requeueAtMs: 0 });
   phase = (id: string) => this.state.drains[id]?.phase;
   owners = (id: string) => Object.keys(reasonsOf(this.state.drains[id]));
-  harms = (id: string) => stopHarms(this.view, services, this.node(id));
+  harms = (id: string) => disruptions(this.view, services, this.node(id));
   reboots = () =>
     this.state.operations.map(each => (each.outcome === 'running' ? stepOf(each) : each.reason || 'done'));
 
   reboot(...ids: readonly string[]): void {
-    const operation = rebootOperation({ force: false, requeueAfterMs: undefined });
+    const operation = rebootOperation({ force: false });
     for (const node of ids) this.apply({ kind: 'open-operation', ...operation, node, atMs: 1 });
   }
 
   /** The member comes back from its reboot. */
-  back(id: string, ...marks: readonly string[]): void {
+  back(id: string, ...conditions: readonly Condition[]): void {
     const operation = this.state.operations.findLast(({ node }) => node === id);
-    this.report(id, 'reboot', { evidence: ['rebooted', ...marks].map(mark => `${mark}=${operation?.id}`) });
+    this.report(id, 'reboot', { token: operation?.id ?? 0, conditions: ['rebooted', ...conditions] });
     this.change(id, { state: 'alive' });
   }
 }

@@ -4,27 +4,27 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Coordinator } from '../../../src/integrations/gluster/coordinator.ts';
 import { confirmationLifeMs, takeoverMs } from '../../../src/integrations/gluster/limits.ts';
-import { coordinatorCapability } from '../../../src/integrations/gluster/names.ts';
+
 import { decideHome } from '../../../src/integrations/gluster/placement.ts';
-import type { Assignment, RoleLeaseView, ServiceReport, ViewNode } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
+import type { Assignment } from '../../../src/model/state/cluster-state.ts';
+import type { RoleLeaseView, ViewNode } from '../../../src/model/view.ts';
 import { fenceIn } from '../../../src/reconcile/fencing.ts';
 import { readyReport, Waiting } from '../../../src/reconcile/reconciler.ts';
 import { MemoryHost } from './memory-host.ts';
-import { clusterView, openLease, viewNode } from './views.ts';
+import { clusterView, openLease, operatorDrain, viewNode } from './views.ts';
 
 const onA: Assignment = { service: 'home', role: 'coordinator', node: 'a', token: 10, exclusive: true };
 const onB: Assignment = { ...onA, node: 'b', token: 20, former: { node: 'a', token: 10 } };
 const onC: Assignment = { ...onA, node: 'c', token: 30, former: { node: 'b', token: 20 } };
 
 const reporting = (change: Partial<ServiceReport>) => ({
-  reports: [{ ...readyReport('home', 'storage'), evidence: ['copy'], ...change }],
+  reports: [{ ...readyReport('home', 'storage'), conditions: ['copy'] as const, ...change }],
 });
 
 /** The member to which the leader moves the role, if `a` differs from the others in this way. */
 function successor(a: Partial<ViewNode>, ...held: Assignment[]): string | undefined {
-  const nodes = ['a', 'b', 'c'].map(id =>
-    viewNode({ id, capabilities: [coordinatorCapability], ...reporting({}), ...(id === 'a' && a) }),
-  );
+  const nodes = ['a', 'b', 'c'].map(id => viewNode({ id, ...reporting({}), ...(id === 'a' && a) }));
   const storage = nodes.map(({ id }, token) => ({ service: 'home', role: 'storage', node: id, token }));
   const settings = { home: { version: 1, settings: { storage: 'replicated' } } };
   const view = clusterView({
@@ -36,11 +36,10 @@ function successor(a: Partial<ViewNode>, ...held: Assignment[]): string | undefi
   return decideHome(view).find(each => each.kind === 'move')?.node;
 }
 
-test('the role goes to a member with a copy, once no older agent acts on its own', () => {
+test('the role goes to a member with a copy, once all have reported', () => {
   assert.equal(successor({}), 'a');
-  assert.equal(successor(reporting({ evidence: [] })), 'b');
+  assert.equal(successor(reporting({ conditions: [] })), 'b');
   assert.equal(successor({ reports: [] }), undefined);
-  assert.equal(successor({ capabilities: [] }), undefined);
 });
 
 test('the role stays through a short gap and a refused change, and leaves a member that is lost, broken or drained', () => {
@@ -48,7 +47,7 @@ test('the role stays through a short gap and a refused change, and leaves a memb
   assert.equal(successor(reporting({ state: 'failing', reason: 'gluster-failed' }), onA), undefined);
   assert.equal(successor({ state: 'dead' }, onA), 'b');
   assert.equal(successor(reporting({ state: 'failing', reason: 'volume-missing' }), onA), 'b');
-  assert.equal(successor({ drain: { reason: 'fans', requeueAtMs: 0 } }, onA), 'b');
+  assert.equal(successor({ drain: operatorDrain('fans', 0) }, onA), 'b');
   assert.equal(successor({}, onB), undefined);
 });
 

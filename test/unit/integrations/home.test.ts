@@ -1,12 +1,12 @@
 // Which step the member that manages the GlusterFS volume takes next. test/faults/home/home.test.ts runs the steps with the real GlusterFS.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { homeIntegration } from '../../../src/controllers/homes/homes.ts';
 import type { Host } from '../../../src/host/host.ts';
+import { replicatedStorage } from '../../../src/integrations/gluster/backend.ts';
 import { peersOn, type Volume } from '../../../src/integrations/gluster/gluster.ts';
 import { desiredIn, planVolume } from '../../../src/integrations/gluster/storage.ts';
 import type { MemberState } from '../../../src/membership/member.ts';
-import type { ServiceReport } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import type { Retry } from '../../../src/reconcile/reconciler.ts';
 import { clusterView, viewNode } from './views.ts';
 
@@ -43,7 +43,11 @@ function stepsOfA({
   readonly peers?: readonly string[];
   readonly silent?: readonly string[];
 }): readonly string[] {
-  const view = viewOf('a', states, Object.fromEntries(copies.map(id => [id, { evidence: ['copy'] }])));
+  const view = viewOf(
+    'a',
+    states,
+    Object.fromEntries(copies.map(id => [id, { conditions: ['copy'] as const }])),
+  );
   const observed = {
     volume,
     peers: peers.map(ipOf),
@@ -82,14 +86,14 @@ test('an option that ends the processes of the copies is set only before the vol
 });
 
 test('a member is not removed while the other copies are incomplete', () => {
-  const home = homeIntegration({ dataDir: '/unused', retry: {} as Retry, catchUp: async () => true });
+  const home = replicatedStorage({ dataDir: '/unused', retry: {} as Retry, catchUp: async () => true });
   const harm = (reports: Readonly<Record<string, Partial<ServiceReport>>>, state: MemberState = 'alive') =>
-    home.removalHarm?.(viewOf('b', { a: state }, reports), 'a') ?? '';
+    home.removalDisruption(viewOf('b', { a: state }, reports), 'a')?.text ?? '';
   assert.equal(harm({}), '');
   assert.match(harm({ b: { state: 'starting' } }), /one of the last two copies/);
   assert.equal(harm({ b: { state: 'starting' } }, 'dead'), '', 'a member that is off can be replaced');
-  const evidence = ['copy', 'incomplete'];
-  assert.match(harm({ b: { evidence }, c: { evidence } }), /the only copy of some files/);
+  const conditions = ['copy', 'incomplete'] as const;
+  assert.match(harm({ b: { conditions }, c: { conditions } }), /the only copy of some files/);
 });
 
 const hostThatPrints = (stdout: string) =>

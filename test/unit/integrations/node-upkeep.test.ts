@@ -5,7 +5,7 @@ import { nodesFrom } from '../../../src/integrations/slurm/commands.ts';
 import { keepNodes } from '../../../src/integrations/slurm/controller/node-states.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
-import { viewNode } from './views.ts';
+import { operatorDrain, viewNode } from './views.ts';
 
 test('the node list of scontrol is parsed, even if a reason contains spaces and quotes', () => {
   const text =
@@ -40,7 +40,7 @@ test('the node list of scontrol is parsed, even if a reason contains spaces and 
 });
 
 test("a node is drained if its member is drained or left, but not if an operator's own drain is in place", async () => {
-  const drained = { drain: { reason: 'new fans', requeueAtMs: 0 } };
+  const drained = { drain: operatorDrain('new fans', 0) };
   for (const [member, node, expected] of [
     [drained, 'IDLE', 'ClusterOS: new fans'],
     [drained, 'MIXED+DRAIN Reason=ClusterOS: new fans', undefined],

@@ -1,7 +1,8 @@
 // Runs all role groups of an integration one after another, as a single pass.
 
 import type { Host } from '../../../src/host/host.ts';
-import type { ClusterView, ServiceReport } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
 import type { Integration } from '../../../src/reconcile/controller.ts';
 
 export interface InOnePass extends Integration {

@@ -9,7 +9,7 @@ import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
-import { ageReport, isDue, shape } from '../../../src/model/backup.ts';
+import { ageReport, backupSettingsShape, isDue } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
 
@@ -70,7 +70,7 @@ test('a backup is due once a night, after a missed night, and an hour after a fa
 
 test('a repository must not be within the reach of users, or show them a password', () => {
   for (const repository of ['/home/ada/b', '/tmp/b', 'b', 'rest:https://lab:secret@nas/'])
-    assert.equal(shape.safeParse({ repository }).success, false, repository);
+    assert.equal(backupSettingsShape.safeParse({ repository }).success, false, repository);
 });
 
 function folderFor(t: TestContext): string {

@@ -2,19 +2,16 @@
 
 import { machineCapabilities } from '../../../src/agent/machine.ts';
 import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
-import type {
-  Assignment,
-  ClusterView,
-  Decision,
-  OperationView,
-  ServiceReport,
-  ViewNode,
-} from '../../../src/model/view.ts';
+import type { OperationView } from '../../../src/model/operations.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
+import type { Assignment } from '../../../src/model/state/cluster-state.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../src/model/view.ts';
 import type { Counterparts } from '../../../src/reconcile/counterparts.ts';
 import { applied } from './k3s/log-state.ts';
 import { CopyWorld, MemoryCopies } from './memory-copies.ts';
 import { type MemoryHost, SlurmWorld } from './memory-host.ts';
 import { type InOnePass, inOnePass } from './one-pass.ts';
+import { request } from './requests.ts';
 import { clusterView, openLease, viewNode } from './views.ts';
 
 export const fencingFile = '/var/lib/clusteros/fencing.json';
@@ -53,11 +50,11 @@ export class Bench {
   /** Whether nodes can ask each other questions. */
   isConnected = true;
   readonly #counterparts: Counterparts = {
-    ask: async ({ id }, question) => {
-      this.questions.push(question);
+    ask: async ({ id }, name, input) => {
+      this.questions.push(name);
       const asked = this.nodes.find(each => each.id === id);
       if (!asked || !this.isConnected || this.away.has(id)) return undefined;
-      return asked.slurm.answer?.(asked.host, question, 'asker').catch(() => undefined);
+      return request(asked.slurm, asked.host, name, input).catch(() => undefined);
     },
   };
 

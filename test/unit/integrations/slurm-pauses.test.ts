@@ -1,13 +1,14 @@
 // The controller is paused instead of killed, and its role moves late.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { request } from './requests.ts';
 import { type Bench, type Node, readyCluster, reportOf } from './slurm-bench.ts';
 import { openLease } from './views.ts';
 
 const expired = { ...openLease, leftMs: () => 0 };
 const isPaused = ({ host }: Node) => host.files.has(`/proc/${host.pidOf('slurmctld')}/stat`);
 const renew = (bench: Bench, { slurm, host }: Node) =>
-  slurm.renew?.(host, () => 1000, bench.controller?.token ?? 0);
+  slurm.exclusiveRole?.renew(host, () => 1000, bench.controller?.token ?? 0);
 
 /** Records the signals that slurmctld receives. */
 function signalsTo({ host }: Node): readonly string[] {
@@ -22,7 +23,7 @@ function signalsTo({ host }: Node): readonly string[] {
 test('a new agent continues the slurmctld that was paused when its lease expired', async () => {
   const { bench, a } = await readyCluster();
   const pid = a.host.pidOf('slurmctld');
-  await a.slurm.lapse?.(a.host);
+  await a.slurm.exclusiveRole?.pause(a.host);
   bench.roleLease = expired;
   a.slurm = bench.agentOn(a.id, a.host);
   await bench.pass(a);
@@ -66,7 +67,7 @@ test('a controller that is reachable but gets no lease loses its role after the 
 
 test('a paused controller is killed, and never continues, if its successor has started', async () => {
   const { bench, a, b } = await readyCluster();
-  await a.slurm.lapse?.(a.host);
+  await a.slurm.exclusiveRole?.pause(a.host);
   bench.away.add(a.id);
   await bench.settle(b);
   assert.ok(b.host.runs('slurmctld'));
@@ -78,14 +79,14 @@ test('a paused controller is killed, and never continues, if its successor has s
 
 test('a successor that has not started lends its lease, and does not start while the loan lasts', async () => {
   const { bench, a, b } = await readyCluster();
-  await a.slurm.lapse?.(a.host);
+  await a.slurm.exclusiveRole?.pause(a.host);
   const token = bench.controller?.token;
   bench.move(b);
   let nowMs = 29_900;
   bench.roleLease = { ...openLease, knownForMs: () => nowMs };
   await bench.pass(b);
-  const lend = (to = token) => b.slurm.answer?.(b.host, `lend-lease ${to}`, a.id);
-  assert.deepEqual([await lend(), await lend(1)], ['1000', 'refused']);
+  const lend = (to = token) => request(b.slurm, b.host, 'slurm.lendLease', { token: to }, a.id);
+  assert.deepEqual([await lend(), await lend(1)], [1000, 'refused']);
   nowMs = 31_000;
   await bench.pass(b);
   assert.ok(!b.host.runs('slurmctld'));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { registrationDelayMs } from '../../../src/integrations/slurm/limits.ts';
-import type { ServiceReport } from '../../../src/model/view.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import { Bench, reportOf, states } from './slurm-bench.ts';
 
 const slurmConf = '/etc/slurm/slurm.conf';

@@ -4,12 +4,12 @@ import { test } from 'node:test';
 import { slurmConfText } from '../../../src/integrations/slurm/config/slurm-conf.ts';
 import { errorFrom, isPermanent } from '../../../src/integrations/slurm/errors.ts';
 import { decideSlurm } from '../../../src/integrations/slurm/plan/decide.ts';
+import type { ServiceReport } from '../../../src/model/report.ts';
 import { defaultSettings } from '../../../src/model/slurm.ts';
-import type { ServiceReport } from '../../../src/model/view.ts';
 import { reconcile } from '../../../src/reconcile/reconciler.ts';
 import { action } from '../../../src/reconcile/step.ts';
 import { Bench, fencingFile, type Node, readyCluster, reportOf, states } from './slurm-bench.ts';
-import { openLease } from './views.ts';
+import { openLease, operatorDrain } from './views.ts';
 
 const controllerReady = ['controller ready', 'worker ready'];
 const standbyReady = ['standby ready', 'worker ready'];
@@ -96,7 +96,7 @@ test('slurmctld does not run while the machines switch to a new munge key', asyn
 test('a drained worker first reports its running jobs and then that it is drained, and accepts jobs again after a resume', async () => {
   const { bench, a, b } = await readyCluster();
   bench.slurms.jobs.set(17, 'borea');
-  bench.drains.set(b.id, { reason: 'new fans', requeueAtMs: 5000 });
+  bench.drains.set(b.id, operatorDrain('new fans', 5000));
   await bench.settle(a);
   assert.deepEqual(states(b), ['standby ready', 'worker draining']);
   assert.match(reportOf(b, 'worker').detail, /job 17 \(games\) is still running/);
@@ -114,7 +114,7 @@ test('a drained worker first reports its running jobs and then that it is draine
 test("draining the controller's machine moves the controller role", async () => {
   const { bench, a, b, c } = await readyCluster();
   bench.roleLease = { ...openLease, hasReleased: () => true };
-  bench.drains.set(a.id, { reason: 'new fans', requeueAtMs: 0 });
+  bench.drains.set(a.id, operatorDrain('new fans', 0));
   await bench.settle(b);
   assert.deepEqual([b, c].map(states), [controllerReady, standbyReady]);
   assert.ok(states(a).includes('worker drained'), states(a).join());

@@ -6,9 +6,10 @@ import { redacted } from '../../../src/controllers/console/logs.ts';
 import { runOnce } from '../../../src/controllers/console/run.ts';
 import { realHost } from '../../../src/host/host.ts';
 import { changesFrom } from '../../../src/integrations/apt/apt.ts';
-import { mayRollBack, type Upgrade } from '../../../src/model/state/upgrade.ts';
+import type { Condition } from '../../../src/model/report.ts';
+import type { Upgrade } from '../../../src/model/state/upgrade.ts';
+import { mayRaiseVersion } from '../../../src/model/state/upgrade.ts';
 import { openWindow } from '../../../src/model/upgrade.ts';
-import type { Mark } from '../../../src/operations/upgrade/marks.ts';
 import { planFrom } from '../../../src/operations/upgrade/plan.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { Cluster, services } from './deciding-cluster.ts';
@@ -32,9 +33,9 @@ class Upgrading extends Cluster {
       .join(' ');
   }
 
-  say(ids: string, ...evidence: readonly Mark[]): void {
+  say(ids: string, ...conditions: readonly Condition[]): void {
     for (const id of ids)
-      this.report(id, 'turn', { token: this.state.upgrade?.members[id]?.token ?? 0, evidence });
+      this.report(id, 'step', { token: this.state.upgrade?.members[id]?.token ?? 0, conditions });
   }
 
   steer = (state: Upgrade['state']) =>
@@ -55,9 +56,9 @@ test('all members download first, and then install one at a time without a drain
   assert.equal(cluster.steps, 'check queued queued');
   assert.deepEqual(cluster.state.drains, {});
   cluster.say('ab', 'installed', 'passed', 'confirmed');
-  assert.ok(mayRollBack(cluster.state));
+  assert.ok(!mayRaiseVersion(cluster.state));
   cluster.say('c', 'installed', 'passed', 'confirmed');
-  assert.ok(!mayRollBack(cluster.state));
+  assert.ok(mayRaiseVersion(cluster.state));
 });
 
 test('an absent member is skipped if the quorums allow it, and gets its turn when it returns', () => {
@@ -155,9 +156,9 @@ test('the plan refuses what cannot be undone, and reboots only for the packages 
 
 test('only administrators can run commands, read logs, change packages and upgrade', () => {
   for (const name of [
-    'Run',
-    'CallService',
-    'Configure',
+    'StartRun',
+    'GetRunResult',
+    'ApplyConfig',
     'PlanUpgrade',
     'StartUpgrade',
     'SteerUpgrade',

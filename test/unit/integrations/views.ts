@@ -1,4 +1,6 @@
 // Builds cluster views for tests.
+
+import type { Drain } from '../../../src/model/state/cluster-state.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/model/view.ts';
 
 /** This node may act in its exclusive roles, and the previous holder has certainly stopped. */
@@ -37,6 +39,7 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     clusterVersion: 1,
     assignments: [],
     operations: [],
+    runs: [],
     serviceRecords: [],
     settings: {},
     wallMs: 0,
@@ -48,3 +51,12 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     ...change,
   };
 }
+
+/** An operator's drain, as the state has it. */
+export const operatorDrain = (reason: string, requeueAtMs = 0): Drain => ({
+  id: 1,
+  phase: 'draining',
+  reason,
+  reasons: { operator: reason },
+  requeueAtMs,
+});

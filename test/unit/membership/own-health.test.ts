@@ -67,7 +67,7 @@ function verdicts(quality: LinkQuality, fromS: number, seconds: number, missesOf
   for (let second = fromS; second < fromS + seconds; second++) {
     if ((second * 7) % 10 < missesOfTen) quality.missed();
     else quality.answered(1);
-    if (quality.judge(second * 1000)) changes.push(second - fromS);
+    if (quality.validate(second * 1000)) changes.push(second - fromS);
   }
   return changes;
 }

@@ -1,4 +1,4 @@
-// `clusterctl stick`, with a folder and with a real partition.
+// `clusterctl invite stick`, with a folder and with a real partition.
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -4,14 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { documentedCommands, notRun, runBy, testOf } from '../../harness/documented-commands.ts';
+import { documentedCommands, notRun, runBy, taskPages, testOf } from '../../harness/documented-commands.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
 
 const root = new URL('../../../', import.meta.url).pathname;
 const pages = [
   'README.md',
-  'docs/getting-started.md',
-  'docs/operations.md',
+  ...taskPages.map(name => `docs/${name}.md`),
+  'docs/api.md',
   'docs/troubleshooting.md',
   'docs/concepts.md',
   'docs/failure-modes.md',
@@ -67,7 +67,7 @@ for (const page of pages)
     assert.deepEqual(wrong, []);
   });
 
-test('every command in getting-started and operations is run by a test, or is listed with a reason', () => {
+test('every command on the pages by task is run by a test, or is listed with a reason', () => {
   const left = documentedCommands.filter(each => testOf(each) === undefined).map(({ line }) => line);
   assert.deepEqual(new Set(left), new Set(Object.keys(notRun)), 'update test/harness/documented-commands.ts');
   for (const [file, entries] of Object.entries(runBy)) {

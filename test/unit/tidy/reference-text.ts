@@ -44,7 +44,7 @@ async function clusterctlCommands(verbs = ''): Promise<(readonly [string, string
   for (const [name, summary] of commandsIn(stdout)) {
     const [word = ''] = name.split(' ');
     const inner = await clusterctlCommands(`${verbs} ${word}`.trim());
-    // `clusterctl leader` has subcommands, but also works without one.
+    // `clusterctl cluster leader` has subcommands, but also works without one.
     if (inner.length > 0 && word !== 'leader') rows.push(...inner);
     else rows.push([`\`clusterctl ${`${verbs} ${name.replace(/ ?\[options\]/, '')}`.trim()}\``, summary]);
     if (word === 'leader') rows.push(...inner);

@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { definitions } from '../../../src/agent/registry.ts';
-import { shape as access } from '../../../src/model/access.ts';
-import { shape as backup } from '../../../src/model/backup.ts';
-import { shape as firewall } from '../../../src/model/firewall.ts';
-import { shape as home } from '../../../src/model/home.ts';
-import { fixedKeys, shape as k3s } from '../../../src/model/k3s.ts';
-import { shape as notify } from '../../../src/model/notify.ts';
-import { shape as packages } from '../../../src/model/packages.ts';
-import { shape as shares } from '../../../src/model/shares.ts';
-import { shape as slurm } from '../../../src/model/slurm.ts';
-import { shape as upgrade } from '../../../src/model/upgrade.ts';
-import { shape as users } from '../../../src/model/users.ts';
+import { accessShape } from '../../../src/model/access.ts';
+import { backupSettingsShape } from '../../../src/model/backup.ts';
+import { firewallShape } from '../../../src/model/firewall.ts';
+import { homeShape } from '../../../src/model/home.ts';
+import { fixedKeys, k3sShape } from '../../../src/model/k3s.ts';
+import { notifyShape } from '../../../src/model/notify.ts';
+import { packagesShape } from '../../../src/model/packages.ts';
+import { sharesShape } from '../../../src/model/shares.ts';
+import { slurmShape } from '../../../src/model/slurm.ts';
+import { upgradeSettingsShape } from '../../../src/model/upgrade.ts';
+import { usersShape } from '../../../src/model/users.ts';
 
 /** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
 function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
@@ -47,17 +47,17 @@ function rowsOf(type: unknown, fixed: readonly string[] = [], prefix = ''): (rea
 }
 
 export const serviceSettings = [
-  ['slurm', rowsOf(slurm)],
-  ['k3s', rowsOf(k3s, fixedKeys)],
-  ['shares', rowsOf(shares)],
-  ['users', rowsOf(users)],
-  ['home', rowsOf(home)],
-  ['backup', rowsOf(backup)],
-  ['notify', rowsOf(notify)],
-  ['packages', rowsOf(packages)],
-  ['upgrade', rowsOf(upgrade)],
-  ['firewall', rowsOf(firewall)],
-  ['access', rowsOf(access)],
+  ['slurm', rowsOf(slurmShape)],
+  ['k3s', rowsOf(k3sShape, fixedKeys)],
+  ['shares', rowsOf(sharesShape)],
+  ['users', rowsOf(usersShape)],
+  ['home', rowsOf(homeShape)],
+  ['backup', rowsOf(backupSettingsShape)],
+  ['notify', rowsOf(notifyShape)],
+  ['packages', rowsOf(packagesShape)],
+  ['upgrade', rowsOf(upgradeSettingsShape)],
+  ['firewall', rowsOf(firewallShape)],
+  ['access', rowsOf(accessShape)],
 ] as const;
 assert.deepEqual(
   serviceSettings.map(([name]) => name),

@@ -35,7 +35,7 @@ test('the image of a release has no key, and has the apt sources of ClusterOS an
   site = new Site('127.0.0.1');
   site.publish('tailscale/debian', [tailscalePackage]);
   t.diagnostic(
-    site.release({ VERSION: '0.2.0', IMAGE: '1', TAILSCALE_URL: `file://${site.folder}/tailscale` }),
+    site.release({ VERSION: '0.3.0', IMAGE: '1', TAILSCALE_URL: `file://${site.folder}/tailscale` }),
   );
   must('sh', ['-c', 'pigz -dc release/*.raw.gz >image'], { cwd: site.folder });
   flashed = flash({

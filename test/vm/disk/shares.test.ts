@@ -112,7 +112,7 @@ test("a pod without limits gets the first core, and no more than the pods' memor
 });
 
 test("a job cannot open the pods' GPU", async () => {
-  await root('clusterctl share set --gpus pods --yes --timeout 3m');
+  await root('clusterctl member share set --gpus pods --yes --timeout 3m');
   await until(machine, 'SLURM to give up the GPU', 'sinfo -h -t idle -o %G | grep withheld');
   assert.match(await login('bob', `srun --mem=100 ${openGpu}`), /Operation not permitted/);
 });

@@ -1,8 +1,7 @@
 // Checks that jobs on this member can write to the shared home folders.
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
-import { spaceInHome } from '../../../host/home-mount.ts';
+import { homeMountUnit, spaceInHome } from '../../../host/home-mount.ts';
 import { homeAnswerTimeoutMs } from '../../../host/limits.ts';
-import { files } from '../../../integrations/gluster/names.ts';
 import { probeFolder, service } from '../../../model/home.ts';
 import type { HealthCheck } from '../check.ts';
 
@@ -14,10 +13,9 @@ export const homeCheck: HealthCheck = {
       .find(({ id }) => id === self.id)
       ?.reports.find(each => each.service === service && each.role === 'mount');
     // Without a unit, either the home folders are local, or the member cannot mount them at all.
-    if (!(await isGenerated(host, files.mountUnit)) && mount?.state !== 'failing') return '';
+    if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return '';
     const [, mode] =
-      /^\S+ \/home (?:fuse\.glusterfs|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ??
-      [];
+      /^\S+ \/home (?:fuse\.\w+|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
     if (mode !== 'rw')
       return `/home is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
     // The folder belongs to nobody, so do not follow a link in it.

@@ -1,63 +1,33 @@
-// Kubernetes-related requests between members, sent over the agent-to-agent streams. A node asks the coordinator for admission
-// and for its own status. Join tokens are sent only in the responses, and never appear in logs, gossip or command arguments. Responses are
-// JSON; an invalid response is treated as no response.
-import { z } from 'zod';
+import type { AnswerTo, RequestName, RequestOf } from '../../../model/requests.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
-import { shareShape } from '../../../reconcile/ledger.ts';
 import { coordinatorOf, isHere, nodeOf } from '../view.ts';
 
-const admission = z.discriminatedUnion('kind', [
-  /** `token` is empty for a server, which already has the cluster's server token. */
-  z.object({ kind: z.literal('welcome'), token: z.string() }),
-  z.object({ kind: z.literal('wait'), detail: z.string() }),
-  z.object({ kind: z.literal('refused'), reason: z.string(), detail: z.string() }),
-]);
-export type Admission = z.infer<typeof admission>;
+export type Admission = AnswerTo<'k3s.admit'>;
 
-const nodeStatus = z.object({
-  /** Whether the node exists in Kubernetes. */
-  isThere: z.boolean(),
-  ready: z.boolean(),
-  why: z.string(),
-  isCordoned: z.boolean(),
-  /** The first few pods that a drain is still waiting for, as `NAMESPACE/NAME`. */
-  podsLeft: z.array(z.string()),
-});
 /** The status of a member's node in Kubernetes. */
-export type NodeStatus = z.infer<typeof nodeStatus>;
-
-export const admissionFrom = (text: string) => parsed(admission, text);
+export type NodeStatus = AnswerTo<'k3s.node'>;
 
 /** Asks the coordinator to admit this member. @param role `server` or `agent` */
 export const askForAdmission = (view: ClusterView, counterparts: Counterparts, role: string) =>
-  askCoordinator(view, counterparts, `admit ${role}`, admission);
+  askCoordinator(view, counterparts, 'k3s.admit', { role });
 
 /** The status of this member's node, according to the coordinator; undefined when the coordinator does not respond. */
 export const ownStatus = (view: ClusterView, counterparts: Counterparts) =>
-  askCoordinator(view, counterparts, 'node', nodeStatus);
+  askCoordinator(view, counterparts, 'k3s.node', null);
 
 /** What Kubernetes offers or uses on this member; undefined when the coordinator does not respond. */
 export const ownBooking = (view: ClusterView, counterparts: Counterparts) =>
-  askCoordinator(view, counterparts, `booking ${view.self.name}`, shareShape);
+  askCoordinator(view, counterparts, 'k3s.booking', { name: view.self.name });
 
-async function askCoordinator<Value>(
+async function askCoordinator<Name extends RequestName>(
   view: ClusterView,
   counterparts: Counterparts,
-  question: string,
-  shape: z.ZodType<Value>,
-): Promise<Value | undefined> {
+  name: Name,
+  request: RequestOf<Name>,
+): Promise<AnswerTo<Name> | undefined> {
   const { id, address } = coordinatorOf(view)?.member ?? { id: '', address: '' };
-  const text = address === '' ? undefined : await counterparts.ask({ id, address }, question);
-  return text === undefined ? undefined : parsed(shape, text);
-}
-
-function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined {
-  try {
-    return shape.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return address === '' ? undefined : await counterparts.ask({ id, address }, name, request);
 }
 
 /**
@@ -74,8 +44,8 @@ export async function isRoleConfirmed(
   if (nodeOf(view, view.self.id)?.standing !== 'observer') return false;
   for (const { id, address, standing } of view.nodes.filter(isHere)) {
     if (standing === 'observer' || address === '') continue;
-    const answer = await counterparts.ask({ id, address }, `role ${token}`);
-    if (answer !== undefined) return answer === 'true';
+    const answer = await counterparts.ask({ id, address }, 'k3s.hasRole', { token });
+    if (answer !== undefined) return answer;
   }
   return false;
 }

@@ -1,7 +1,6 @@
 // Checks new Kubernetes settings against the cluster, and lists their effects.
 
 import {
-  defaultSettings,
   fixedKeys,
   type K3sSettings,
   overlaps,
@@ -10,52 +9,48 @@ import {
   settingsIn,
   withoutUsualDns,
 } from '../../../model/k3s.ts';
-import { readable } from '../../../model/schema.ts';
 import type { ClusterView } from '../../../model/view.ts';
-import type { SettingsChecker } from '../../../reconcile/controller.ts';
+import type { SettingsValidator } from '../../../reconcile/controller.ts';
 import { caSecret } from '../names.ts';
 import { compareVersions, versionFrom, versionOf } from '../versions.ts';
 
-export const settingsChecker: SettingsChecker = {
-  inForce: decided => {
-    const settings = readable(settingsFrom(decided?.settings));
-    return settings && withoutUsualDns(settings);
-  },
-
-  async judge(_host, view, wanted) {
+export const settingsValidator: SettingsValidator = {
+  async validate(_host, view, wanted) {
     const settings = settingsFrom(wanted);
     if ('refused' in settings) return settings;
     const before = settingsIn(view);
     const fixed = fixedKeys.find(key => settings[key] !== before[key]);
     if (fixed !== undefined && view.secretNames.includes(caSecret))
       return {
-        refused: `${fixed} cannot be changed once the Kubernetes cluster exists (current value: ${before[fixed]})`,
+        refused: `cannot be changed once the Kubernetes cluster exists (current value: ${before[fixed]})`,
+        path: [fixed],
       };
     for (const key of ['clusterCidr', 'serviceCidr'] as const) {
       const member = view.nodes.find(({ ip }) => overlaps(settings[key], ip));
       if (member)
-        return { refused: `${key}: ${settings[key]} contains ${member.ip}, the address of ${member.name}` };
+        return {
+          refused: `${settings[key]} contains ${member.ip}, the address of ${member.name}`,
+          path: [key],
+        };
     }
-    const stranger = Object.keys(settings.roles).find(name => !view.nodes.some(node => node.name === name));
-    if (stranger !== undefined) return { refused: `roles: member "${stranger}" not found` };
+    // The file may be older than the machines.
+    const strangers = Object.keys(settings.roles).filter(
+      name => !(name in before.roles) && !view.nodes.some(node => node.name === name),
+    );
     const least = versionFrom(settings.minimumVersion);
     const versions = view.nodes.flatMap(node => versionOf(node) ?? []);
     if (least && versions.length > 0 && versions.every(each => compareVersions(each, least) < 0))
-      return { refused: `minimumVersion: no member has k3s ${settings.minimumVersion} or later` };
+      return { refused: `no member has k3s ${settings.minimumVersion} or later`, path: ['minimumVersion'] };
     return {
-      settings: decidedText(settings),
-      changes: changesBetween(before, settings),
-      harms: harmsOf(view, before, settings),
+      settings: withoutUsualDns(settings),
+      changes: [
+        ...changesBetween(before, settings),
+        ...strangers.map(name => `${name} is not a member, so its role has no effect yet`),
+      ],
+      disruptions: disruptionsOf(view, before, settings),
     };
   },
 };
-
-/** Omits default values, because older ClusterOS versions reject the entire configuration if it contains an unknown setting. */
-function decidedText(settings: K3sSettings): Readonly<Record<string, unknown>> {
-  const isUsual = ([key, value]: [string, unknown]) =>
-    JSON.stringify(value) === JSON.stringify(defaultSettings[key as keyof K3sSettings]);
-  return Object.fromEntries(Object.entries(withoutUsualDns(settings)).filter(entry => !isUsual(entry)));
-}
 
 function changesBetween(before: K3sSettings, after: K3sSettings): readonly string[] {
   const keys = Object.keys(after) as (keyof K3sSettings)[];
@@ -68,7 +63,7 @@ function changesBetween(before: K3sSettings, after: K3sSettings): readonly strin
  * Returns a warning for each node that will leave Kubernetes. The node's pods will move to other nodes, but the data on its disk will stay
  * behind.
  */
-function harmsOf(
+function disruptionsOf(
   { nodes, assignments }: ClusterView,
   before: K3sSettings,
   after: K3sSettings,
@@ -78,6 +73,7 @@ function harmsOf(
     ({ id, name }) => has(id) && after.roles[name] === 'none' && before.roles[name] !== 'none',
   );
   return leaving.map(
-    ({ name }) => `pods on ${name}, which will leave Kubernetes (data on the node's disk will be kept)`,
+    ({ name }) =>
+      `terminate the pods on ${name}, which will leave Kubernetes (data on the node's disk will be kept)`,
   );
 }

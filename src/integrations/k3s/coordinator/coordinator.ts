@@ -4,8 +4,11 @@
 import type { Host } from '../../../host/host.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
+import { reportListMax } from '../../../model/limits.ts';
+import type { OperationView } from '../../../model/operations.ts';
+import type { RoleStatus, ServiceReport } from '../../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
-import type { ClusterView, OperationView, ServiceReport } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
 import type { Fence } from '../../../reconcile/fencing.ts';
@@ -13,9 +16,9 @@ import { Waiting } from '../../../reconcile/reconciler.ts';
 import type { EtcdMember, Kube, KubeNode, KubePod } from '../api/kube-client.ts';
 import type { Admission, NodeStatus } from '../api/member-requests.ts';
 import { hasNeverJoined } from '../leader/failed-joins.ts';
-import { evidenceMax, keepBusyMs, keepEveryMs, lostWaitMs, podsShownMax } from '../limits.ts';
+import { keepBusyMs, keepEveryMs, lostWaitMs, podsShownMax } from '../limits.ts';
 import { roles } from '../names.ts';
-import { evidence, reportWith } from '../reports.ts';
+import { reportWith } from '../reports.ts';
 import { holdersOf, isAway, leaveOf, nodeOf, operationsUnderWay, ownRole } from '../view.ts';
 import { Admissions } from './admission.ts';
 import {
@@ -35,6 +38,8 @@ interface Observation extends Etcd {
   /** Wall-clock time of the observation. */
   readonly atMs: number;
 }
+
+type Leave = NonNullable<RoleStatus['leaves']>[number];
 
 export class Coordinator implements RoleGroup {
   readonly name = 'coordinator';
@@ -147,10 +152,10 @@ export class Coordinator implements RoleGroup {
   }
 
   /**
-   * Performs any pending work, stopping early if the role lease expires. Resolves with the evidence and problems for the coordinator's
+   * Performs any pending work, stopping early if the role lease expires. Resolves with the status and problems for the coordinator's
    * report.
    */
-  async #keep(view: ClusterView): Promise<Pick<ServiceReport, 'evidence' | 'detail'>> {
+  async #keep(view: ClusterView): Promise<Pick<ServiceReport, 'status' | 'detail'>> {
     // Use a local copy, because a concurrent status request could overwrite `#seen` with an observation from before the drain. That
     // observation would not include the draining node's pods.
     const seen = await this.#look(view);
@@ -177,14 +182,17 @@ export class Coordinator implements RoleGroup {
         ({ name }) => `${name} has no Kubernetes node and will be removed from etcd after ${minutes} minutes`,
       ),
     ];
-    const isText = (word: string) => word.startsWith('held=');
-    const words = [
-      ...newcomers.filter(({ token }) => isLong(`${token}`)).map(({ token }) => evidence.away(token)),
-      ...operationsUnderWay(view, 'leave').flatMap(leave => this.#progressOf(view, seen, leave, problems)),
-    ];
-    // The list may be truncated, so put the evidence that a step has finished before the messages for the operator.
-    const sorted = words.toSorted((a, b) => Number(isText(a)) - Number(isText(b)));
-    return { evidence: sorted.slice(0, evidenceMax), detail: oneLine(details.join('; ')) };
+    const lostServers = newcomers.map(({ token }) => token).filter(token => isLong(`${token}`));
+    const leaves = operationsUnderWay(view, 'leave').flatMap(leave =>
+      this.#progressOf(view, seen, leave, problems),
+    );
+    // The list may be truncated, so put the nodes that have finished a step first.
+    const rank = ({ isGone, isDrained }: Leave) => 2 * Number(isGone) + Number(isDrained);
+    const status = {
+      lostServers: lostServers.slice(0, reportListMax),
+      leaves: leaves.toSorted((a, b) => rank(b) - rank(a)).slice(0, reportListMax),
+    };
+    return { status, detail: oneLine(details.join('; ')) };
   }
 
   /** Runs the tasks sequentially. Resolves with the error message of each failed task, keyed by node name. */
@@ -241,31 +249,28 @@ export class Coordinator implements RoleGroup {
     }
   }
 
-  /**
-   * Returns the progress of a `leave` operation as evidence for the leader. The evidence says whether the node has been drained or removed,
-   * and what the operation is waiting for.
-   */
+  /** Tells the leader whether the node of a `leave` operation has been drained or removed, and what the operation is waiting for. */
   #progressOf(
     view: ClusterView,
     { nodes, members, pods }: Observation,
     { node: id, token }: OperationView,
     problems: ReadonlyMap<string, string>,
-  ): readonly string[] {
+  ): readonly Leave[] {
     const member = nodeOf(view, id);
     const draining = member && drainingOf(view, member);
     if (!draining) return [];
     const { name } = member;
-    const held = (why = '') => (why === '' ? [] : [evidence.held(token, oneLine(why))]);
+    const held = (why = '') => ({ token, isDrained: false, isGone: false, waitsFor: oneLine(why) });
     const node = nodes.find(each => memberOf(each) === id);
     if (!node) {
       const left = members.find(each => nodeNameOf(each) === name);
-      if (!left) return [evidence.gone(token)];
-      return held(problems.get(name) ?? `${left.name} is being removed from etcd`);
+      if (!left) return [{ ...held(), isGone: true }];
+      return [held(problems.get(name) ?? `${left.name} is being removed from etcd`)];
     }
     const own = pods.get(node.name) ?? [];
     if (node.unschedulable && staying(own).length === 0)
-      return [evidence.drained(token), ...held(problems.get(name))];
-    return held(problems.get(name) ?? holdUpOf(own, this.#forbidden, draining, name));
+      return [{ ...held(problems.get(name)), isDrained: true }];
+    return [held(problems.get(name) ?? holdUpOf(own, this.#forbidden, draining, name))];
   }
 }
 

@@ -3,6 +3,7 @@
 
 import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
+import { hasCondition } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { KubeNode, KubePod, KubeTaint, NodeChange } from '../api/kube-client.ts';
@@ -11,7 +12,6 @@ import {
   drainAnnotation,
   memberLabel,
   podGpusLabel,
-  podGpusMark,
   roles,
   tagPrefix,
   taintsAnnotation,
@@ -73,7 +73,7 @@ function labelChange(node: KubeNode, member: ViewNode): NodeChange['labels'] {
   const hasGpus =
     reports.length === 0
       ? podGpusLabel in node.labels
-      : reports.some(each => each.evidence?.includes(podGpusMark));
+      : reports.some(each => hasCondition(each, 'gpus-for-pods'));
   const wanted: Readonly<Record<string, string | null>> = {
     ...labelsOf(member),
     ...(hasGpus && { [podGpusLabel]: 'true' }),

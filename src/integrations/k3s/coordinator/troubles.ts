@@ -1,8 +1,8 @@
 // Finds the problems that keep pods from working although every node is ready. They are only reported: Kubernetes itself keeps pods away from
 // a node under pressure, and SLURM jobs are not affected.
 
+import type { ServiceReport } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
-import type { ServiceReport } from '../../../model/view.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
 
 const lookEveryMs = 30_000;

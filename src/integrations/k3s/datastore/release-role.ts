@@ -2,8 +2,9 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import { ServiceError, serviceErrorFrom } from '../../../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 import { configMark } from '../node/config-file.ts';
 import { type Mark, readMark } from '../node/installation-record.ts';

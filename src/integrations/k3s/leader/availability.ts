@@ -1,7 +1,7 @@
 // Kubernetes' part in the availability of a member (../../availability/README.md). Pure.
 
-import type { Harm, Work } from '../../../model/drains.ts';
-import { isEvacuating, quorumHarms, workOf } from '../../../model/drains.ts';
+import type { Disruption, Work } from '../../../model/drains.ts';
+import { isEvacuating, quorumDisruptions, workOf } from '../../../model/drains.ts';
 import { service } from '../../../model/k3s.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { roles } from '../names.ts';
@@ -19,9 +19,9 @@ export function k3sWork(view: ClusterView, node: ViewNode): readonly Work[] {
   return [...pods, { text: 'the k3s coordinator has not moved to another member yet', isKnown: false }];
 }
 
-export function k3sHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+export function k3sDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
   const ready = readyServers(view);
-  return quorumHarms(node, {
+  return quorumDisruptions(node, {
     members: holdersOf(view, roles.server).map(({ member }) => member),
     noun: 'etcd member',
     loss: 'Kubernetes would stop',

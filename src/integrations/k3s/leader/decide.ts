@@ -4,7 +4,9 @@
 import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf, reportOf } from '../../../model/joins.ts';
 import { service } from '../../../model/k3s.ts';
-import type { Assignment, ClusterView, Decision, OperationView, ViewNode } from '../../../model/view.ts';
+import type { OperationView } from '../../../model/operations.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { coordinatorAwayMs } from '../limits.ts';
 import {
   agentParts,
@@ -16,7 +18,7 @@ import {
   serverToken,
 } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
-import { evidence } from '../reports.ts';
+
 import {
   candidates,
   coordinatorOf,
@@ -39,8 +41,6 @@ import { advanced } from './progress.ts';
 import { recoveryDecisions } from './recovery.ts';
 
 export function decideK3s(view: ClusterView): Decision[] {
-  // Revoking roles requires cluster version 2.
-  if (view.clusterVersion < 2) return [];
   const decisions = roleDecisions(view);
   if (decisions.length === 0 && !view.assignments.some(each => each.service === service)) return [];
   const { name, bytes } = serverToken;
@@ -76,7 +76,7 @@ function founding(view: ClusterView): Decision[] {
   const { node } = coordinator;
   const server = holdersOf(view, roles.server).find(each => each.node === node);
   if (!server) return [{ kind: 'assign', service, role: roles.server, node }];
-  const hash = server.report?.evidence?.find(each => each.startsWith('ca='))?.slice(3) ?? '';
+  const hash = server.report?.status?.caHash ?? '';
   return /^[0-9a-f]{64}$/.test(hash) ? [{ kind: 'keep', name: caSecret, text: hash }] : [];
 }
 
@@ -190,29 +190,28 @@ function agentChanges(view: ClusterView): Decision[] {
 function leaveProgress(view: ClusterView, operation: OperationView): Decision[] {
   const { id, steps, role, node, token } = operation;
   const coordinator = coordinatorOf(view);
-  const words = coordinator?.report?.evidence ?? [];
+  const leave = coordinator?.report?.status?.leaves?.find(each => each.token === token);
   const assignment = view.assignments.find(each => each.token === token);
   // The leaving node has become the coordinator because no other server was ready. Fail the operation, because no other server can remove
   // the node from etcd.
   if (assignment?.role === roles.server && coordinator?.node === node)
     return [{ kind: 'advance-operation', id, steps, outcome: 'failed', reason: 'is-coordinator' }];
-  const isForgotten = assignment === undefined || words.includes(evidence.gone(token));
-  const isDrained = isForgotten || words.includes(evidence.drained(token));
+  const isForgotten = assignment === undefined || leave?.isGone === true;
+  const isDrained = isForgotten || leave?.isDrained === true;
   const member = nodeOf(view, node);
   const report = reportOf(view.nodes, operation);
   const hasStopped = !member || !isHere(member) || report?.state === 'released';
   const done = [isDrained, isForgotten, assignment === undefined && hasStopped];
-  const held = words.find(each => each.startsWith(evidence.held(token, '')));
   // Ignore reports about steps other than `stop`, because they were sent before the node learned that it had lost the role.
   const isEnding = report?.state === 'failing' && report.step === 'stop';
-  const waitsFor = isEnding ? report.detail : held?.slice(evidence.held(token, '').length);
+  const waitsFor = isEnding ? report.detail : leave?.waitsFor || undefined;
   const revoked: Decision[] =
     assignment && isForgotten ? [{ kind: 'revoke', service, role, node, token }] : [];
   return [...revoked, ...advanced(operation, done, waitsFor)];
 }
 
 /** Returns the reason why the member `id` should not be removed now, or an empty string if Kubernetes does not need the member. */
-export function removalHarm(view: ClusterView, id: string): string {
+export function removalRefusal(view: ClusterView, id: string): string {
   const servers = holdersOf(view, roles.server);
   const own = servers.find(({ node }) => node === id);
   if (!own) return '';
@@ -220,16 +219,16 @@ export function removalHarm(view: ClusterView, id: string): string {
   if (!view.secretNames.includes(caSecret))
     return `${name} is creating the Kubernetes cluster: wait until "clusterctl operations" shows that it is done`;
   if (servers.length === 1)
-    return `${name} is the only Kubernetes server and holds the only copy of the datastore: add another server first (setting "servers" in "clusterctl service configure k3s")`;
+    return `${name} is the only Kubernetes server and holds the only copy of the datastore: add another server first (setting "servers" in "clusterctl config edit")`;
   if (isHere(own.member))
-    return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl service configure k3s")`;
+    return `${name} is a Kubernetes server: remove that role first ("roles: {${name}: none}" in "clusterctl config edit")`;
   if (!mayLose(view, own))
     return `Kubernetes has lost quorum and cannot remove ${name}: start the other servers, or run "clusterctl k3s recover"`;
   return '';
 }
 
 /** Returns the reason why an operator must not discard the Kubernetes cluster now, or an empty string if no server is ready. */
-export function forgetHarm(view: ClusterView): string {
+export function forgetRefusal(view: ClusterView): string {
   const names = readyServers(view).map(({ name }) => name);
   return names.length === 0
     ? ''

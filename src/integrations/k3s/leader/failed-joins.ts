@@ -5,7 +5,7 @@ import { service } from '../../../model/k3s.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { roles } from '../names.ts';
 import { isPermanent } from '../node/failures.ts';
-import { evidence } from '../reports.ts';
+
 import {
   coordinatorOf,
   type Holder,
@@ -43,7 +43,7 @@ export function unjoinableServers(view: ClusterView): readonly Holder[] {
     const latest = serverJoins(view).findLast(each => each.token === token);
     const hasFailed = latest?.outcome === 'failed' && isPermanent(latest.reason);
     const saysBetter = isHere(member) && report?.state !== 'failing';
-    const isLongAway = coordinator?.report?.evidence?.includes(evidence.away(token)) === true;
+    const isLongAway = coordinator?.report?.status?.lostServers?.includes(token) === true;
     return (hasFailed && !saysBetter) || (isAway(member) && isLongAway);
   });
 }

@@ -1,5 +1,7 @@
 // Updates an operation's progress whenever a step ends or the reason for waiting changes. Pure.
-import type { Decision, OperationView } from '../../../model/view.ts';
+
+import type { OperationView } from '../../../model/operations.ts';
+import type { Decision } from '../../../model/view.ts';
 
 /**
  * Returns the decision that updates an operation's steps, or an empty list if nothing has changed.

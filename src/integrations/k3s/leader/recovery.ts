@@ -3,9 +3,10 @@
 // servers also lose their roles, and must join from scratch when they come back. All functions are pure.
 
 import { service } from '../../../model/k3s.ts';
-import type { ClusterView, Decision, OperationView, ViewNode } from '../../../model/view.ts';
+import type { OperationView } from '../../../model/operations.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { roles } from '../names.ts';
-import { evidence } from '../reports.ts';
+
 import { coordinatorOf, holdersOf, isAway, operationsUnderWay } from '../view.ts';
 import { advanced } from './progress.ts';
 
@@ -26,9 +27,8 @@ export function recoveryDecisions(view: ClusterView, recovery: OperationView): D
   if (!servers.some(each => each.node === node)) return [...earlier, failed(recovery, 'no-server')];
   if (report?.state === 'failing' && report.step === 'check' && unable.includes(report.reason))
     return [...earlier, failed(recovery, report.reason, report.detail)];
-  const has = (what: string) => report?.evidence?.includes(what) === true;
-  const hasRestored = has(evidence.restored(id));
-  const isAble = hasRestored || steps[0]?.state === 'done' || has(evidence.able(id));
+  const hasRestored = report?.status?.recovered === id;
+  const isAble = hasRestored || steps[0]?.state === 'done' || report?.status?.canRecover === id;
   const others = servers.filter(each => each.node !== node);
   const isFenced = isAble && others.length === 0 && stillServing(view, node).length === 0;
   const progress = advanced(recovery, [isAble, isFenced || hasRestored, hasRestored]);

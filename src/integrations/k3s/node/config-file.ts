@@ -5,7 +5,7 @@ import type { Share } from '../../../model/division.ts';
 import type { K3sSettings, TaintRule } from '../../../model/k3s.ts';
 import { hasTags, numberOf } from '../../../model/tags.ts';
 import type { ViewNode } from '../../../model/view.ts';
-import { apiPort, files, folders, memberLabel, podGpusMark, tagPrefix, zoneLabel } from '../names.ts';
+import { apiPort, files, folders, memberLabel, podGpusComment, tagPrefix, zoneLabel } from '../names.ts';
 
 export const configMark =
   '# Written by ClusterOS. Changes will be lost. Put your own settings into another file in this folder, such as 90-site.yaml.\n';
@@ -70,7 +70,7 @@ function shareLine({ member, share }: Place): string {
     Math.max(0, numberOf(member, 'cores') - share.cores),
     numberOf(member, 'memory-mib') - share.memoryMib,
   ];
-  return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusMark}` : ''}\n`;
+  return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
 }
 
 export const shareLineOf = (text: string): string | undefined => /^kubelet-arg\+: .*/m.exec(text)?.[0];

@@ -5,12 +5,14 @@ import type { Host } from '../../../host/host.ts';
 import { numbersIn, processorsInOrder } from '../../../host/processors.ts';
 import { systemctl } from '../../../host/systemd.ts';
 import { fitsIn, noShare, type Share, sharesOf, unionOf } from '../../../model/division.ts';
+import type { ServiceReport } from '../../../model/report.ts';
+import { withConditions } from '../../../model/report.ts';
 import { messageOf, oneLine } from '../../../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { Ledger } from '../../../reconcile/ledger.ts';
 import { ownBooking } from '../api/member-requests.ts';
-import { files, podGpusMark } from '../names.ts';
+import { files, podGpusComment } from '../names.ts';
 import { nodeOf } from '../view.ts';
 
 /** kubelet limits the memory of its slice, but gives it all processors whenever it starts. */
@@ -63,8 +65,8 @@ export class PodShare {
     const [granted, own] = [this.#granted, nodeOf(view, view.self.id)];
     if (!granted || !own) return report;
     const unconfined = await confineCores(host, granted).then(() => '', messageOf);
-    const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusMark);
-    const marked = hasRuntime ? { ...report, evidence: [...(report.evidence ?? []), podGpusMark] } : report;
+    const hasRuntime = (await textOrEmpty(host, files.config)).includes(podGpusComment);
+    const marked = hasRuntime ? withConditions(report, 'gpus-for-pods') : report;
     const warning = (reason: string, detail: string) =>
       report.state === 'ready' && report.detail === '' ? { ...marked, reason, detail } : marked;
     const booked =

@@ -6,7 +6,7 @@ import { logEnd, textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host, Outcome } from '../../../host/host.ts';
 import { daemonAppearTimeoutMs, outputBytesMax, systemdReloadTimeoutMs } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
-import { hasSystemd } from '../../../host/systemd.ts';
+import { hasSystemd, runInUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { commandTimeoutMs, logTailLines, stopPollMs, stopTimeoutMs } from '../limits.ts';
@@ -181,18 +181,15 @@ export async function runFreely(
   timeoutMs: number,
 ): Promise<Outcome> {
   if (!(await hasSystemd(host))) return host.run(program, args, { timeoutMs });
-  // Avoid --wait and --pipe, because they need D-Bus, which a minimal Debian system lacks. systemd-run waits for a oneshot unit anyway.
   const logFile = `/run/clusteros-k3s-${name}.log`;
   await host.writeFile(logFile, '', { mode: 0o600 });
-  const unit = [
-    '--quiet',
-    '--collect',
-    '--service-type=oneshot',
-    `--property=StandardOutput=append:${logFile}`,
-    `--unit=clusteros-k3s-${name}`,
-  ];
+  const unit = {
+    unit: `clusteros-k3s-${name}`,
+    type: 'oneshot',
+    properties: [`StandardOutput=append:${logFile}`],
+  } as const;
   const path = (await host.which(program)) ?? program;
-  const outcome = await host.run('systemd-run', [...unit, '--', path, ...args], { timeoutMs });
+  const outcome = await runInUnit(host, [path, ...args], unit, { timeoutMs });
   const { text: stdout } = await host.readEnd(logFile, outputBytesMax);
   await host.removeFile(logFile);
   // If the program has run, its own output explains a failure better than systemd's message does.

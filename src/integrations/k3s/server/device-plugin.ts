@@ -2,8 +2,9 @@
 
 import { confMark, keepFiles } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { hasCondition } from '../../../model/report.ts';
 import type { ClusterView } from '../../../model/view.ts';
-import { files, podGpusLabel, podGpusMark } from '../names.ts';
+import { files, podGpusLabel } from '../names.ts';
 
 const manifest = `${confMark}
 apiVersion: apps/v1
@@ -30,6 +31,6 @@ spec:
 
 /** Must be called on every server. The DaemonSet stays once it exists, and runs only on nodes with the label. */
 export async function offerDevicePlugin(host: Host, { nodes }: ClusterView): Promise<void> {
-  if (nodes.some(({ reports }) => reports.some(each => each.evidence?.includes(podGpusMark))))
+  if (nodes.some(({ reports }) => reports.some(each => hasCondition(each, 'gpus-for-pods'))))
     await keepFiles(host, { [files.gpuManifest]: manifest }, 0o600);
 }

@@ -3,8 +3,10 @@
 
 import type { Host } from '../../../host/host.ts';
 import { settingsIn } from '../../../model/k3s.ts';
+import type { OperationOf } from '../../../model/operations.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import { ServiceError } from '../../../model/service-error.ts';
-import type { ClusterView, OperationView, ServiceReport } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { resetDatastore } from '../datastore/datastore.ts';
 import { stillServing } from '../leader/recovery.ts';
@@ -14,7 +16,6 @@ import { serverConfig } from '../node/config-file.ts';
 import { foreignK3s, isForeign, isOf, type Mark, tracesOf, writeMark } from '../node/installation-record.ts';
 import { type Means, placeOf, writeSecret } from '../node/local-k3s.ts';
 import { isRunning, stopK3s } from '../node/service-unit.ts';
-import { evidence } from '../reports.ts';
 import { formerTokens, secretIn, sha256, tokenFrom, writeServerFiles } from './server-files.ts';
 
 /** @throws ServiceError when this server lacks the datastore or the snapshot, or when the snapshot belongs to another Kubernetes cluster */
@@ -58,12 +59,12 @@ export async function recover(
   view: ClusterView,
   { markFile, restarts }: Means,
   mark: Mark | undefined,
-  { id, token, steps, argument: snapshot = '' }: OperationView,
+  { id, token, steps, spec: { snapshot } }: OperationOf<'recover'>,
 ): Promise<Partial<ServiceReport> | undefined> {
   if (steps[0]?.state !== 'done') {
     await assertRecoverable(host, view, mark, snapshot);
     const detail = 'cannot recover the cluster until the leader has stopped the other servers';
-    return { state: 'starting', step: 'check', detail, evidence: [evidence.able(id)] };
+    return { state: 'starting', step: 'check', detail, status: { canRecover: id } };
   }
   if (await isRunning(host, 'server')) await stopK3s(host, 'server');
   if (steps[1]?.state !== 'done') {

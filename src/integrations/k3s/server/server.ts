@@ -6,13 +6,14 @@ import type { Host } from '../../../host/host.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import { service, settingsIn } from '../../../model/k3s.ts';
 import { ServiceError } from '../../../model/service-error.ts';
-import type { Assignment, ClusterView } from '../../../model/view.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
 import { action, type Step } from '../../../reconcile/step.ts';
 import type { Kube, KubeNode } from '../api/kube-client.ts';
 import { isRoleConfirmed } from '../api/member-requests.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
-import { k3sHarms } from '../leader/availability.ts';
+import { k3sDisruptions } from '../leader/availability.ts';
 import { apiPort, caSecret, files, folders, roles, serverToken } from '../names.ts';
 import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
@@ -21,7 +22,7 @@ import { writeMark } from '../node/installation-record.ts';
 import { inspect, letIn, type Means, type OwnK3s } from '../node/local-k3s.ts';
 import type { Life } from '../node/restarts.ts';
 import { logOf, startK3s, stopK3s } from '../node/service-unit.ts';
-import { evidence } from '../reports.ts';
+
 import { coordinatorOf, holdersOf, leaveOf, readyServers } from '../view.ts';
 import { formerTokens, secretIn, startedWithOf, tokenFrom, writeServerFiles } from './server-files.ts';
 
@@ -260,7 +261,7 @@ function isReencrypted(view: ClusterView): boolean {
   const coordinator = coordinatorOf(view)?.node;
   const { report } = holdersOf(view, roles.server).find(({ node }) => node === coordinator) ?? {};
   const isOther = coordinator !== view.self.id;
-  return isOther && report?.evidence?.includes(evidence.token(view.secretId(serverToken.name))) === true;
+  return isOther && report?.status?.serverTokenId === view.secretId(serverToken.name);
 }
 
 /** Servers restart in ID order: each one once all preceding servers are running with the latest settings, and etcd can spare it. */
@@ -268,7 +269,7 @@ function isOwnTurn(view: ClusterView): boolean {
   const version = view.settings[service]?.version ?? 0;
   const keyId = view.secretId(serverToken.name);
   return holdersOf(view, roles.server).every(({ node, member, report }) => {
-    if (node === view.self.id) return k3sHarms(view, member).every(({ isPermanent }) => isPermanent);
+    if (node === view.self.id) return k3sDisruptions(view, member).every(({ isPermanent }) => isPermanent);
     const isUpdated = report?.settingsVersion === version && report.keyId === keyId;
     return hasJoined(report) && (node > view.self.id || isUpdated);
   });

@@ -9,7 +9,8 @@ import type { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
 import type { Accounting } from '../../../model/slurm.ts';
-import type { Assignment, ClusterView } from '../../../model/view.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
 import { settingsIn } from '../config/node-resources.ts';
 import {

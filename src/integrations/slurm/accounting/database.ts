@@ -4,6 +4,7 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
+import { readScript } from '../../../host/scripts.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { outputOf } from '../commands.ts';
 import { asUser, awaitAnswer, type Daemon, pidOf, startDaemon } from '../daemons/daemons.ts';
@@ -55,13 +56,17 @@ export async function startDatabase(host: Host): Promise<void> {
   if ((await host.readFile(conf)) === undefined) await makeDatabase(host);
   await host.ensureFolder(runFolder, { mode: 0o755, owner: 'mysql' });
   await ensureLog(host, mariadbd, 'mysql');
-  // An older agent wrote this file as root.
-  if ((await pidOf(host, mariadbd)) === undefined) await host.removeFile(mariadbd.pidFile);
+
   // Rewrite the options on every start, so that a ClusterOS upgrade can change them.
   await host.writeFile(conf, confText, { mode: 0o644 });
   // Write a separate PID file right away, because mariadbd writes its own only after replaying its log.
-  const start = `echo $$ >${mariadbd.pidFile}; exec mariadbd --defaults-file=${conf}`;
-  await startDaemon(host, mariadbd, asUser('mysql', ['sh', '-c', start]));
+  const start = [
+    readScript(new URL('./with-pid-file.sh', import.meta.url)),
+    mariadbd.pidFile,
+    'mariadbd',
+    `--defaults-file=${conf}`,
+  ];
+  await startDaemon(host, mariadbd, asUser('mysql', ['sh', '-c', ...start]));
   await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => databaseAnswers(host));
   const access = `CREATE DATABASE IF NOT EXISTS ${schema}; CREATE USER IF NOT EXISTS slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON ${schema}.* TO slurm@localhost;`;
   await ask(host, 'mysql', 'giving slurmdbd access to the database', ['--execute', access]);

@@ -80,7 +80,7 @@ async function ensureOperatorConf(host: Host): Promise<void> {
 }
 
 const operatorConfText = `# Lines of slurm.conf(5) for this machine only. ClusterOS reads this file and never changes it. To change the settings
-# of all machines, run "clusterctl service configure slurm".
+# of all machines, run "clusterctl config edit".
 `;
 
 /** The slurm.conf lines that the operator has added on this machine, without comments and blank lines. */

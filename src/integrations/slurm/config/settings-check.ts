@@ -2,10 +2,10 @@
 
 import type { Host } from '../../../host/host.ts';
 import { counted } from '../../../model/counted.ts';
-import { readable } from '../../../model/schema.ts';
+import type { Refused } from '../../../model/schema.ts';
 import { changesBetween, defaultSettings, type SlurmSettings, settingsFrom } from '../../../model/slurm.ts';
 import type { ClusterView, Decision } from '../../../model/view.ts';
-import type { SettingsChecker } from '../../../reconcile/controller.ts';
+import type { SettingsValidator } from '../../../reconcile/controller.ts';
 import { squeue } from '../commands.ts';
 import { service } from '../names.ts';
 import { controllerAssignment, controllerCandidates } from '../plan/candidates.ts';
@@ -13,34 +13,47 @@ import { faultIn } from './conf-check.ts';
 import { settingsIn } from './node-resources.ts';
 import { ownKeyIn, slurmConfText } from './slurm-conf.ts';
 
-export const settingsChecker: SettingsChecker = {
-  inForce: decided => readable(decided ? settingsFrom(decided.settings) : defaultSettings),
-
-  async judge(host, view, wanted) {
+export const settingsValidator: SettingsValidator = {
+  async validate(host, view, wanted, context) {
     const settings = settingsFrom(wanted);
     if ('refused' in settings) return settings;
-    const refused = await rejectionReason(host, view, settings);
-    if (refused !== '') return { refused };
+    const refusal = await refusalOf(host, view, settings, context?.packages ?? []);
+    if (refusal) return refusal;
     const before = settingsIn(view);
     return {
-      settings: decidedText(settings),
+      settings,
       changes: changesBetween(before, settings),
-      harms: await harmsOf(host, view, { before, after: settings }),
+      disruptions: (await endedJobs(host, view, { before, after: settings })).map(
+        jobs => `terminate ${jobs}`,
+      ),
     };
   },
 };
 
-/** Why SLURM cannot use these settings; empty if it can. */
-async function rejectionReason(host: Host, view: ClusterView, settings: SlurmSettings): Promise<string> {
+/** Why SLURM cannot use these settings; undefined if it can. @param packages what every member is about to install */
+async function refusalOf(
+  host: Host,
+  view: ClusterView,
+  settings: SlurmSettings,
+  packages: readonly string[],
+): Promise<Refused | undefined> {
   const own = ownKeyIn(settings);
-  if (own !== undefined) return `extra: ${own} is managed by ClusterOS and cannot be set`;
-  const unable = settings.accounting.enabled ? withoutAccounting(view) : [];
+  if (own !== undefined)
+    return { refused: `${own} is managed by ClusterOS and cannot be set`, path: ['extra'] };
+  const isComing = ['slurmdbd', 'mariadb-server'].every(name => packages.includes(name));
+  const unable = settings.accounting.enabled && !isComing ? withoutAccounting(view) : [];
   if (unable.length > 0)
-    return `accounting: slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add slurmdbd mariadb-server"`;
+    return {
+      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add slurmdbd mariadb-server"`,
+      path: ['accounting'],
+    };
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
   const conf = slurmConfText({ clusterName: view.clusterName, controllers, settings, local: '' });
   const fault = await faultIn(host, conf);
-  return fault === '' ? '' : `SLURM rejected these settings: ${fault}`;
+  const line = settings.extra.findIndex(each => fault.includes(each.split('=')[0] ?? each));
+  return fault === ''
+    ? undefined
+    : { refused: `SLURM rejected these settings: ${fault}`, path: line < 0 ? [] : ['extra', line] };
 }
 
 /** Names of controller candidates that do not have the accounting software installed. */
@@ -58,25 +71,14 @@ export function accountingFromStart(view: ClusterView): Decision[] {
   const isNew = !controllerAssignment(view) && !view.settings[service];
   if (!isNew || controllerCandidates(view).length === 0 || withoutAccounting(view).length > 0) return [];
   const settings = { ...defaultSettings, accounting: { ...defaultSettings.accounting, enabled: true } };
-  return [{ kind: 'configure', service, settings: decidedText(settings) }];
-}
-
-/**
- * The settings to save in the cluster state. Omits default values, because a single unrecognised setting makes older versions of ClusterOS
- * reject all the settings.
- */
-function decidedText(settings: SlurmSettings): Readonly<Record<string, unknown>> {
-  const isUsual = ([key, value]: [string, unknown]) =>
-    key !== 'partitions' &&
-    JSON.stringify(value) === JSON.stringify(defaultSettings[key as keyof SlurmSettings]);
-  return Object.fromEntries(Object.entries(settings).filter(entry => !isUsual(entry)));
+  return [{ kind: 'configure', service, settings }];
 }
 
 /**
  * Lists the jobs that the change might terminate. SLURM 22.05 terminates all jobs in a removed partition, and can also terminate jobs when
  * a partition's set of machines changes.
  */
-async function harmsOf(
+async function endedJobs(
   host: Host,
   view: ClusterView,
   { before, after }: { readonly before: SlurmSettings; readonly after: SlurmSettings },

@@ -5,6 +5,7 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import type { AnswerTo } from '../../../model/requests.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { outputOf, scontrol, squeue } from '../commands.ts';
@@ -13,25 +14,18 @@ import { registrationDelayMs } from '../limits.ts';
 import { folders } from '../names.ts';
 import { restoredAtS } from '../unsaved-jobs/guarded-start.ts';
 
-/** The request handled by `registerAgain`. */
-export const registerQuestion = 'register';
-
 /** Makes slurmd on this machine register with slurmctld again. Running jobs are not affected. */
-export async function registerAgain(host: Host): Promise<string> {
+export async function registerAgain(host: Host): Promise<void> {
   const pid = await pidOf(host, slurmd);
   if (pid !== undefined) await host.signal(pid, 'SIGHUP');
-  return '';
 }
 
-/** The request handled by `recentEpilogs`. */
-export const epilogsQuestion = 'epilogs';
-
-/** Lists the last jobs that ended on this machine. Each line has a job ID, and the time of its epilog in seconds since 1970. */
-export async function recentEpilogs(host: Host): Promise<string> {
+/** Lists the last jobs that ended on this machine. */
+export async function recentEpilogs(host: Host): Promise<AnswerTo<'slurm.epilogs'>> {
   let lines = '';
   for (const slot of await host.listFolder(folders.endedJobs))
     lines += await textOrEmpty(host, `${folders.endedJobs}/${slot}`);
-  return lines;
+  return [...lines.matchAll(/^(\d+) (\d+)$/gm)].map(([, id = '', atS]) => ({ id, atS: Number(atS) }));
 }
 
 type Check = (host: Host, view: ClusterView) => Promise<void>;
@@ -43,7 +37,9 @@ export function endedJobs(counterparts: Counterparts): Check {
     await Promise.all(
       nodes
         .filter(({ name }) => names.includes(name))
-        .map(node => (node.id === self.id ? registerAgain(host) : counterparts.ask(node, registerQuestion))),
+        .map(node =>
+          node.id === self.id ? registerAgain(host) : counterparts.ask(node, 'slurm.register', null),
+        ),
     );
   });
 }
@@ -62,14 +58,13 @@ export function endedAllocations(counterparts: Counterparts): Check {
     const epilogsOf = async (node: ViewNode) =>
       [
         node.name,
-        await (node.id === self.id ? recentEpilogs(host) : counterparts.ask(node, epilogsQuestion)),
+        await (node.id === self.id ? recentEpilogs(host) : counterparts.ask(node, 'slurm.epilogs', null)),
       ] as const;
     const epilogs = new Map(await Promise.all(nodes.filter(({ state }) => state === 'alive').map(epilogsOf)));
     for (const [, id = '', submitted = '', nodeList = ''] of allocations) {
-      const line = new RegExp(`^${id} (\\d+)$`, 'm');
       // An epilog from before the submission belongs to another job, because IDs start again with a new queue.
       const hasEndedOn = (name: string) =>
-        Number(epilogs.get(name)?.match(line)?.[1]) * 1000 >= Date.parse(submitted);
+        (epilogs.get(name)?.find(each => each.id === id)?.atS ?? 0) * 1000 >= Date.parse(submitted);
       const names = (await scontrol(host, ['show', 'hostnames', nodeList])).trim().split('\n');
       if (names.every(hasEndedOn)) await outputOf(host, `cancelling the ended job ${id}`, ['scancel', id]);
     }

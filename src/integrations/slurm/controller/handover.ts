@@ -3,16 +3,14 @@
 // new holder can lend out its own lease. It then waits until the loan has expired or the previous controller has released the role.
 
 import type { Host } from '../../../host/host.ts';
-import type { Assignment, ClusterView } from '../../../model/view.ts';
+import type { AnswerTo } from '../../../model/requests.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { beginsInMs } from '../../../reconcile/exclusive-role.ts';
 import { roleLeaseMarginMs } from '../../../reconcile/limits.ts';
 import { controllerAssignment, controllerNode } from '../plan/candidates.ts';
 import type { ControllerLease } from './lease.ts';
-
-const refused = 'refused';
-/** Asks for a lease for the slurmctld of the assignment `token`. */
-const loanQuestion = (token: number) => `lend-lease ${token}`;
 
 /** The new holder's side. It needs no saved state: after a restart, an agent waits for longer than any loan lasts. */
 export class LeaseLender {
@@ -35,22 +33,19 @@ export class LeaseLender {
   }
 
   /**
-   * Answers a `loanQuestion` with a duration in milliseconds, with `refused`, or with an empty string if the asker should ask again.
+   * Lends the lease to the slurmctld of the assignment `token`.
    * @param takenToken the assignment that this machine's state folder belongs to
-   * @returns undefined for any other question
    */
-  answer(question: string, takenToken: number): string | undefined {
-    const token = Number(/^lend-lease (\d+)$/.exec(question)?.[1]);
-    if (Number.isNaN(token)) return undefined;
+  lend(token: number, takenToken: number): AnswerTo<'slurm.lendLease'> {
     const open = this.#open;
-    if (!open) return takenToken > token ? refused : '';
+    if (!open) return takenToken > token ? 'refused' : 'later';
     const { view, assignment } = open;
-    if (beginsInMs(view, assignment) === Number.POSITIVE_INFINITY) return '';
+    if (beginsInMs(view, assignment) === Number.POSITIVE_INFINITY) return 'later';
     // Another controller may have served since the asker did.
-    if (assignment.former?.token !== token) return refused;
+    if (assignment.former?.token !== token) return 'refused';
     const leftMs = Math.floor(view.roleLease.leftMs());
     open.untilMs = view.roleLease.knownForMs(assignment.token) + leftMs + roleLeaseMarginMs;
-    return String(leftMs);
+    return leftMs;
   }
 }
 
@@ -63,10 +58,10 @@ export async function borrowLease(
 ): Promise<boolean> {
   const holder = controllerNode(view);
   if (!holder || controllerAssignment(view)?.former?.token !== token) return false;
-  let answer: string | undefined;
+  let answer: AnswerTo<'slurm.lendLease'> | undefined;
   await lease.renew(host, token, async () => {
-    answer = await counterparts.ask(holder, loanQuestion(token));
-    return /^[1-9]\d{0,4}$/.test(answer ?? '') ? Number(answer) : undefined;
+    answer = await counterparts.ask(holder, 'slurm.lendLease', { token });
+    return typeof answer === 'number' && answer > 0 ? answer : undefined;
   });
-  return answer !== refused;
+  return answer !== 'refused';
 }

@@ -3,6 +3,7 @@
 // loses nothing: clients wait, and slurmctld continues when the lease is renewed (docs/decisions/0007).
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { readScript, withVariables } from '../../../host/scripts.ts';
 import { SerialQueue } from '../../../host/serial.ts';
 import { controllerAbandonedMs } from '../limits.ts';
 import { files, leaseEndText } from '../names.ts';
@@ -20,24 +21,12 @@ import { files, leaseEndText } from '../names.ts';
  * slurmctld holds the other end of the pipe that the supervisor reads from. Therefore, `read` returns 1 as soon as slurmctld has exited. If
  * `read` times out instead, it returns a status above 128 (bash(1)).
  */
-const supervisor = `lease=$1
-shift
-read -r _ own <"$lease" || exit
-exec 3< <(exec "$@")
-controller=$!
-trap 'kill -TERM "$controller"' TERM
-while read -r end token <"$lease" && [[ $token == "$own" ]] && read -r now _ </proc/uptime; do
-  if ((\${now/./} < end)); then
-    kill -CONT "$controller"
-  else
-    kill -STOP "$controller"
-    ((\${now/./} < end + ${controllerAbandonedMs / 10})) && read -r pid <${files.controllerPid} && [[ $pid == "$controller" ]] || break
-  fi
-  read -r -t 0.1 -u 3
-  (($? == 1)) && exit
-done 2>/dev/null
-kill -KILL "$controller"
-[[ -f ${files.controllerLog} ]] && echo 'error: ${leaseEndText}' >>${files.controllerLog}`;
+const supervisor = withVariables(readScript(new URL('./supervisor.sh', import.meta.url)), {
+  abandoned_cs: controllerAbandonedMs / 10,
+  pid_file: files.controllerPid,
+  log: files.controllerLog,
+  end_text: leaseEndText,
+});
 
 /**
  * The command that runs slurmctld under the supervisor. If the supervisor is killed, the kernel kills slurmctld (prctl(2),

@@ -1,5 +1,5 @@
 // Lists the steps that the active controller runs in every pass, once slurmctld is responding.
-import type { ServiceRecord } from '../../../model/view.ts';
+import type { ServiceRecord } from '../../../model/state/command.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import type { MaintenanceStep } from '../../../reconcile/step.ts';
 import { keepNodeConf } from '../config/node-conf.ts';

@@ -6,7 +6,6 @@ import { pidOf } from '../daemons/daemons.ts';
 import { databaseCopyTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
 
-export const saveQuestion = 'save';
 const folder = '/var/backups/clusteros';
 
 /** Resolves with the path of the archive. Keeps the previous one too. */

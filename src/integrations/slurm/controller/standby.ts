@@ -3,8 +3,10 @@
 
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import { oneLine, serviceErrorFrom } from '../../../model/service-error.ts';
-import type { Assignment, ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { endAccounting, endRecording, writeLastAccounts } from '../accounting/accounting.ts';

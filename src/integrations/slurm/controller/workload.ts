@@ -1,5 +1,6 @@
 // Lists the SLURM cluster's jobs and allocated resources, and cancels jobs. Runs on the member with the controller role.
 import type { Host } from '../../../host/host.ts';
+import type { RequestOf } from '../../../model/requests.ts';
 import type { Allocation, Job, Workload } from '../../../model/workload.ts';
 import { jobRecords, outputOf, scontrol, squeue, wordIn } from '../commands.ts';
 import { cancelledTasksMax, jobNameLengthMax, jobsListedMax } from '../limits.ts';
@@ -100,16 +101,8 @@ export function allocationsFrom(text: string): Allocation[] {
 /** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which can run at once). */
 const jobId = /^\d+(_(\d+|\[([\d,-]+|\d+-\d+:\d+)(%\d+)?\]))?$/;
 
-export const cancelQuestion = (id: string, account: string) => `cancel-job ${id} ${account}`;
-
-/**
- * Handles a request built by `cancelQuestion`. If the request names an account, the job must belong to that account.
- * @returns the response; undefined for any other request
- * @throws Error with a message for the operator
- */
-export async function cancelAnswer(host: Host, question: string): Promise<string | undefined> {
-  const [, id, account = ''] = /^cancel-job (\S+) ([a-z_][a-z0-9_.-]*)?$/.exec(question) ?? [];
-  if (id === undefined) return undefined;
+/** If the request names an account, the job must belong to that account. @throws Error with a message for the operator */
+export async function cancelJob(host: Host, { id, account }: RequestOf<'slurm.cancelJob'>): Promise<void> {
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
   // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.
   const [user = ''] = (await squeue(host, '--job', id.replace(/_.*/, ''), '--format', '%u'))
@@ -118,7 +111,6 @@ export async function cancelAnswer(host: Host, question: string): Promise<string
   if (user === '') throw new Error(`job ${id} has already ended`);
   if (account !== '' && user !== account) throw new Error(`job ${id} belongs to ${user}, not to ${account}`);
   await outputOf(host, `cancelling job ${id}`, ['scancel', idForScancel(id)]);
-  return '';
 }
 
 /**

@@ -4,7 +4,8 @@ import { logEnd, sizeOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs, daemonAppearTimeoutMs, outputBytesMax } from '../../../host/limits.ts';
 import { evictUsers } from '../../../host/port-holders.ts';
-import { agentUnit, controlPlane, hasSystemd } from '../../../host/systemd.ts';
+import { readScript, withVariables } from '../../../host/scripts.ts';
+import { agentUnit, controlPlane, hasSystemd, inUnit } from '../../../host/systemd.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { errorFrom } from '../errors.ts';
@@ -87,7 +88,7 @@ export async function startDaemon(
   const unit = (await hasSystemd(host)) ? `clusteros-${program}-${uptimeS.replace('.', '')}` : undefined;
   const errorFile = `/run/clusteros-${program}.stderr`;
   const [launcher, ...args] =
-    unit === undefined ? inSession(errorFile, command) : inUnit(unit, command, isProtected);
+    unit === undefined ? inSession(errorFile, command) : inOwnUnit(unit, command, isProtected);
   await evictUsers(host, ports);
   const { exitCode, stderr } = await host.run(launcher, args, { timeoutMs: commandTimeoutMs });
   const times = { timeoutMs: daemonAppearTimeoutMs, pollMs: stopPollMs };
@@ -101,7 +102,7 @@ export async function startDaemon(
  * The command that runs a daemon in its own systemd unit (systemd-run(1)), so that restarting the agent does not stop the daemon. A
  * separate unit also exempts jobs from the agent's resource limits, and lets slurmd create cgroups for job steps.
  */
-function inUnit(unit: string, command: Command, isProtected: boolean): Command {
+function inOwnUnit(unit: string, command: Command, isProtected: boolean): Command {
   const properties = [
     // Job steps must keep running when the unit stops, and slurmd must be able to create its own cgroups.
     'KillMode=process',
@@ -114,11 +115,8 @@ function inUnit(unit: string, command: Command, isProtected: boolean): Command {
     // At shutdown, the agent needs its daemons to hand over the controller role.
     `Before=${agentUnit}`,
     ...(isProtected ? controlPlane : []),
-  ].map(each => `--property=${each}`);
-  // systemd expands variables in arguments and replaces "$$" with "$" (systemd.service(5), COMMAND LINES).
-  const verbatim = command.map(each => each.replaceAll('$', () => '$$'));
-  const options = ['--quiet', '--collect', '--service-type=exec', `--unit=${unit}`, ...properties];
-  return ['systemd-run', ...options, '--', ...verbatim];
+  ];
+  return inUnit(command, { unit, type: 'exec', properties });
 }
 
 async function journalOf(host: Host, unit: string): Promise<string> {
@@ -128,7 +126,9 @@ async function journalOf(host: Host, unit: string): Promise<string> {
 
 /** The command that runs a daemon in its own session, and saves the beginning of its standard error in `errorFile`. */
 function inSession(errorFile: string, command: Command): Command {
-  const script = `exec "$@" </dev/null >/dev/null 2> >(head --bytes=${outputBytesMax} >"$0"; exec cat >/dev/null)`;
+  const script = withVariables(readScript(new URL('./in-session.sh', import.meta.url)), {
+    bytes_max: outputBytesMax,
+  });
   return ['setsid', '--fork', 'bash', '-c', script, errorFile, ...command];
 }
 

@@ -5,16 +5,14 @@
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
-import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { ServiceReport } from '../../../model/report.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { munged, stopDaemon } from '../daemons/daemons.ts';
 import { mungeCheckMs } from '../limits.ts';
 import { files } from '../names.ts';
 import { controllerNode } from '../plan/candidates.ts';
 import { every } from './interval.ts';
-
-/** The request handled by `credentialFor`. */
-export const credentialQuestion = 'credential';
 
 /** Returns a function that adds the cause to a worker's failure report if the munge keys or the clocks differ. */
 export function mungeCheck(
@@ -31,7 +29,7 @@ export function mungeCheck(
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
     if (!isDue(view.wallMs)) return cause;
-    const credential = await counterparts.ask(controller, credentialQuestion);
+    const credential = await counterparts.ask(controller, 'slurm.credential', null);
     cause = credential === undefined ? {} : await causeIn(host, credential, controller.name);
     // The key file on this machine is correct, but munged may still be running with an older key.
     if (cause.reason === 'munge-key-differs' && !isRestarted) {

@@ -72,9 +72,6 @@ function credentialFrom(host: Host, command: readonly [string, ...string[]]): Pr
   return outputOf(host, 'requesting a credential from munged', command, commandTimeoutMs);
 }
 
-/** The request handled by `runningKeyHash`. */
-export const keyHashQuestion = 'munge-key-hash';
-
 /** SHA-256 hash of the key that munged is using; empty if munged is not running. */
 export async function runningKeyHash(host: Host): Promise<string> {
   if ((await pidOf(host, munged)) === undefined) return '';
@@ -88,7 +85,7 @@ export async function runsWithKey(
   key: Uint8Array,
   counterparts: Counterparts,
 ): Promise<boolean | undefined> {
-  const hash = await counterparts.ask(peer, keyHashQuestion);
+  const hash = await counterparts.ask(peer, 'slurm.keyHash', null);
   return hash === undefined ? undefined : hash === hashOf(key);
 }
 

@@ -3,15 +3,14 @@
 
 import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
-import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { ServiceReport } from '../../../model/report.ts';
+import type { AnswerTo } from '../../../model/requests.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { squeue } from '../commands.ts';
 import { queueUsersMax, userCheckMs, usersShownMax } from '../limits.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
 import { every } from './interval.ts';
-
-/** The request that a worker sends to fetch the controller's `QueueUsers.text`. */
-export const usersQuestion = 'users';
 
 /** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
 type Check = (host: Host, view: ClusterView) => Promise<Partial<ServiceReport>>;
@@ -21,8 +20,7 @@ const fix = 'give each user the same UID on all nodes';
 /** On the controller: the users who have jobs in the queue, and their user names on this machine. */
 export class QueueUsers {
   readonly #isDue = every(userCheckMs);
-  /** One line per user, such as `1000 alice`. The name is empty if the UID does not exist on this machine. */
-  text = '';
+  users: AnswerTo<'slurm.queueUsers'> = [];
 
   /** Finds owners of queued jobs who have no account on this machine. */
   readonly check: Check = async (host, { wallMs }) => {
@@ -31,10 +29,10 @@ export class QueueUsers {
       const listed = (await squeue(host, '--format', '%U')).match(/\d+(?=\s*\n)/g) ?? [];
       const uids = [...new Set(listed)].sort((a, b) => Number(a) - Number(b)).slice(0, queueUsersMax);
       const names = new Map((await entriesOf(host, 'passwd', uids)).map(([name, , uid]) => [uid, name]));
-      this.text = uids.map(uid => `${uid} ${names.get(uid) ?? ''}\n`).join('');
+      this.users = uids.map(uid => ({ uid, name: names.get(uid) ?? '' }));
     }
-    const unknown = this.text.match(/^\d+(?= $)/gm);
-    if (!unknown) return {};
+    const unknown = this.users.filter(({ name }) => name === '').map(({ uid }) => uid);
+    if (unknown.length === 0) return {};
     const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${someOf(unknown)})`;
     return { reason: 'uid-unknown', detail: `${detail}: ${fix}` };
   };
@@ -48,7 +46,7 @@ export function userWatch(counterparts: Counterparts): Check {
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
     if (isServing(view) && isDue(view.wallMs)) {
-      const answer = await counterparts.ask(controller, usersQuestion);
+      const answer = await counterparts.ask(controller, 'slurm.queueUsers', null);
       if (answer !== undefined) found = await differences(host, answer, [controller.name, view.self.name]);
     }
     if (found.length === 0) return {};
@@ -61,16 +59,14 @@ function someOf(texts: readonly string[]): string {
   return `${texts.slice(0, usersShownMax).join('; ')}${more}`;
 }
 
-/** Describes each user whose UID on this machine differs from their UID on the controller. `text` is the controller's `QueueUsers.text`. */
+/** Describes each user whose UID on this machine differs from their UID on the controller. */
 async function differences(
   host: Host,
-  text: string,
+  queued: AnswerTo<'slurm.queueUsers'>,
   [there, here]: readonly [string, string],
 ): Promise<readonly string[]> {
-  const users = [...text.matchAll(/^(\d+) (\w[\w.@$-]*)$/gm)].map(([, uid = '', name = '']) => ({
-    uid,
-    name,
-  }));
+  // A name becomes an argument of getent.
+  const users = queued.filter(({ name }) => /^\w[\w.@$-]*$/.test(name));
   const names = users.map(({ name }) => name);
   const own = new Map((await entriesOf(host, 'passwd', names)).map(([name, , uid]) => [name, uid]));
   return users

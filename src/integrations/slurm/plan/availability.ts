@@ -1,14 +1,11 @@
 // SLURM's part in the availability of a member (../../availability/README.md). Pure.
 
-import type { Harm, Work } from '../../../model/drains.ts';
-import { hasOwners, isCurrent, isEvacuating, keepReason, reasonsOf, workOf } from '../../../model/drains.ts';
+import type { Disruption, Work } from '../../../model/drains.ts';
+import { isCurrent, isEvacuating, keepReason, reasonsOf, workOf } from '../../../model/drains.ts';
 import { hasJoined } from '../../../model/joins.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { service } from '../names.ts';
 import { controllerAssignment, controllerCandidates, isServing } from './candidates.ts';
-
-/** Evidence such as `drained-in-slurm=Kill task failed`: somebody other than ClusterOS has drained the node in SLURM. */
-export const foreignDrainMark = 'drained-in-slurm=';
 
 /** The reasons for which ClusterOS must drain the node in SLURM, in one line; empty if there are none. */
 export function ownReasons(node: ViewNode | undefined): string {
@@ -18,12 +15,11 @@ export function ownReasons(node: ViewNode | undefined): string {
 
 /** Mirrors the drains that were made in SLURM into the cluster state. */
 export function slurmDrains(view: ClusterView): Decision[] {
-  if (!hasOwners(view)) return [];
   return view.nodes.flatMap(node => {
     const report = node.reports.find(each => each.service === service && each.role === 'worker');
     if (!isCurrent(node, report) || !hasJoined(report)) return [];
-    const reason = report.evidence?.find(each => each.startsWith(foreignDrainMark));
-    return keepReason(node, service, reason ? `SLURM: ${reason.slice(foreignDrainMark.length)}` : '');
+    const reason = report.status?.foreignDrain;
+    return keepReason(node, service, reason === undefined ? '' : `SLURM: ${reason}`);
   });
 }
 
@@ -48,7 +44,7 @@ export function slurmWork(view: ClusterView, node: ViewNode): readonly Work[] {
   return jobs;
 }
 
-export function slurmHarms(view: ClusterView, node: ViewNode): readonly Harm[] {
+export function slurmDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
   if (controllerAssignment(view)?.node !== node.id || successorsOf(view, node).length > 0) return [];
   const text = 'nobody could submit jobs: no other member can take over the SLURM controller';
   return [{ text, isPermanent: controllerCandidates(view).length === 1 }];

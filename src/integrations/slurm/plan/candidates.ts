@@ -1,8 +1,9 @@
 // Selects the nodes that can be SLURM's controller (voters and learners with slurmctld), in order of preference. Pure.
 import { isEvacuating } from '../../../model/drains.ts';
 import { reportOf } from '../../../model/joins.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
-import type { Assignment, ClusterView, ViewNode } from '../../../model/view.ts';
+import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import { controllersMax } from '../limits.ts';
 import { service } from '../names.ts';
 import { releaseOf, versionOf } from './versions.ts';

@@ -3,8 +3,9 @@
 import { isEvacuating } from '../../../model/drains.ts';
 import { joinsOf, reportOf } from '../../../model/joins.ts';
 import { failoverSecondsDefault } from '../../../model/limits.ts';
+import type { Assignment } from '../../../model/state/cluster-state.ts';
 import { isLaptop } from '../../../model/tags.ts';
-import type { Assignment, ClusterView, Decision, ViewNode } from '../../../model/view.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../model/view.ts';
 import { cannotServe, isPermanent } from '../errors.ts';
 import { mungeKey, partsOf, service } from '../names.ts';
 import { slurmDrains } from './availability.ts';

@@ -4,23 +4,16 @@
 import { z } from 'zod';
 import { textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
-import { handedInBytesMax, jobIdMax, takeoversKept } from '../limits.ts';
+import type { RequestOf } from '../../../model/requests.ts';
+import { takeover } from '../../../model/requests.ts';
+import { handedInBytesMax, takeoversKept } from '../limits.ts';
 import { folders } from '../names.ts';
 import { lostJobs, nextSavedId, unrecordedFile, unrecordedMutex } from './set-aside.ts';
 
 const takeoversFile = `${folders.unrecorded}/takeovers.json`;
 const owned = { mode: 0o600, owner: 'slurm' };
 
-/** The queue of the assignment `to` continues a copy from the assignment `from`. It has the jobs below `firstUnknown`, and those in `known`. */
-const takeover = z.object({ from: z.int(), to: z.int(), firstUnknown: z.int(), known: z.array(z.int()) });
 type Takeover = z.infer<typeof takeover>;
-
-/** The files of a job, in base64. A file is absent if it is missing or too large. */
-const handedIn = z.object({
-  token: z.int(),
-  id: z.int().min(1).max(jobIdMax),
-  files: z.partialRecord(z.enum(['request', 'environment', 'script']), z.base64()),
-});
 
 /** Returns the value of a JSON text, or undefined if the text is not JSON or the value does not fit. */
 function parsed<Value>(shape: z.ZodType<Value>, text: string): Value | undefined {
@@ -54,29 +47,23 @@ export async function markFormer(host: Host, takenFile: string, token: number): 
   if (token > 0) await host.writeFile(markFile(takenFile), `${token}\n`, { mode: 0o600 });
 }
 
-const takeoverQuestion = 'takeover-of ';
-const jobQuestion = 'lost-job ';
+/** @throws Error if this machine does not have the current state folder */
+async function takeoversSince(host: Host, takenFile: string, token: number) {
+  if (!(Number(await textOrEmpty(host, takenFile)) > token))
+    throw new Error('this node has not taken over the queue');
+  const all = await takeovers(host);
+  return { all, after: all.findLast(({ from, to }) => from <= token && token < to) };
+}
 
-/**
- * Runs on the active controller, and answers the questions of `handInJobs`.
- * @returns undefined for any other question
- * @throws Error if this machine does not have the current state folder, or the question is invalid
- */
-export async function handInAnswer(
-  host: Host,
-  question: string,
-  takenFile: string,
-): Promise<string | undefined> {
-  if (!question.startsWith(takeoverQuestion) && !question.startsWith(jobQuestion)) return undefined;
+/** Runs on the active controller, and tells `handInJobs` which jobs the queue has. @throws Error */
+export const takeoverAfter = (host: Host, takenFile: string, token: number): Promise<Takeover | null> =>
+  unrecordedMutex.run(async () => (await takeoversSince(host, takenFile, token)).after ?? null);
+
+/** Runs on the active controller, and saves a job from `handInJobs`. @throws Error */
+export function acceptJob(host: Host, takenFile: string, job: RequestOf<'slurm.handInJob'>): Promise<void> {
   return unrecordedMutex.run(async () => {
-    const job = parsed(handedIn, question.slice(jobQuestion.length));
-    const token = job?.token ?? Number(question.slice(takeoverQuestion.length));
-    if (!(Number(await textOrEmpty(host, takenFile)) > token))
-      throw new Error('this node has not taken over the queue');
-    const all = await takeovers(host);
-    const after = all.findLast(({ from, to }) => from <= token && token < to);
-    if (!job) return JSON.stringify(after ?? null);
-    if (!after || after.known.includes(job.id)) return '';
+    const { all, after } = await takeoversSince(host, takenFile, job.token);
+    if (!after || after.known.includes(job.id)) return;
     for (const part of ['request', 'environment', 'script'] as const)
       if (job.files[part] !== undefined)
         await host.writeFile(unrecordedFile(job.id, part), Buffer.from(job.files[part], 'base64'), owned);
@@ -84,23 +71,23 @@ export async function handInAnswer(
     if (Object.keys(job.files).length === 3) await host.removeFile(unrecordedFile(job.id, 'refused'));
     after.known.push(job.id);
     await host.writeFile(takeoversFile, JSON.stringify(all), owned);
-    return '';
   });
+}
+
+/** The active controller. Both methods resolve with undefined if it does not answer. */
+export interface ActiveController {
+  takeoverAfter(token: number): Promise<Takeover | null | undefined>;
+  acceptJob(job: RequestOf<'slurm.handInJob'>): Promise<null | undefined>;
 }
 
 /**
  * Runs on a former controller, and sends the active controller the jobs that it lacks.
- * @param ask asks the active controller; resolves with undefined if it does not answer
  * @returns false if the next pass must try again
  */
-export async function handInJobs(
-  host: Host,
-  takenFile: string,
-  ask: (question: string) => Promise<string | undefined>,
-): Promise<boolean> {
+export async function handInJobs(host: Host, takenFile: string, active: ActiveController): Promise<boolean> {
   const token = Number(await textOrEmpty(host, markFile(takenFile)));
   if (!token) return true;
-  const after = parsed(takeover.nullable(), (await ask(`${takeoverQuestion}${token}`)) ?? '');
+  const after = await active.takeoverAfter(token);
   if (after === undefined) return false;
   const folder = await formerFolder(host, takenFile);
   for (const [id, paths] of after ? await lostJobs(host, folder, after.firstUnknown) : []) {
@@ -112,13 +99,13 @@ export async function handInJobs(
       bytes += content.length;
       if (bytes <= handedInBytesMax) files[part] = Buffer.from(content).toString('base64');
     }
-    if ((await ask(`${jobQuestion}${JSON.stringify({ token, id, files })}`)) === undefined) return false;
+    if ((await active.acceptJob({ token, id, files })) === undefined) return false;
   }
   await host.removeFile(markFile(takenFile));
   return true;
 }
 
-/** The former state folder. If this machine has become the controller again, the folder has been renamed (state-copy/placement.ts). */
+/** The former state folder. If this machine has become the controller again, the folder has been renamed (agent/replication/placement.ts). */
 async function formerFolder(host: Host, takenFile: string): Promise<string> {
   if ((await textOf(host, takenFile)) === undefined) return folders.state;
   const name = (await host.listFolder(folders.stateParent)).findLast(each =>

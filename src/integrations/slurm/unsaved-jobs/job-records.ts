@@ -1,6 +1,6 @@
 // Converts recovered jobs to and from records in the cluster state, so that every member can list them.
 import { z } from 'zod';
-import type { ServiceRecord } from '../../../model/view.ts';
+import type { ServiceRecord } from '../../../model/state/command.ts';
 import { jobNameLengthMax } from '../limits.ts';
 
 /** A job that slurmctld acknowledged but then lost when the controller's machine failed. */

@@ -89,7 +89,7 @@ end
 local function warn_about_mail(job)
   if job.mail_type == 0 or job.mail_type == slurm.NO_VAL16 or content("${files.hasWebhook}") or content("/usr/bin/mail") then return end
   if content("${files.controllerConf}"):lower():match(".*\\nmailprog=(%S+)") ~= "${files.mailProgram}" then return end
-  slurm.log_user('%s', 'warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl notify set"')
+  slurm.log_user('%s', 'warning: no mail will be sent. For notifications, ask an administrator to run "clusterctl cluster notify set"')
 end
 
 function slurm_job_submit(job, partitions, submitter)

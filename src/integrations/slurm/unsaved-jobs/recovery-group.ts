@@ -5,7 +5,7 @@ import type { RoleGroup } from '../../../reconcile/controller.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { service } from '../names.ts';
 import { controllerNode, isServing } from '../plan/candidates.ts';
-import { handInAnswer, handInJobs } from './former-state.ts';
+import { acceptJob, handInJobs, takeoverAfter } from './former-state.ts';
 
 export function recoveryGroup({
   counterparts,
@@ -22,10 +22,22 @@ export function recoveryGroup({
       const controller = controllerNode(view);
       try {
         if (controller && isServing(view))
-          isDone = await handInJobs(host, takenFile, question =>
+          isDone = await handInJobs(
+            host,
+            takenFile,
             controller.id === view.self.id
-              ? handInAnswer(host, question, takenFile).catch(() => undefined)
-              : counterparts.ask(controller, question),
+              ? {
+                  takeoverAfter: token => takeoverAfter(host, takenFile, token).catch(() => undefined),
+                  acceptJob: job =>
+                    acceptJob(host, takenFile, job).then(
+                      () => null,
+                      () => undefined,
+                    ),
+                }
+              : {
+                  takeoverAfter: token => counterparts.ask(controller, 'slurm.takeover', { token }),
+                  acceptJob: job => counterparts.ask(controller, 'slurm.handInJob', job),
+                },
           );
         return [];
       } catch (error) {

@@ -2,7 +2,9 @@
 // started, or as running that has ended. SLURM starts such a job again without a word. The nodes know better: slurmd logs each launch.
 
 import type { Host } from '../../../host/host.ts';
-import type { ClusterView, ServiceRecord } from '../../../model/view.ts';
+import type { RequestOf } from '../../../model/requests.ts';
+import type { ServiceRecord } from '../../../model/state/command.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { jobRecords } from '../commands.ts';
 import { launchesMax, repeatWatchMs } from '../limits.ts';
@@ -14,19 +16,17 @@ import { formerIdIn } from './job-request.ts';
 /** A generous estimate of what slurmd logs for one job. */
 const bytesPerLaunch = 2048;
 
-/** Answers `launches-before SECONDS` with the IDs of the batch jobs that this node launched before then; undefined for any other question. */
-export async function launchesAnswer(host: Host, question: string): Promise<string | undefined> {
-  const beforeS = Number(/^launches-before (\d+)$/.exec(question)?.[1]);
-  if (Number.isNaN(beforeS)) return undefined;
+/** The IDs of the batch jobs that this node launched before a Unix time. */
+export async function launchesBefore(
+  host: Host,
+  { beforeS }: RequestOf<'slurm.launches'>,
+): Promise<readonly number[]> {
   // The log has local times, which is also how Date reads a time without a zone.
   const lines = (await host.readEnd(files.workerLog, launchesMax * bytesPerLaunch)).text.matchAll(
     /^\[([\dT:.-]+)\] Launching batch job (\d+) /gm,
   );
   const launches = [...lines].filter(([, time = '']) => Date.parse(time) < beforeS * 1000);
-  return launches
-    .slice(-launchesMax)
-    .map(([, , id]) => id)
-    .join(' ');
+  return launches.slice(-launchesMax).map(([, , id]) => Number(id));
 }
 
 /** Returns a maintenance step for the active controller, which records each job that had already been launched and starts again. */
@@ -40,13 +40,13 @@ export function repeatedJobs(
     if (atS === undefined || Math.abs(wallMs - atS * 1000) > repeatWatchMs) return;
     if (watch.atS !== atS) watch = watchOf(atS);
     const { answered, launchedOn, restarted } = watch;
-    const question = `launches-before ${atS}`;
+    const request = { beforeS: atS };
     for (const node of nodes.filter(({ id, state }) => state === 'alive' && !answered.has(id))) {
       const ids = await (node.id === self.id
-        ? launchesAnswer(host, question)
-        : counterparts.ask(node, question));
+        ? launchesBefore(host, request)
+        : counterparts.ask(node, 'slurm.launches', request));
       if (ids !== undefined) answered.add(node.id);
-      for (const id of ids?.split(' ') ?? []) launchedOn.set(Number(id), node.name);
+      for (const id of ids ?? []) launchedOn.set(id, node.name);
     }
     const { records } = await jobRecords(host, ['%A', '%u', '%T', '%V', '%S', '%k', '%j'], ['--states=all']);
     for (const [id = '', user = '', state, submittedS, startedS, comment = '', ...name] of records) {

@@ -1,5 +1,5 @@
 // Reads the next job ID and job environments from slurmctld's binary state files. Pure.
-import { jobIdMax } from '../limits.ts';
+import { jobIdMax } from '../../../model/limits.ts';
 
 const mark = 'PROTOCOL_VERSION';
 /**

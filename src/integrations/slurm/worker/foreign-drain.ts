@@ -4,11 +4,11 @@
 import { Backoff } from '../../../host/backoff.ts';
 import type { Host } from '../../../host/host.ts';
 import { passesChecks } from '../../../model/checks.ts';
-import { hasOwners } from '../../../model/drains.ts';
+import type { ServiceReport } from '../../../model/report.ts';
 import { oneLine } from '../../../model/service-error.ts';
-import type { ClusterView, ServiceReport } from '../../../model/view.ts';
+import type { ClusterView } from '../../../model/view.ts';
 import { isDrained, isOurDrain, nodesFrom, outputOf, type SlurmNode, scontrol } from '../commands.ts';
-import { foreignDrainMark, ownReasons } from '../plan/availability.ts';
+import { ownReasons } from '../plan/availability.ts';
 import { ownNode } from '../plan/candidates.ts';
 
 /** The reasons that slurmctld and slurmd 24.11 set (node_mgr.c, job_mgr.c, step_terminate_monitor.c). */
@@ -57,7 +57,7 @@ export class ForeignDrain {
     return {
       reason: 'drained-in-slurm',
       detail: oneLine(`the node is drained in SLURM (${node.reason}): ${end}`),
-      evidence: [oneLine(`${foreignDrainMark}${node.reason}`)],
+      status: { foreignDrain: oneLine(node.reason) },
     };
   }
 }
@@ -66,7 +66,7 @@ async function isRepaired(host: Host, view: ClusterView, node: SlurmNode): Promi
   const own = ownNode(view);
   if (!own || ownReasons(own) !== '' || node.words.includes('completing')) return false;
   // The checks run again as soon as the drain is in the cluster state. An earlier result says nothing about this fault.
-  if ((hasOwners(view) && !own.drain) || !passesChecks(view, own)) return false;
+  if (!own.drain || !passesChecks(view, own)) return false;
   // "Kill task failed" means that a process sleeps in the kernel (state D) although SIGKILL, bit 0x100, is pending.
   const processes = await outputOf(host, 'listing the processes', ['ps', '-e', '-o', 'stat=,pending=']);
   return !/^D\S*\s+\w*[13579bdf]\w\w$/m.test(processes);

@@ -45,7 +45,11 @@ export async function gpuUsage(host: Host, view: ClusterView) {
       busyPercent: card.busyPercent ?? -1,
       celsius: card.celsius ?? -1,
       jobs: held.filter(each => each.files.includes(card.file)).map(({ job }) => job),
-      health: isBroken ? 'failing' : why !== '' || gpus === 'none' ? 'unused' : 'ok',
+      health: isBroken
+        ? ('failing' as const)
+        : why !== '' || gpus === 'none'
+          ? ('unused' as const)
+          : ('ok' as const),
       detail: why || (gpus === 'pods' ? 'belongs to Kubernetes' : ''),
     };
   });

@@ -90,7 +90,7 @@ async function operatorsLines(
       .split(/[=,]/) ?? gresTypes;
   const unknown = lines.find(({ name }) => !known.includes(name));
   if (unknown) {
-    const fix = `add GresTypes=${gresTypes},${unknown.name} to "extra" with "clusterctl service configure slurm"`;
+    const fix = `add GresTypes=${gresTypes},${unknown.name} to "extra" with "clusterctl config edit"`;
     throw new ServiceError('bad-gres', true, `${files.gresConf} lists an unknown resource: ${fix}`);
   }
   if (!detects(text) || lines.some(({ name }) => name === 'gpu')) return lines;

@@ -24,7 +24,7 @@ import { ownReasons } from '../plan/availability.ts';
 import { controllerNode, isServing, ownNode, uidProblem } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
 import { type changeOf, nodeLine, type Offer, offerOf } from './offer.ts';
-import { giveUpJobs, gresAtStart, hasRunSinceBoot, markRun } from './reboot.ts';
+import { giveUpJobs, hasRunSinceBoot, markRun } from './reboot.ts';
 import { missingRegistrationStep } from './registration.ts';
 
 /**
@@ -74,9 +74,7 @@ export async function missingWorkerStep(
     );
     return { ...start, limit: startLimitOf(slurmd, JSON.stringify(offer)) };
   }
-  // An older agent has started slurmd.
-  if ((await gresAtStart(host)) === '')
-    await markRun(host, (await textOrEmpty(host, files.gresConf)) || offer.gresConf);
+
   return missingRegistrationStep(host, view, offer, async (node, change) => {
     onNode(node, change);
     if (change !== 'shrinks' && offer.share) await ledger.hold(host, offer.share);

@@ -2,16 +2,16 @@
 // may still be running.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { admissionFrom } from '../../../../src/integrations/k3s/api/member-requests.ts';
+
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
+import { request } from '../requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
 
 /** Returns the coordinator's answer to `asker`. */
 async function asked(bench: K3sBench, asker: Node, role: 'server' | 'agent') {
   const coordinator = bench.coordinator();
-  const text = await coordinator.k3s.answer?.(coordinator.machine.host, `admit ${role}`, asker.id);
-  return admissionFrom(text ?? '');
+  return await request(coordinator.k3s, coordinator.machine.host, 'k3s.admit', { role }, asker.id);
 }
 const outcomesOf = (bench: K3sBench, { id }: Node) =>
   bench.log.operations.filter(({ node }) => node === id).map(({ kind, outcome }) => `${kind} ${outcome}`);
@@ -119,7 +119,7 @@ test('a member that does not have the role, or is leaving it, is not admitted, a
   const [borea, doris] = [bench.node('borea'), bench.node('doris')];
   assert.equal((await asked(bench, borea, 'agent'))?.kind, 'wait');
   assert.equal((await asked(bench, doris, 'server'))?.kind, 'wait');
-  await assert.rejects(borea.k3s.answer?.(borea.machine.host, 'admit agent', doris.id) ?? assert.fail());
+  await assert.rejects(request(borea.k3s, borea.machine.host, 'k3s.admit', { role: 'agent' }, doris.id));
   bench.k3s.kube.addPod({ name: 'bare', node: 'doris', kind: 'bare' });
   bench.configure({ roles: { doris: 'none' } });
   await bench.rounds(3);

@@ -3,16 +3,13 @@
 import assert from 'node:assert/strict';
 import { k3sIntegration } from '../../../../src/integrations/k3s/k3s.ts';
 import { folders } from '../../../../src/integrations/k3s/names.ts';
-import type {
-  ClusterView,
-  Decision,
-  OperationView,
-  ServiceReport,
-  ViewNode,
-} from '../../../../src/model/view.ts';
+import type { OperationView } from '../../../../src/model/operations.ts';
+import type { ServiceReport } from '../../../../src/model/report.ts';
+import type { ClusterView, Decision, ViewNode } from '../../../../src/model/view.ts';
 import { MemoryHost } from '../memory-host.ts';
 import { MemoryK3s, type MemoryMachine } from '../memory-k3s.ts';
 import { type InOnePass, inOnePass } from '../one-pass.ts';
+import { request } from '../requests.ts';
 import { after, applied, emptyLog } from './log-state.ts';
 import { clientOn } from './memory-kube.ts';
 import { memberWith, viewWith } from './samples.ts';
@@ -73,10 +70,10 @@ export class K3sBench {
           dataDir: '/var/lib/clusteros',
           retry: attempt => attempt(),
           counterparts: {
-            ask: async (peer, question) => {
+            ask: async (peer, name, input) => {
               const asked = this.nodes.find(each => each.id === peer.id);
-              if (!asked?.k3s.answer || asked.state === 'dead') return undefined;
-              return asked.k3s.answer(asked.machine.host, question, id).catch(() => undefined);
+              if (!asked || asked.state === 'dead') return undefined;
+              return request(asked.k3s, asked.machine.host, name, input, id).catch(() => undefined);
             },
           },
           wallMs: () => this.wallMs,
@@ -198,7 +195,7 @@ export class K3sBench {
    * @param argument name of a snapshot; absent to keep the content of the datastore
    */
   recover(node: Node, argument?: string): number {
-    const found = node.k3s.commands?.recoverable?.(this.view(node), node.id) ?? assert.fail();
+    const found = node.k3s.datastore?.recoverable(this.view(node), node.id) ?? assert.fail();
     const { service, role, token } = found.assignment;
     const command = { kind: 'open-operation', operation: 'recover', atMs: 0 } as const;
     const target = { service, role, node: node.id, token, steps: found.steps };

@@ -34,12 +34,12 @@ test('a backup does not restore tokens or the certificate authority, because the
 test('after the loss of the only server, a new cluster is created only when an operator discards the old cluster', async () => {
   const bench = await readyBench(2);
   const [atlas, borea] = [bench.node('atlas'), bench.node('borea')];
-  assert.match(atlas.k3s.commands?.forgetHarm?.(bench.view(atlas)) ?? '', /still running on atlas/);
+  assert.match(atlas.k3s.datastore?.forgetRefusal(bench.view(atlas)) ?? '', /still running on atlas/);
   bench.k3s.powerOff(atlas.machine);
   bench.remove(atlas);
   await bench.rounds(60);
   assert.deepEqual(bench.k3s.founders, ['atlas'], 'no new cluster without an operator');
-  assert.equal(borea.k3s.commands?.forgetHarm?.(bench.view(borea)), '');
+  assert.equal(borea.k3s.datastore?.forgetRefusal(bench.view(borea)), '');
   bench.forget();
   await bench.settle();
   assert.deepEqual(bench.k3s.founders, ['atlas', 'borea']);

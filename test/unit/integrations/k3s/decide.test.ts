@@ -3,11 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { decideK3s, removalHarm } from '../../../../src/integrations/k3s/leader/decide.ts';
+import { decideK3s, removalRefusal } from '../../../../src/integrations/k3s/leader/decide.ts';
 import { hasNeverJoined, mayLose } from '../../../../src/integrations/k3s/leader/failed-joins.ts';
-import { evidence } from '../../../../src/integrations/k3s/reports.ts';
+
 import { holdersOf } from '../../../../src/integrations/k3s/view.ts';
-import type { Assignment, ServiceReport, ViewNode } from '../../../../src/model/view.ts';
+import type { RoleStatus, ServiceReport } from '../../../../src/model/report.ts';
+import type { Assignment } from '../../../../src/model/state/cluster-state.ts';
+import type { ViewNode } from '../../../../src/model/view.ts';
+import { operatorDrain } from '../views.ts';
 import { after, applied, emptyLog, type LogState } from './log-state.ts';
 import { memberWith, viewWith } from './samples.ts';
 
@@ -18,7 +21,7 @@ const service = 'k3s';
 type Said = Partial<Pick<ServiceReport, 'state' | 'step' | 'reason' | 'detail' | 'token'>>;
 const ready: Said = { state: 'ready' };
 const starting: Said = { state: 'starting', step: 'start' };
-const drain = { reason: 'fans', requeueAtMs: 0 };
+const drain = operatorDrain('fans', 0);
 
 /** The members and the settings while the leader decides. By default, everything works. */
 interface Scene {
@@ -29,7 +32,7 @@ interface Scene {
   /** The hash of the certificate authority that servers report. */
   readonly ca?: string;
   /** Evidence from the coordinator. By default, it has drained and removed all nodes that leave a role. */
-  readonly words?: (log: LogState) => readonly string[];
+  readonly words?: (log: LogState) => readonly Observation[];
   readonly settings?: {
     readonly servers?: 'auto' | 1 | 3 | 5;
     readonly roles?: Readonly<Record<string, 'server' | 'agent' | 'none'>>;
@@ -41,8 +44,12 @@ const leavingIn = (log: LogState) =>
   leavesIn(log)
     .filter(({ outcome }) => outcome === 'running')
     .map(({ node }) => node);
-const allGone = (log: LogState) =>
-  leavesIn(log).flatMap(({ token }) => [evidence.drained(token), evidence.gone(token)]);
+type Leave = NonNullable<RoleStatus['leaves']>[number];
+/** What the coordinator reports: the progress of a node that leaves, or the token of a lost server. */
+type Observation = Leave | number;
+const drained = (token: number): Leave => ({ token, isDrained: true, isGone: false, waitsFor: '' });
+const removed = (token: number): Leave => ({ token, isDrained: false, isGone: true, waitsFor: '' });
+const allGone = (log: LogState) => leavesIn(log).flatMap(({ token }) => [removed(token)]);
 
 function viewOf(
   log: LogState,
@@ -60,8 +67,13 @@ function viewOf(
     const own = log.assignments.filter(({ node }) => node === id);
     const left = leavesIn(log).filter(({ node }) => node === id);
     const reports = own.map(({ role, token }): ServiceReport => {
-      const facts = [`ca=${ca}`, ...(role === 'coordinator' ? words(log) : [])];
-      return { ...blank, role, token, ...said(id, log), evidence: facts };
+      const seen = role === 'coordinator' ? words(log) : [];
+      const status = {
+        caHash: ca,
+        leaves: seen.filter(each => typeof each !== 'number'),
+        lostServers: seen.filter(each => typeof each === 'number'),
+      };
+      return { ...blank, role, token, ...said(id, log), status };
     });
     const released = left.map(({ role, token }) => ({ ...blank, role, token, state: 'released' as const }));
     return memberWith({ id, name: id, reports: own.length > 0 ? reports : released, ...change[id] });
@@ -91,10 +103,6 @@ const having = ({ assignments }: LogState, role: string) =>
     .map(({ node }) => node)
     .sort();
 const without = (log: LogState, node: string) => after(log, { kind: 'remove', node, atMs: 0 });
-
-test('the leader decides nothing at cluster version 1', () => {
-  assert.deepEqual(decideK3s({ ...viewOf(emptyLog, {}), clusterVersion: 1 }), []);
-});
 
 const anyMember = fc.record({
   said: fc.record(
@@ -201,7 +209,7 @@ test('the second server keeps its role while the candidate for the third server 
 test('the last server keeps its role if the coordinator is removed while that server is leaving', () => {
   const three = decided(emptyLog, { names: trio });
   const onlyC = (log: LogState) =>
-    leavesIn(log).flatMap(({ node, token }) => (node === 'c' ? [evidence.gone(token)] : []));
+    leavesIn(log).flatMap(({ node, token }) => (node === 'c' ? [removed(token)] : []));
   const leaving = decided(three, { names: trio, words: onlyC, settings: { servers: 1 } });
   assert.deepEqual([having(leaving, 'server'), leavingIn(leaving)], [pair, ['b']]);
   const last = decided(without(leaving, 'a'), { names: ['b', 'c'], settings: { servers: 1 } });
@@ -226,7 +234,7 @@ test('a node that leaves its role is first drained and removed from Kubernetes, 
   const scene = { names: pair, settings: { roles: { b: 'none' } } } as const;
   let log = decided(emptyLog, { names: pair });
   const token = log.assignments.find(({ node }) => node === 'b')?.token ?? 0;
-  const statesAfter = (words: readonly string[], change = {}) => {
+  const statesAfter = (words: readonly Observation[], change = {}) => {
     log = decided(log, { ...scene, words: () => words, change });
     const [operation] = leavesIn(log);
     return [
@@ -236,8 +244,8 @@ test('a node that leaves its role is first drained and removed from Kubernetes, 
     ];
   };
   assert.deepEqual(statesAfter([]), ['b', 'running', 'running', 'pending', 'pending']);
-  assert.deepEqual(statesAfter([evidence.drained(token)]), ['b', 'running', 'done', 'running', 'pending']);
-  const gone = [evidence.gone(token)];
+  assert.deepEqual(statesAfter([drained(token)]), ['b', 'running', 'done', 'running', 'pending']);
+  const gone = [removed(token)];
   assert.deepEqual(statesAfter(gone, { b: { reports: [] } }), ['', 'running', 'done', 'done', 'running']);
   // A dead machine cannot report that it has stopped.
   const dead = { b: { reports: [], state: 'dead' } };
@@ -299,7 +307,7 @@ function decidedWith(fitness: Readonly<Record<string, Fitness>>, settings: Scene
           ? starting
           : ready;
     const away = (now: LogState) =>
-      now.assignments.flatMap(({ node, token }) => (dead.includes(node) ? [evidence.away(token)] : []));
+      now.assignments.flatMap(({ node, token }) => (dead.includes(node) ? [token] : []));
     const decisions = decideK3s(
       viewOf(log, { said, change, settings, words: now => [...allGone(now), ...away(now)] }),
     );
@@ -332,7 +340,7 @@ test('a server that fails or dies before it has joined is replaced at most once,
 test('a dead server is replaced only after the coordinator has reported it, and not if the server has returned', () => {
   const two = joining();
   const token = two.assignments.find(({ node }) => node === 'b')?.token ?? 0;
-  const leaversWith = (state: ViewNode['state'], words: readonly string[]) =>
+  const leaversWith = (state: ViewNode['state'], words: readonly Observation[]) =>
     leavingIn(
       decided(two, {
         said: id => (id === 'b' ? starting : ready),
@@ -341,8 +349,8 @@ test('a dead server is replaced only after the coordinator has reported it, and 
       }),
     );
   assert.deepEqual(leaversWith('dead', []), []);
-  assert.deepEqual(leaversWith('dead', [evidence.away(token)]), ['b']);
-  assert.deepEqual(leaversWith('alive', [evidence.away(token)]), [], 'the coordinator may not know yet');
+  assert.deepEqual(leaversWith('dead', [token]), ['b']);
+  assert.deepEqual(leaversWith('alive', [token]), [], 'the coordinator may not know yet');
 });
 
 test('a server that has never joined has no vote to lose, and does not count for the majority', () => {
@@ -377,7 +385,7 @@ test('a server that has never joined has no vote to lose, and does not count for
 
 test('a member cannot be removed if it is creating the cluster, is the only server or a reachable server, or if etcd has no majority', () => {
   const founding = { names: pair, said: () => starting, ca: '' };
-  const harm = (log: LogState, id: string, scene: Scene) => removalHarm(viewOf(log, scene), id);
+  const harm = (log: LogState, id: string, scene: Scene) => removalRefusal(viewOf(log, scene), id);
   assert.match(harm(decided(emptyLog, founding), 'a', founding), /is creating the Kubernetes cluster/);
   const two = decided(emptyLog, { names: pair });
   assert.match(harm(two, 'a', { names: pair }), /only Kubernetes server/);

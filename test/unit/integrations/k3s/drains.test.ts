@@ -5,8 +5,9 @@ import { setImmediate } from 'node:timers/promises';
 import { Coordinator } from '../../../../src/integrations/k3s/coordinator/coordinator.ts';
 import { holdUpOf } from '../../../../src/integrations/k3s/coordinator/node-changes.ts';
 import { advanced } from '../../../../src/integrations/k3s/leader/progress.ts';
-import { evidenceMax } from '../../../../src/integrations/k3s/limits.ts';
+import { reportShape } from '../../../../src/model/report.ts';
 import { fenceIn } from '../../../../src/reconcile/fencing.ts';
+import { operatorDrain } from '../views.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { clientOn } from './memory-kube.ts';
 import { leaveWith, podWith as pod } from './samples.ts';
@@ -36,7 +37,7 @@ test('a drain moves pods as far as PodDisruptionBudgets allow and reports the ot
     const { unschedulable, annotations } = kube.nodes.get('doris') ?? assert.fail();
     return [unschedulable, annotations['clusteros.io/drain']];
   };
-  node.drain = { reason: 'new fans', requeueAtMs: 0 };
+  node.drain = operatorDrain('new fans', 0);
   await bench.rounds(100);
   assert.deepEqual(cordon(), [true, 'new fans']);
   assert.deepEqual(podsLeft(), ['lone', 'web', 'daemon', 'over']);
@@ -61,7 +62,7 @@ test('a node that somebody else has cordoned stays cordoned after a drain', asyn
   const bench = await readyBench(4);
   const doris = bench.node('doris');
   bench.k3s.kube.change('doris', { unschedulable: true });
-  doris.drain = { reason: 'new fans', requeueAtMs: 0 };
+  doris.drain = operatorDrain('new fans', 0);
   await bench.until(() => bench.report(doris, 'agent')?.state === 'drained', 'the member to be drained');
   doris.drain = undefined;
   await bench.rounds(10);
@@ -100,7 +101,7 @@ for (const name of ['doris', 'borea'])
     const { bench, node, kube, podsLeft } = await blockedBench(name);
     bench.configure({ roles: { [name]: 'none' } });
     const deadlineMs = bench.wallMs + 60_000;
-    node.drain = { reason: 'new fans', requeueAtMs: deadlineMs };
+    node.drain = operatorDrain('new fans', deadlineMs);
     await bench.rounds(5);
     assert.match(stepOf(bench, node)?.detail ?? '', /^will be deleted at the drain deadline: default\/lone/);
     while (bench.wallMs < deadlineMs) {
@@ -158,8 +159,8 @@ test('the report of the coordinator fits into a member record even if many nodes
   bench.configure({ roles: Object.fromEntries(names.map(name => [name, 'none'])) });
   for (let round = 0; round < 60; round++) {
     await bench.round();
-    const words = bench.report(bench.coordinator(), 'coordinator')?.evidence ?? [];
-    assert.ok(words.length <= evidenceMax && words.every(({ length }) => length <= 512), `${words.length}`);
+    const report = bench.report(bench.coordinator(), 'coordinator');
+    assert.ok(!report || reportShape.safeParse(report).success, JSON.stringify(report));
     if (round === 20) bench.k3s.kube.pods = [];
   }
   await bench.settle();

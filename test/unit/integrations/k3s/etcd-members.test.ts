@@ -10,6 +10,7 @@ import {
 } from '../../../../src/integrations/k3s/coordinator/etcd-members.ts';
 import { leaseLateMs, lostWaitMs } from '../../../../src/integrations/k3s/limits.ts';
 import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
+import { request } from '../requests.ts';
 import { type K3sBench, type Node, readyBench } from './bench.ts';
 import { kubeNodeWith, leaveWith, memberWith, viewWith } from './samples.ts';
 
@@ -85,10 +86,11 @@ test('an etcd member that has never started does not block an admission, because
   const bench = await readyBench(3);
   bench.k3s.etcd.addSilent(bench.wallMs, true);
   const [coordinator, borea] = [bench.coordinator(), bench.node('borea')];
-  const ask = () => coordinator.k3s.answer?.(coordinator.machine.host, 'admit server', borea.id);
-  assert.match((await ask()) ?? '', /the previous etcd member borea-\w+ is still being removed/);
+  const ask = () =>
+    request(coordinator.k3s, coordinator.machine.host, 'k3s.admit', { role: 'server' }, borea.id);
+  assert.match(JSON.stringify(await ask()), /the previous etcd member borea-\w+ is still being removed/);
   bench.wallMs += 5000;
-  assert.equal(await ask(), '{"kind":"welcome","token":""}');
+  assert.deepEqual(await ask(), { kind: 'welcome', token: '' });
 });
 
 const memberOf = (name: string, change: Partial<EtcdMember> = {}): EtcdMember => {

@@ -1,9 +1,11 @@
 // Applies decisions and commands to a small cluster state, with the real state machine. The test fails if it refuses one of them.
 import assert from 'node:assert/strict';
+import type { Operation, OperationView } from '../../../../src/model/operations.ts';
 import { applyCommand } from '../../../../src/model/state/apply-command.ts';
-import { emptyState, type Operation } from '../../../../src/model/state/cluster-state.ts';
+import type { Assignment } from '../../../../src/model/state/cluster-state.ts';
+import { emptyState } from '../../../../src/model/state/cluster-state.ts';
 import type { Command } from '../../../../src/model/state/command.ts';
-import type { Assignment, Decision, OperationView } from '../../../../src/model/view.ts';
+import type { Decision } from '../../../../src/model/view.ts';
 
 export interface LogState {
   readonly assignments: readonly Assignment[];
@@ -18,7 +20,12 @@ export const emptyLog: LogState = { assignments: [], operations: [], secretNames
 export function applied(log: LogState, decision: Decision): LogState {
   if (decision.kind === 'secret' || decision.kind === 'keep')
     return after(log, { kind: 'secret', name: decision.name, sealed: '' });
-  if (decision.kind === 'configure') return after(log, { ...decision, from: 0 });
+  if (decision.kind === 'configure')
+    return after(log, {
+      kind: 'configure',
+      from: { [decision.service]: 0 },
+      sections: { [decision.service]: decision.settings },
+    });
   return after(log, { atMs: 0, ...decision } as Command);
 }
 

@@ -8,9 +8,11 @@ import { parse } from 'yaml';
 import { recordOf } from '../../../../src/integrations/k3s/datastore/etcd-log.ts';
 import { files, folders } from '../../../../src/integrations/k3s/names.ts';
 import { certificateProblem } from '../../../../src/integrations/k3s/node/certificates.ts';
-import { operatorAnswer } from '../../../../src/integrations/k3s/operator-requests.ts';
+import { operatorRequests } from '../../../../src/integrations/k3s/operator-requests.ts';
 import { kubeconfig } from '../../../../src/integrations/k3s/server/admin-credential.ts';
+import type { RequestName, RequestOf } from '../../../../src/model/requests.ts';
 import { MemoryHost } from '../memory-host.ts';
+import { request } from '../requests.ts';
 import { memberWith, viewWith } from './samples.ts';
 
 const nowMs = Date.UTC(2026, 10, 27, 6);
@@ -69,20 +71,29 @@ test('a kubeconfig has its own administrator certificate, with the requested lif
 const self = { id: 'id-1', name: 'atlas', ip: '100.64.0.1' };
 const assignments = [{ service: 'k3s', role: 'server', node: 'id-1', token: 7 }];
 const view = viewWith({ self, nodes: [memberWith()], assignments, wallMs: nowMs });
-const answer = (host: MemoryHost, verb: string, argument = '') =>
-  operatorAnswer(host, view, markFile, [verb, argument]);
+const answer = <Name extends RequestName>(host: MemoryHost, name: Name, input: RequestOf<Name>) =>
+  request({ requests: operatorRequests(markFile, () => view) }, host, name, input);
 
 test('a machine without the certificate authority creates no credential, and no credential is valid forever', async () => {
-  await assert.rejects(answer(new MemoryHost(), 'kubeconfig', `${hourMs}`), /is not a Kubernetes server/);
+  await assert.rejects(
+    answer(new MemoryHost(), 'k3s.kubeconfig', { lifeMs: Number(`${hourMs}`) }),
+    /is not a Kubernetes server/,
+  );
   const { host } = await serverHost();
-  await assert.rejects(answer(host, 'kubeconfig', '1e15'), /must be between 1 second and 365 days/);
-  assert.match(JSON.stringify(await answer(host, 'kubeconfig', `${hourMs}`)), /client-certificate-data/);
+  await assert.rejects(
+    answer(host, 'k3s.kubeconfig', { lifeMs: Number('1e15') }),
+    /must be between 1 second and 365 days/,
+  );
+  assert.match(
+    JSON.stringify(await answer(host, 'k3s.kubeconfig', { lifeMs: Number(`${hourMs}`) })),
+    /client-certificate-data/,
+  );
 });
 
 test('a datastore is as new as the last entry in its log', async () => {
   const host = new MemoryHost();
   const none = { isMember: false, running: false, term: 0, index: 0, changedAtMs: 0 };
-  assert.deepEqual(await answer(host, 'datastore'), none, 'a missing datastore is not an error');
+  assert.deepEqual(await answer(host, 'k3s.datastore', null), none, 'a missing datastore is not an error');
   const mark = { clusterId: 'c', kind: 'server', token: 7, startedWith: '' };
   host.put(markFile, JSON.stringify(mark));
   const hex = (value: number) => value.toString(16).padStart(16, '0');
@@ -100,13 +111,13 @@ test('a datastore is as new as the last entry in its log', async () => {
   put(1, [state(900), entry(901)]);
   put(2, [state(1000), entry(1001), entry(1002), state(1001), entry(1003)]);
   const expected = { isMember: true, running: false, term: 7, index: 1003, changedAtMs: 1_700_000_001_000 };
-  assert.deepEqual(await answer(host, 'datastore'), expected);
+  assert.deepEqual(await answer(host, 'k3s.datastore', null), expected);
   // etcd was creating this segment when the power was cut.
   put(3, []);
-  assert.deepEqual(await answer(host, 'datastore'), expected);
+  assert.deepEqual(await answer(host, 'k3s.datastore', null), expected);
   host.put(markFile, JSON.stringify({ ...mark, token: 6 }));
   assert.match(
-    JSON.stringify(await answer(host, 'datastore')),
+    JSON.stringify(await answer(host, 'k3s.datastore', null)),
     /"isMember":false/,
     'it is of an earlier role',
   );
@@ -114,7 +125,10 @@ test('a datastore is as new as the last entry in its log', async () => {
 
 test('the name of a snapshot cannot be an option of k3s or a path', async () => {
   for (const name of ['--help', '../x', 'A B', 'x\n'])
-    await assert.rejects(answer(new MemoryHost(), 'snapshot-save', name), /invalid snapshot name/);
+    await assert.rejects(
+      answer(new MemoryHost(), 'k3s.saveSnapshot', { name: name }),
+      /invalid snapshot name/,
+    );
 });
 
 test('expiring certificates are named, without certificate authorities and files that k3s is just writing', async () => {

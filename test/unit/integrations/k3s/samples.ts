@@ -1,7 +1,8 @@
 // Sample values for the Kubernetes tests. Each function returns a typical value with the given changes.
 
 import type { KubeNode, KubePod } from '../../../../src/integrations/k3s/api/kube-client.ts';
-import type { ClusterView, OperationView, ViewNode } from '../../../../src/model/view.ts';
+import type { OperationView } from '../../../../src/model/operations.ts';
+import type { ClusterView, ViewNode } from '../../../../src/model/view.ts';
 import { clusterView, viewNode } from '../views.ts';
 
 /** At cluster version 2, which Kubernetes needs. */

@@ -1,7 +1,8 @@
 // Tests the Kubernetes settings that an operator can change: their defaults, their effects, and the errors for invalid values.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsChecker } from '../../../../src/integrations/k3s/config/settings-check.ts';
+import { settingsValidator } from '../../../../src/integrations/k3s/config/settings-check.ts';
+import { configIn } from '../../../../src/model/config.ts';
 import { defaultSettings, settingsFrom, settingsIn } from '../../../../src/model/k3s.ts';
 import { K3sBench, readyBench } from './bench.ts';
 
@@ -61,20 +62,20 @@ for (const [value, why] of refusals)
     );
   });
 
-async function judged(bench: K3sBench, wanted: unknown) {
+async function validated(bench: K3sBench, wanted: unknown) {
   const [node] = bench.nodes;
   assert.ok(node);
-  return settingsChecker.judge(node.machine.host, bench.view(node), wanted);
+  return settingsValidator.validate(node.machine.host, bench.view(node), wanted);
 }
 
 test('basic settings can be changed only before the Kubernetes cluster exists', async () => {
   const fresh = new K3sBench();
   await fresh.add('atlas');
   const wanted = { clusterCidr: '10.50.0.0/16' };
-  const before = await judged(fresh, wanted);
+  const before = await validated(fresh, wanted);
   assert.ok(!('refused' in before));
   assert.deepEqual(before.settings, wanted, 'without the defaults');
-  const after = await judged(await readyBench(1), wanted);
+  const after = await validated(await readyBench(1), wanted);
   assert.ok('refused' in after);
   assert.equal(
     after.refused,
@@ -87,34 +88,39 @@ test('basic settings can be changed only before the Kubernetes cluster exists', 
     { flannelBackend: 'host-gw' },
     { secretsEncryption: true },
   ])
-    assert.ok('refused' in (await judged(await readyBench(1), fixed)), JSON.stringify(fixed));
+    assert.ok('refused' in (await validated(await readyBench(1), fixed)), JSON.stringify(fixed));
 });
 
 test('the check lists the changes, and what is lost when a node leaves Kubernetes', async () => {
   const bench = await readyBench(4);
-  const judgement = await judged(bench, { servers: 3, roles: { doris: 'none' } });
+  const judgement = await validated(bench, { servers: 3, roles: { doris: 'none' } });
   assert.ok(!('refused' in judgement));
   assert.deepEqual(judgement.changes, ['servers: "auto" becomes 3', 'roles: {} becomes {"doris":"none"}']);
-  assert.deepEqual(judgement.harms, [
-    "pods on doris, which will leave Kubernetes (data on the node's disk will be kept)",
+  assert.deepEqual(judgement.disruptions, [
+    "terminate the pods on doris, which will leave Kubernetes (data on the node's disk will be kept)",
   ]);
 });
 
-test('a role for an unknown member is refused', async () => {
-  const judgement = await judged(await readyBench(1), { roles: { nobody: 'server' } });
-  assert.deepEqual(judgement, { refused: 'roles: member "nobody" not found' });
+test('a role for an unknown member is pointed out', async () => {
+  const judgement = await validated(await readyBench(1), { roles: { nobody: 'server' } });
+  assert.partialDeepStrictEqual(judgement, {
+    changes: ['nobody is not a member, so its role has no effect yet'],
+  });
 });
 
 test('the settings in force include the defaults', () => {
   const { clusterDns: _follows, ...rest } = defaultSettings;
-  assert.deepEqual(settingsChecker.inForce({ settings: { servers: 1 } }), { ...rest, servers: 1 });
+  assert.deepEqual(configIn({ settings: { k3s: { version: 1, settings: { servers: 1 } } } })?.k3s, {
+    ...rest,
+    servers: 1,
+  });
   const own = { clusterDns: '10.43.0.9' };
-  assert.deepEqual(settingsChecker.inForce({ settings: own }), { ...rest, ...own });
+  assert.deepEqual(configIn({ settings: { k3s: { version: 1, settings: own } } })?.k3s, { ...rest, ...own });
 });
 
 test('a minimum version that no member has is refused', async () => {
   const bench = await readyBench(1);
   for (const node of bench.nodes) node.capabilities = [...node.capabilities, 'k3s=v1.35.1'];
-  const judgement = await judged(bench, { minimumVersion: 'v1.99.0' });
+  const judgement = await validated(bench, { minimumVersion: 'v1.99.0' });
   assert.deepEqual(judgement, { refused: 'minimumVersion: no member has k3s v1.99.0 or later' });
 });

@@ -4,8 +4,7 @@ import { test } from 'node:test';
 import { recordsFrom } from '../../../../src/integrations/slurm/commands.ts';
 import {
   allocationsFrom,
-  cancelAnswer,
-  cancelQuestion,
+  cancelJob,
   jobsFrom,
 } from '../../../../src/integrations/slurm/controller/workload.ts';
 import { MemoryHost } from '../memory-host.ts';
@@ -45,17 +44,16 @@ test('a person can cancel only the jobs of their own account', async () => {
   const host = new MemoryHost();
   host.programs.set('squeue', () => ({ stdout: 'ada\n' }));
   host.programs.set('scancel', () => ({}));
-  await assert.rejects(cancelAnswer(host, cancelQuestion('17', 'bob')), /job 17 belongs to ada, not to bob/);
+  await assert.rejects(cancelJob(host, { id: '17', account: 'bob' }), /job 17 belongs to ada, not to bob/);
   assert.ok(!host.commands.some(each => each.startsWith('scancel')));
-  assert.equal(await cancelAnswer(host, cancelQuestion('17', 'ada')), '');
-  assert.equal(await cancelAnswer(host, cancelQuestion('18_[1-4,7%2]', '')), '');
-  assert.equal(await cancelAnswer(host, cancelQuestion('19_[1-10:3%2]', '')), '');
+  await cancelJob(host, { id: '17', account: 'ada' });
+  await cancelJob(host, { id: '18_[1-4,7%2]', account: '' });
+  await cancelJob(host, { id: '19_[1-10:3%2]', account: '' });
   for (const id of ['19_[0-99999999999:1]', '19_[1-9:0]', '19_[9-1:2]'])
-    await assert.rejects(cancelAnswer(host, cancelQuestion(id, '')), /invalid or too large/);
-  await assert.rejects(cancelAnswer(host, cancelQuestion('--user=ada', '')), /invalid job ID/);
+    await assert.rejects(cancelJob(host, { id: id, account: '' }), /invalid or too large/);
+  await assert.rejects(cancelJob(host, { id: '--user=ada', account: '' }), /invalid job ID/);
   assert.deepEqual(
     host.commands.filter(each => each.startsWith('scancel')),
     ['scancel 17', 'scancel 18_[1-4,7]', 'scancel 19_[1,4,7,10]'],
   );
-  assert.equal(await cancelAnswer(host, 'another question'), undefined);
 });

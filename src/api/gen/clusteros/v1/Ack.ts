@@ -6,7 +6,7 @@ import type { Long } from '@grpc/proto-loader';
 export interface Ack {
   'seq'?: (number | string | Long);
   'digest'?: (number | string | Long);
-  'records'?: (_clusteros_v1_MemberRecord)[];
+  'records'?: readonly (_clusteros_v1_MemberRecord)[];
 }
 
 export interface Ack__Output {

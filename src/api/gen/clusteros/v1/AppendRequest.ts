@@ -8,7 +8,7 @@ export interface AppendRequest {
   'term'?: (number | string | Long);
   'prevLogIndex'?: (number | string | Long);
   'prevLogTerm'?: (number | string | Long);
-  'entries'?: (_clusteros_v1_LogEntry)[];
+  'entries'?: readonly (_clusteros_v1_LogEntry)[];
   'commitIndex'?: (number | string | Long);
   'round'?: (number | string | Long);
   'echo'?: (number | string | Long);

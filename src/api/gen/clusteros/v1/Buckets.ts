@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 export interface Buckets {
-  'digests'?: (number | string | Long)[];
+  'digests'?: readonly (number | string | Long)[];
 }
 
 export interface Buckets__Output {

@@ -2,9 +2,9 @@
 
 
 export interface CounterpartReply {
-  'answer'?: (string);
+  'json'?: (string);
 }
 
 export interface CounterpartReply__Output {
-  'answer': (string);
+  'json': (string);
 }

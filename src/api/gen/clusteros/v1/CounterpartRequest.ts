@@ -2,11 +2,11 @@
 
 
 export interface CounterpartRequest {
-  'service'?: (string);
-  'question'?: (string);
+  'name'?: (string);
+  'json'?: (string);
 }
 
 export interface CounterpartRequest__Output {
-  'service': (string);
-  'question': (string);
+  'name': (string);
+  'json': (string);
 }

@@ -1,9 +1,9 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/access.proto
 
 
 export interface CreateTailnetKeyRequest {
   'lifeS'?: (number);
-  'tags'?: (string)[];
+  'tags'?: readonly (string)[];
   'description'?: (string);
 }
 

@@ -1,5 +1,6 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/cluster.proto
 
+import type { EventLevel as _clusteros_v1_EventLevel, EventLevel__Output as _clusteros_v1_EventLevel__Output } from '../../clusteros/v1/EventLevel.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Event {
@@ -8,7 +9,7 @@ export interface Event {
   'member'?: (string);
   'message'?: (string);
   'fields'?: ({[key: string]: string});
-  'level'?: (string);
+  'level'?: (_clusteros_v1_EventLevel);
   'by'?: (string);
 }
 
@@ -18,6 +19,6 @@ export interface Event__Output {
   'member': (string);
   'message': (string);
   'fields': ({[key: string]: string});
-  'level': (string);
+  'level': (_clusteros_v1_EventLevel__Output);
   'by': (string);
 }

@@ -2,7 +2,7 @@
 
 
 export interface FetchContentsRequest {
-  'sha256'?: (Buffer | Uint8Array | string)[];
+  'sha256'?: readonly (Buffer | Uint8Array | string)[];
 }
 
 export interface FetchContentsRequest__Output {

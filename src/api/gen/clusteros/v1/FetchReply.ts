@@ -7,7 +7,7 @@ export interface FetchReply {
   'clusterId'?: (string);
   'prevLogIndex'?: (number | string | Long);
   'prevLogTerm'?: (number | string | Long);
-  'entries'?: (_clusteros_v1_LogEntry)[];
+  'entries'?: readonly (_clusteros_v1_LogEntry)[];
   'commitIndex'?: (number | string | Long);
 }
 

@@ -1,5 +1,6 @@
 // Original file: proto/clusteros/v1/types.proto
 
+import type { GpuHealth as _clusteros_v1_GpuHealth, GpuHealth__Output as _clusteros_v1_GpuHealth__Output } from '../../clusteros/v1/GpuHealth.ts';
 
 export interface Gpu {
   'device'?: (string);
@@ -9,8 +10,8 @@ export interface Gpu {
   'usedMib'?: (number);
   'busyPercent'?: (number);
   'celsius'?: (number);
-  'jobs'?: (string)[];
-  'health'?: (string);
+  'jobs'?: readonly (string)[];
+  'health'?: (_clusteros_v1_GpuHealth);
   'detail'?: (string);
 }
 
@@ -23,6 +24,6 @@ export interface Gpu__Output {
   'busyPercent': (number);
   'celsius': (number);
   'jobs': (string)[];
-  'health': (string);
+  'health': (_clusteros_v1_GpuHealth__Output);
   'detail': (string);
 }

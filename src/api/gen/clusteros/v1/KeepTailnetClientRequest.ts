@@ -1,10 +1,10 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/access.proto
 
 
 export interface KeepTailnetClientRequest {
   'id'?: (string);
   'secret'?: (string);
-  'tags'?: (string)[];
+  'tags'?: readonly (string)[];
   'apiUrl'?: (string);
 }
 

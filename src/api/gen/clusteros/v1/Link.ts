@@ -1,10 +1,11 @@
 // Original file: proto/clusteros/v1/types.proto
 
+import type { LinkState as _clusteros_v1_LinkState, LinkState__Output as _clusteros_v1_LinkState__Output } from '../../clusteros/v1/LinkState.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Link {
   'member'?: (string);
-  'state'?: (string);
+  'state'?: (_clusteros_v1_LinkState);
   'rttMs'?: (number | string);
   'loss'?: (number | string);
   'heardMs'?: (number | string | Long);
@@ -12,7 +13,7 @@ export interface Link {
 
 export interface Link__Output {
   'member': (string);
-  'state': (string);
+  'state': (_clusteros_v1_LinkState__Output);
   'rttMs': (number);
   'loss': (number);
   'heardMs': (number);

@@ -1,4 +1,4 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/member.proto
 
 import type { Link as _clusteros_v1_Link, Link__Output as _clusteros_v1_Link__Output } from '../../clusteros/v1/Link.ts';
 

@@ -2,7 +2,7 @@
 
 
 export interface LinksRequest {
-  'members'?: (string)[];
+  'members'?: readonly (string)[];
 }
 
 export interface LinksRequest__Output {

@@ -8,7 +8,7 @@ export interface ManifestPart {
   'generation'?: (number | string | Long);
   'atMs'?: (number | string | Long);
   'onlyChanges'?: (boolean);
-  'files'?: (_clusteros_v1_StateFile)[];
+  'files'?: readonly (_clusteros_v1_StateFile)[];
 }
 
 export interface ManifestPart__Output {

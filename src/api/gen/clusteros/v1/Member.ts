@@ -1,30 +1,33 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/member.proto
 
+import type { MemberState as _clusteros_v1_MemberState, MemberState__Output as _clusteros_v1_MemberState__Output } from '../../clusteros/v1/MemberState.ts';
+import type { VotingRole as _clusteros_v1_VotingRole, VotingRole__Output as _clusteros_v1_VotingRole__Output } from '../../clusteros/v1/VotingRole.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from '../../clusteros/v1/ServiceReport.ts';
+import type { DrainPhase as _clusteros_v1_DrainPhase, DrainPhase__Output as _clusteros_v1_DrainPhase__Output } from '../../clusteros/v1/DrainPhase.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Member {
   'id'?: (string);
   'name'?: (string);
-  'state'?: (string);
-  'role'?: (string);
+  'state'?: (_clusteros_v1_MemberState);
+  'role'?: (_clusteros_v1_VotingRole);
   'address'?: (string);
   'epoch'?: (number | string | Long);
   'incarnation'?: (number | string | Long);
   'version'?: (string);
   'rttMs'?: (number | string);
   'seenMs'?: (number | string | Long);
-  'services'?: (_clusteros_v1_ServiceReport)[];
+  'services'?: readonly (_clusteros_v1_ServiceReport)[];
   'admitted'?: (boolean);
   'loss'?: (number | string);
   'tags'?: ({[key: string]: string});
-  'capabilities'?: (string)[];
+  'capabilities'?: readonly (string)[];
   'drain'?: (string);
-  'problems'?: (string)[];
+  'problems'?: readonly (string)[];
   'drainReasons'?: ({[key: string]: string});
-  'drainPhase'?: (string);
-  'workLeft'?: (string)[];
-  'stopHarms'?: (string)[];
+  'drainPhase'?: (_clusteros_v1_DrainPhase);
+  'workLeft'?: readonly (string)[];
+  'disruptions'?: readonly (string)[];
   'securityUpdates'?: (number);
   'needsReboot'?: (boolean);
   'updatesUnknown'?: (boolean);
@@ -35,8 +38,8 @@ export interface Member {
 export interface Member__Output {
   'id': (string);
   'name': (string);
-  'state': (string);
-  'role': (string);
+  'state': (_clusteros_v1_MemberState__Output);
+  'role': (_clusteros_v1_VotingRole__Output);
   'address': (string);
   'epoch': (number);
   'incarnation': (number);
@@ -51,9 +54,9 @@ export interface Member__Output {
   'drain': (string);
   'problems': (string)[];
   'drainReasons': ({[key: string]: string});
-  'drainPhase': (string);
+  'drainPhase': (_clusteros_v1_DrainPhase__Output);
   'workLeft': (string)[];
-  'stopHarms': (string)[];
+  'disruptions': (string)[];
   'securityUpdates': (number);
   'needsReboot': (boolean);
   'updatesUnknown': (boolean);

@@ -6,7 +6,7 @@ export interface MemberRecord {
   'body'?: (string);
   'publicKey'?: (Buffer | Uint8Array | string);
   'signature'?: (Buffer | Uint8Array | string);
-  'accusations'?: (_clusteros_v1_Accusation)[];
+  'accusations'?: readonly (_clusteros_v1_Accusation)[];
 }
 
 export interface MemberRecord__Output {

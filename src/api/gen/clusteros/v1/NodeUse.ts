@@ -1,5 +1,6 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/job.proto
 
+import type { KubernetesState as _clusteros_v1_KubernetesState, KubernetesState__Output as _clusteros_v1_KubernetesState__Output } from '../../clusteros/v1/KubernetesState.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from '../../clusteros/v1/Gpu.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from '../../clusteros/v1/Disk.ts';
 import type { Long } from '@grpc/proto-loader';
@@ -11,10 +12,10 @@ export interface NodeUse {
   'coresAllocated'?: (number);
   'memoryAllocatedMib'?: (number | string | Long);
   'gpusAllocated'?: (number);
-  'kubernetes'?: (string);
-  'pods'?: (string)[];
-  'gpus'?: (_clusteros_v1_Gpu)[];
-  'disks'?: (_clusteros_v1_Disk)[];
+  'kubernetes'?: (_clusteros_v1_KubernetesState);
+  'pods'?: readonly (string)[];
+  'gpus'?: readonly (_clusteros_v1_Gpu)[];
+  'disks'?: readonly (_clusteros_v1_Disk)[];
 }
 
 export interface NodeUse__Output {
@@ -24,7 +25,7 @@ export interface NodeUse__Output {
   'coresAllocated': (number);
   'memoryAllocatedMib': (number);
   'gpusAllocated': (number);
-  'kubernetes': (string);
+  'kubernetes': (_clusteros_v1_KubernetesState__Output);
   'pods': (string)[];
   'gpus': (_clusteros_v1_Gpu__Output)[];
   'disks': (_clusteros_v1_Disk__Output)[];

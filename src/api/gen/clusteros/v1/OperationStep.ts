@@ -1,14 +1,15 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/operation.proto
 
+import type { StepState as _clusteros_v1_StepState, StepState__Output as _clusteros_v1_StepState__Output } from '../../clusteros/v1/StepState.ts';
 
 export interface OperationStep {
   'name'?: (string);
-  'state'?: (string);
+  'state'?: (_clusteros_v1_StepState);
   'detail'?: (string);
 }
 
 export interface OperationStep__Output {
   'name': (string);
-  'state': (string);
+  'state': (_clusteros_v1_StepState__Output);
   'detail': (string);
 }

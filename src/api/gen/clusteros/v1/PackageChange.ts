@@ -1,4 +1,4 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/upgrade.proto
 
 
 export interface PackageChange {
@@ -6,7 +6,7 @@ export interface PackageChange {
   'from'?: (string);
   'to'?: (string);
   'platform'?: (string);
-  'members'?: (string)[];
+  'members'?: readonly (string)[];
 }
 
 export interface PackageChange__Output {

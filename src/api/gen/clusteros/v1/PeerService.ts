@@ -23,8 +23,6 @@ import type { LinksRequest as _clusteros_v1_LinksRequest, LinksRequest__Output a
 import type { ManifestPart as _clusteros_v1_ManifestPart, ManifestPart__Output as _clusteros_v1_ManifestPart__Output } from '../../clusteros/v1/ManifestPart.ts';
 import type { RecordVersionReply as _clusteros_v1_RecordVersionReply, RecordVersionReply__Output as _clusteros_v1_RecordVersionReply__Output } from '../../clusteros/v1/RecordVersionReply.ts';
 import type { RecordVersionRequest as _clusteros_v1_RecordVersionRequest, RecordVersionRequest__Output as _clusteros_v1_RecordVersionRequest__Output } from '../../clusteros/v1/RecordVersionRequest.ts';
-import type { TagReply as _clusteros_v1_TagReply, TagReply__Output as _clusteros_v1_TagReply__Output } from '../../clusteros/v1/TagReply.ts';
-import type { TagRequest as _clusteros_v1_TagRequest, TagRequest__Output as _clusteros_v1_TagRequest__Output } from '../../clusteros/v1/TagRequest.ts';
 import type { UsageReply as _clusteros_v1_UsageReply, UsageReply__Output as _clusteros_v1_UsageReply__Output } from '../../clusteros/v1/UsageReply.ts';
 import type { UsageRequest as _clusteros_v1_UsageRequest, UsageRequest__Output as _clusteros_v1_UsageRequest__Output } from '../../clusteros/v1/UsageRequest.ts';
 
@@ -116,15 +114,6 @@ export interface PeerServiceClient extends grpc.Client {
   recordVersion(argument: _clusteros_v1_RecordVersionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
   recordVersion(argument: _clusteros_v1_RecordVersionRequest, callback: grpc.requestCallback<_clusteros_v1_RecordVersionReply__Output>): grpc.ClientUnaryCall;
   
-  Tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  Tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  Tag(argument: _clusteros_v1_TagRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  Tag(argument: _clusteros_v1_TagRequest, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  tag(argument: _clusteros_v1_TagRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  tag(argument: _clusteros_v1_TagRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  tag(argument: _clusteros_v1_TagRequest, callback: grpc.requestCallback<_clusteros_v1_TagReply__Output>): grpc.ClientUnaryCall;
-  
   Usage(argument: _clusteros_v1_UsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UsageReply__Output>): grpc.ClientUnaryCall;
   Usage(argument: _clusteros_v1_UsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_UsageReply__Output>): grpc.ClientUnaryCall;
   Usage(argument: _clusteros_v1_UsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_UsageReply__Output>): grpc.ClientUnaryCall;
@@ -159,8 +148,6 @@ export interface PeerServiceHandlers extends grpc.UntypedServiceImplementation {
   
   RecordVersion: grpc.handleUnaryCall<_clusteros_v1_RecordVersionRequest__Output, _clusteros_v1_RecordVersionReply>;
   
-  Tag: grpc.handleUnaryCall<_clusteros_v1_TagRequest__Output, _clusteros_v1_TagReply>;
-  
   Usage: grpc.handleUnaryCall<_clusteros_v1_UsageRequest__Output, _clusteros_v1_UsageReply>;
   
 }
@@ -177,6 +164,5 @@ export interface PeerServiceDefinition extends grpc.ServiceDefinition {
   HandOver: MethodDefinition<_clusteros_v1_HandOverRequest, _clusteros_v1_HandOverReply, _clusteros_v1_HandOverRequest__Output, _clusteros_v1_HandOverReply__Output>
   Links: MethodDefinition<_clusteros_v1_LinksRequest, _clusteros_v1_LinksReply, _clusteros_v1_LinksRequest__Output, _clusteros_v1_LinksReply__Output>
   RecordVersion: MethodDefinition<_clusteros_v1_RecordVersionRequest, _clusteros_v1_RecordVersionReply, _clusteros_v1_RecordVersionRequest__Output, _clusteros_v1_RecordVersionReply__Output>
-  Tag: MethodDefinition<_clusteros_v1_TagRequest, _clusteros_v1_TagReply, _clusteros_v1_TagRequest__Output, _clusteros_v1_TagReply__Output>
   Usage: MethodDefinition<_clusteros_v1_UsageRequest, _clusteros_v1_UsageReply, _clusteros_v1_UsageRequest__Output, _clusteros_v1_UsageReply__Output>
 }

@@ -1,4 +1,4 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/job.proto
 
 import type { Long } from '@grpc/proto-loader';
 

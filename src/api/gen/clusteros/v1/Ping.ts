@@ -8,7 +8,7 @@ export interface Ping {
   'digest'?: (number | string | Long);
   'rttMs'?: (number | string);
   'loss'?: (number | string);
-  'records'?: (_clusteros_v1_MemberRecord)[];
+  'records'?: readonly (_clusteros_v1_MemberRecord)[];
 }
 
 export interface Ping__Output {

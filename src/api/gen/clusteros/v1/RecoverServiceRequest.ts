@@ -1,14 +1,14 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/service.proto
 
 
 export interface RecoverServiceRequest {
   'service'?: (string);
   'member'?: (string);
-  'argument'?: (string);
+  'snapshot'?: (string);
 }
 
 export interface RecoverServiceRequest__Output {
   'service': (string);
   'member': (string);
-  'argument': (string);
+  'snapshot': (string);
 }

@@ -1,10 +1,11 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/upgrade.proto
 
+import type { UpgradeState as _clusteros_v1_UpgradeState, UpgradeState__Output as _clusteros_v1_UpgradeState__Output } from '../../clusteros/v1/UpgradeState.ts';
 
 export interface SteerUpgradeRequest {
-  'state'?: (string);
+  'state'?: (_clusteros_v1_UpgradeState);
 }
 
 export interface SteerUpgradeRequest__Output {
-  'state': (string);
+  'state': (_clusteros_v1_UpgradeState__Output);
 }

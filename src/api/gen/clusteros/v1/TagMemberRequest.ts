@@ -1,14 +1,16 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/member.proto
 
 
 export interface TagMemberRequest {
   'member'?: (string);
   'set'?: ({[key: string]: string});
-  'remove'?: (string)[];
+  'remove'?: readonly (string)[];
+  'dryRun'?: (boolean);
 }
 
 export interface TagMemberRequest__Output {
   'member': (string);
   'set': ({[key: string]: string});
   'remove': (string)[];
+  'dryRun': (boolean);
 }

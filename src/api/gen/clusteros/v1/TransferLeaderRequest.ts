@@ -1,4 +1,4 @@
-// Original file: proto/clusteros/v1/admin.proto
+// Original file: proto/clusteros/v1/cluster.proto
 
 
 export interface TransferLeaderRequest {

@@ -7,8 +7,8 @@ import type { Long } from '@grpc/proto-loader';
 export interface UsageReply {
   'load'?: (number | string);
   'memoryAvailableMib'?: (number | string | Long);
-  'gpus'?: (_clusteros_v1_Gpu)[];
-  'disks'?: (_clusteros_v1_Disk)[];
+  'gpus'?: readonly (_clusteros_v1_Gpu)[];
+  'disks'?: readonly (_clusteros_v1_Disk)[];
 }
 
 export interface UsageReply__Output {

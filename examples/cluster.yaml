@@ -1,0 +1,35 @@
+# yaml-language-server: $schema=../docs/config.schema.json
+# The configuration of a small lab. Check it with "clusterctl config diff -f cluster.yaml", and apply it with "clusterctl config apply".
+# Everything that this file leaves out has its default. "clusterctl config show" prints all fields.
+
+users:
+  - name: ada
+    groups: [sudo]
+    # sshKeys: [ssh-ed25519 AAAA... ada@laptop]
+  - name: bob
+    maxGpus: 2
+
+packages:
+  - htop
+  - { name: nvtop, tags: { gpu: a100 } }
+
+members:
+  atlas: { tags: { gpu: a100 } }
+  borea: { tags: { kind: workstation } }
+
+slurm:
+  partitions:
+    - { name: main, default: true }
+    - { name: gpu, tags: { gpu: a100 }, maxTime: "2-00:00:00" }
+  # accounting: { enabled: true }
+
+shares:
+  - { tags: { kind: workstation }, desktopCores: 4 }
+
+# home: { storage: replicated }
+# backup: { repository: "sftp:lab@nas:backup" }
+
+access:
+  - { who: ada@example.com, role: administrator }
+
+upgrade: { schedule: Sun 03:00, timeZone: Europe/Berlin }

@@ -1,0 +1,240 @@
+// The one path by which the configuration changes: validate every section, describe the effects, commit all or nothing, and wait.
+import { isDeepStrictEqual } from 'node:util';
+import type { ConfigChange } from '../../api/gen/clusteros/v1/ConfigChange.ts';
+import { isReachable } from '../../membership/member.ts';
+import type { ClusterConfig, Section } from '../../model/config.ts';
+import {
+  configIn,
+  configVersion,
+  documentPath,
+  sectionOf,
+  sections,
+  withDefaults,
+} from '../../model/config.ts';
+import type { Refused } from '../../model/schema.ts';
+import type { CommandOf } from '../../model/state/command.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
+import type { Agent } from '../agent.ts';
+import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
+import type { Blame } from './config-file.ts';
+import { blameField, configFrom, configText, readConfig } from './config-file.ts';
+import { decide, refusalTexts } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { catchUp, untilCaughtUp } from './leader.ts';
+import { Refusal, rejected } from './refusal.ts';
+import { exclusiveOf } from './services.ts';
+
+type Sections = Partial<Record<Section, object>>;
+
+/** A request that has lost against this many others gives up. */
+const attemptsMax = 20;
+
+/** @throws Refusal if a newer agent has written the configuration */
+export function presentConfig(view: Pick<ClusterView, 'settings'>): ClusterConfig {
+  const config = configIn(view);
+  if (config) return config;
+  throw rejected(
+    'newer-settings',
+    'the configuration was written by a newer version of ClusterOS: run this command on a member with that version',
+  );
+}
+
+const isSame = (a: unknown, b: unknown) =>
+  isDeepStrictEqual(JSON.parse(JSON.stringify(a)), JSON.parse(JSON.stringify(b)));
+
+export interface Plan {
+  readonly command: CommandOf<'configure'>;
+  /** Empty only if the command would change nothing. */
+  readonly changes: readonly string[];
+  readonly disruptions: readonly string[];
+  /** The sections that are invalid, and missing from the command. */
+  readonly refusals: readonly (Refused & { readonly section: Section })[];
+}
+
+/** Lets each controller validate its section. Changes nothing. */
+export async function planSections(
+  { agent, host }: AdminContext,
+  view: ClusterView,
+  wanted: Sections,
+  context: ChangeContext,
+): Promise<Plan> {
+  const command = {
+    kind: 'configure',
+    from: {} as Record<string, number>,
+    sections: {} as Record<string, Validated['settings']>,
+    secrets: {} as Record<string, string>,
+  } as const;
+  const plan = {
+    command,
+    changes: [] as string[],
+    disruptions: [] as string[],
+    refusals: [] as Plan['refusals'][number][],
+  };
+  for (const section of sections.filter(each => wanted[each])) {
+    const validator = agent.options.controllers.find(({ name }) => name === section)?.settings;
+    const result = (await validator?.validate(host, view, wanted[section], context)) ?? {
+      refused: `${section} is disabled on this agent: run the command on another member`,
+    };
+    if ('refused' in result) {
+      plan.refusals.push({ ...result, section });
+      continue;
+    }
+    const { settings, secrets = {}, changes, disruptions = [] } = result;
+    // The IDs that were given out are not in the document, but a backup may know more of them.
+    const essence = (all: ClusterView['settings']) =>
+      section === 'users'
+        ? withDefaults(section, all.users?.settings)
+        : sectionOf(presentConfig({ settings: all }), section);
+    const isUnchanged = isSame(
+      essence(view.settings),
+      essence({ ...view.settings, [section]: { version: 0, settings } }),
+    );
+    if (isUnchanged && Object.keys(secrets).length === 0) continue;
+    command.from[section] = view.settings[section]?.version ?? 0;
+    command.sections[section] = settings;
+    for (const [name, text] of Object.entries(secrets))
+      command.secrets[name] = agent.options.sealer.seal(new TextEncoder().encode(text));
+    plan.changes.push(...(changes.length > 0 ? changes : [`update the settings of ${section}`]));
+    plan.disruptions.push(...disruptions);
+  }
+  return plan;
+}
+
+export const commitPlan = (admin: AdminContext, { command, changes }: Pick<Plan, 'command' | 'changes'>) =>
+  decide(admin, { ...command, summary: changes.join('; ').slice(0, historyMessageMax) });
+
+export const packagesForAll = ({ packages }: Pick<ClusterConfig, 'packages'>): readonly string[] =>
+  packages.filter(({ tags }) => Object.keys(tags).length === 0).map(({ name }) => name);
+
+interface ChangeOptions {
+  readonly dryRun: boolean;
+  readonly force?: boolean;
+  /** The version on which the change is based. Without it, the change is made to whatever is current. */
+  readonly version?: number | undefined;
+  /** Settings that are stored as secrets, and so are not in the document. */
+  readonly secrets?: Sections;
+  readonly blame?: Blame;
+  /** Set to reply without waiting for the members. */
+  readonly noWait?: true;
+}
+
+/** Returns the plan for a new document. @throws Refusal for its first mistake */
+async function planDocument(
+  admin: AdminContext,
+  view: ClusterView,
+  after: ClusterConfig,
+  options: ChangeOptions,
+): Promise<Plan> {
+  const { secrets = {}, blame = blameField } = options;
+  const before = presentConfig(view);
+  const touched = sections.filter(
+    each => secrets[each] || !isSame(sectionOf(before, each), sectionOf(after, each)),
+  );
+  const wanted = Object.fromEntries(
+    touched.map(each => [each, { ...sectionOf(after, each), ...secrets[each] }]),
+  );
+  const plan = await planSections(admin, view, wanted, {
+    isRestored: false,
+    packages: packagesForAll(after),
+  });
+  const [mistake] = plan.refusals;
+  if (mistake) throw blame({ ...mistake, path: documentPath(mistake.section, mistake.path ?? []) });
+  return plan;
+}
+
+/** Applies `edit` to the configuration. @throws Refusal, and then nothing has changed */
+export async function changeConfig(
+  admin: AdminContext,
+  edit: (config: ClusterConfig) => unknown,
+  options: ChangeOptions,
+): Promise<Required<ConfigChange>> {
+  const { agent } = admin;
+  const { dryRun, force, version } = options;
+  const stale = () => rejected('settings-changed-meanwhile', refusalTexts['settings-changed-meanwhile']);
+  for (let attempt = 1; ; attempt++) {
+    // A preview also works without a leader.
+    await (dryRun ? catchUp(admin) : untilCaughtUp(admin));
+    const view = agent.view();
+    if (version !== undefined && version !== configVersion(view)) throw stale();
+    const after = configFrom(edit(presentConfig(view)), options.blame ?? blameField);
+    const { command, changes, disruptions } = await planDocument(admin, view, after, options);
+    if (dryRun || changes.length === 0)
+      return { changes, disruptions, version: configVersion(view), pending: [] };
+    if (disruptions.length > 0 && !force)
+      throw rejected(
+        'disruptive',
+        `this would ${disruptions.join('; ')}. Nothing was changed, because that was not confirmed`,
+      );
+    const all = Object.fromEntries(sections.map(each => [each, view.settings[each]?.version ?? 0]));
+    try {
+      await commitPlan(admin, {
+        changes,
+        command: version === undefined ? command : { ...command, from: all },
+      });
+    } catch (error) {
+      const hasLost = error instanceof Refusal && error.reason === 'settings-changed-meanwhile';
+      if (hasLost && version === undefined && attempt < attemptsMax) continue;
+      throw error;
+    }
+    const changed = Object.keys(command.sections);
+    const leftMs = (admin.deadline?.leftMs() ?? Number.POSITIVE_INFINITY) - responseMarginMs;
+    if (!options.noWait)
+      await agent.until(
+        () => pendingOf(agent, changed).length === 0,
+        Math.min(leftMs, settingsFollowedMsMax),
+      );
+    return { changes, disruptions, version: configVersion(agent.state), pending: pendingOf(agent, changed) };
+  }
+}
+
+/**
+ * Returns the sections that are not in use yet, and the reason. Depending on the controller, a section must be applied either on every
+ * reachable member or only on the holder of the exclusive role.
+ */
+export function pendingOf(agent: Agent, names: readonly string[]): { section: string; detail: string }[] {
+  return names.flatMap(section => {
+    const { version = 0 } = agent.state.settings[section] ?? {};
+    const validator = agent.options.controllers.find(({ name }) => name === section)?.settings;
+    const exclusive = validator?.onEveryMember ? undefined : exclusiveOf(agent, section);
+    const waiting = agent.records().flatMap(({ id, state, services }) => {
+      const mustFollow = validator?.onEveryMember
+        ? version > 0 && isReachable(state) && agent.isAdmitted(id)
+        : id === exclusive?.node;
+      if (!mustFollow) return [];
+      // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
+      const reports = services.filter(
+        each => each.service === section && (!exclusive || each.token === exclusive.token),
+      );
+      if (reports.some(each => each.settingsVersion === version)) return [];
+      const detail = reports.find(each => each.detail !== '')?.detail;
+      const name = agent.nameOf(id);
+      return detail
+        ? `${name}: ${detail}`
+        : `${name} has not yet reported that it is using the latest settings`;
+    });
+    return waiting.length === 0 ? [] : { section, detail: waiting.sort().join('; ') };
+  });
+}
+
+export const getConfig: Handler<'GetConfig'> = async ({ agent }) => {
+  const config = presentConfig(agent.state);
+  return {
+    document: configText(config),
+    json: JSON.stringify(config),
+    version: configVersion(agent.state),
+    pending: pendingOf(agent, sections),
+  };
+};
+
+export const applyConfig: Handler<'ApplyConfig'> = async (
+  admin,
+  { document, fileName, webhook, ...options },
+) => {
+  const { config, blame } = readConfig(document, fileName);
+  return await changeConfig(admin, () => config, {
+    ...options,
+    blame,
+    secrets: webhook === '' ? {} : { notify: { webhook } },
+  });
+};

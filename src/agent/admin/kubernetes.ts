@@ -1,0 +1,86 @@
+// Forwards the requests for a kubeconfig and for the datastore's snapshots to the k3s servers.
+import { idleReason } from '../../integrations/k3s/capabilities.ts';
+import { holdersOf, isAway, readyServers } from '../../integrations/k3s/view.ts';
+import type { RequestName, RequestOf } from '../../model/requests.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { askFirst } from './ask.ts';
+import { memberNamed } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { rejected, unavailable } from './refusal.ts';
+
+/** The server only has to read a few files. */
+const serverCheckMs = 8000;
+
+/** @param member name or ID of a server; empty for any */
+function askServer<Name extends RequestName>(
+  admin: AdminContext,
+  member: string,
+  name: Name,
+  request: RequestOf<Name>,
+) {
+  const view = admin.agent.view();
+  const wanted = member === '' ? undefined : memberNamed(admin, member).id;
+  const idle = idleReason(view);
+  const ifNone = idle
+    ? rejected('no-role', `k3s is not running: ${idle}`)
+    : unavailable(
+        'nobody-answers',
+        `${member === '' ? 'no member is' : `${member} is not`} a ready k3s server: run "clusterctl service show k3s"`,
+      );
+  return askFirst(
+    admin,
+    readyServers(view).filter(({ id }) => id === (wanted ?? id)),
+    ifNone,
+    name,
+    request,
+  );
+}
+
+/** A server's datastore and snapshots are available even if k3s fails to start. */
+async function askServers<Name extends 'k3s.snapshots' | 'k3s.datastore'>(admin: AdminContext, name: Name) {
+  const servers = holdersOf(admin.agent.view(), 'server').map(({ member }) => member);
+  const silent: string[] = [];
+  const asked = servers.map(async node => {
+    try {
+      if (isAway(node)) throw new Error(node.state);
+      return [
+        {
+          answer: await admin.peers.ask(node, name, null as RequestOf<Name>, serverCheckMs),
+          member: node.name,
+        },
+      ];
+    } catch (error) {
+      silent.push(`${node.name} (${messageOf(error)})`);
+      return [];
+    }
+  });
+  return { answers: (await Promise.all(asked)).flat(), silent: silent.sort(), servers: servers.length };
+}
+
+export const createKubeconfig: Handler<'CreateKubeconfig'> = async (admin, request) => {
+  const { answer, member } = await askServer(admin, request.member, 'k3s.kubeconfig', {
+    lifeMs: request.lifeMs,
+  });
+  return { kubeconfig: answer, member };
+};
+
+export const saveSnapshot: Handler<'SaveSnapshot'> = async (admin, request) => {
+  const { answer, member } = await askServer(admin, request.member, 'k3s.saveSnapshot', {
+    name: request.name,
+  });
+  return { ...answer[0], member };
+};
+
+export const listSnapshots: Handler<'ListSnapshots'> = async admin => {
+  const { answers, ...rest } = await askServers(admin, 'k3s.snapshots');
+  const snapshots = answers.flatMap(({ answer, member }) => answer.map(each => ({ ...each, member })));
+  return { snapshots: snapshots.sort((a, b) => b.atMs - a.atMs), ...rest };
+};
+
+export const listDatastores: Handler<'ListDatastores'> = async admin => {
+  const { answers, ...rest } = await askServers(admin, 'k3s.datastore');
+  const datastores = answers
+    .filter(({ answer }) => answer.isMember)
+    .map(({ answer, member }) => ({ ...answer, member }));
+  return { datastores: datastores.sort((a, b) => b.term - a.term || b.index - a.index), ...rest };
+};

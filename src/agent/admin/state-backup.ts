@@ -1,0 +1,178 @@
+// Backs up and restores the cluster state. A backup is human-readable JSON with a checksum. Secrets remain encrypted.
+
+import { z } from 'zod';
+import { snapshotText } from '../../election/snapshot.ts';
+import { checksumOf } from '../../election/snapshot-transfer.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
+import { sections } from '../../model/config.ts';
+import { nestingMax } from '../../model/limits.ts';
+import { settingsIn as packagesIn } from '../../model/packages.ts';
+import type { ClusterState } from '../../model/state/cluster-state.ts';
+import { count, isTooDeep, settings, table, text } from '../../model/state/shapes.ts';
+import type { Sealer } from '../identity/sealing.ts';
+import { commitPlan, packagesForAll, planSections } from './config.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { untilCaughtUp } from './leader.ts';
+import { invalid, Refusal } from './refusal.ts';
+
+export interface StateBackup {
+  /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */
+  readonly atMs: number;
+  /** Log index of the last entry in the backup. */
+  readonly index: number;
+  readonly state: ClusterState;
+}
+
+const format = 'clusteros-backup';
+const emptyConfiguration = { voters: [], outgoing: [], learners: [] };
+
+export function backupText({ atMs, index, state }: StateBackup): string {
+  const decided = snapshotText({ configuration: emptyConfiguration, state });
+  const checksum = checksumOf(Buffer.from(decided));
+  const { clusterId, clusterName } = state;
+  return `${JSON.stringify({ format, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
+}
+
+/** A backup of this member's state, without the history, which no restore uses. Needs no quorum. */
+export function settingsBackup({ state, wallMs, consensus }: AdminContext['agent']): string {
+  return backupText({
+    atMs: Math.round(wallMs),
+    index: consensus.logIndexes.applied,
+    state: { ...state, history: [], operations: [], serviceRecords: [] },
+  });
+}
+
+/** The part of a backup that a restore uses. It has been the same since 0.2.0, unlike the rest of the state. */
+const restorable = z.object({
+  settings: table(z.object({ version: count, settings })),
+  secrets: table(text),
+  voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),
+});
+
+/** Decodes a backup. @throws Error with the reason if the backup is invalid */
+export function backupFrom(json: string): z.infer<typeof restorable> {
+  let value: { format?: unknown; checksum?: unknown; decided?: { state?: unknown } } | null;
+  try {
+    value = JSON.parse(json);
+  } catch {
+    throw new Error('it is not valid JSON');
+  }
+  if (value?.format !== format || isTooDeep(value, 3 * nestingMax))
+    throw new Error(`it is not a ${format} file`);
+  if (checksumOf(Buffer.from(JSON.stringify(value.decided) ?? '')) !== value.checksum)
+    throw new Error('its checksum does not match; the file has been modified or corrupted');
+  const { data } = restorable.safeParse(value.decided?.state);
+  if (!data) throw new Error('it is incomplete');
+  return data;
+}
+
+type Restorable = ReturnType<typeof backupFrom>;
+
+/**
+ * Returns the secrets that only the backup has, encrypted with the current cluster key. An existing secret is never overwritten, because
+ * the older value may have been rotated after a leak.
+ * @param isNewCluster the old key may then be lost with the disks. A new cluster creates its own keys, and reports the secrets that only people know
+ * @throws Error if they need another cluster key
+ */
+export function missingSecrets(
+  { secrets }: Restorable,
+  present: ClusterState,
+  sealer: Sealer,
+  bound: readonly string[],
+  isNewCluster: boolean,
+): Record<string, string> {
+  const missing = Object.entries(secrets).filter(
+    ([name]) => !bound.includes(name) && !Object.hasOwn(present.secrets, name),
+  );
+  const { readable = [], unreadable = [] } = Object.groupBy(missing, ([, sealed]) =>
+    sealer.open(sealed) ? 'readable' : 'unreadable',
+  );
+  if (unreadable.length > 0 && !isNewCluster)
+    throw new Error(
+      `its secrets (${unreadable.map(([name]) => name).join(', ')}) are encrypted with a different cluster key`,
+    );
+  return Object.fromEntries(readable.map(([name, sealed]) => [name, sealer.renew(sealed)]));
+}
+
+export function votingChanges(
+  { voting: { wanted, overrides } }: Restorable,
+  { voting, nodes }: ClusterState,
+): string[] {
+  const changed = Object.entries(overrides).filter(
+    ([node, override]) => nodes[node] && voting.overrides[node] !== override,
+  );
+  return [
+    ...(wanted === voting.wanted ? [] : [`number of voters: ${voting.wanted} -> ${wanted}`]),
+    ...changed.map(([node, override]) => `${nodes[node]?.name}: ${override} a voter`),
+  ];
+}
+
+async function planRestore(admin: AdminContext, json: string, isNewCluster: boolean) {
+  const { state, options } = admin.agent;
+  const kept = backupFrom(json);
+  const bound = options.controllers.flatMap(each => each.boundSecrets ?? []);
+  const secrets = missingSecrets(kept, state, options.sealer, bound, isNewCluster);
+  // A section that the backup lacks stays, because its defaults could, for example, delete all users. The settings of the backups are in
+  // use while a new cluster is restored.
+  const differing = sections.filter(
+    each => JSON.stringify(kept.settings[each]?.settings) !== JSON.stringify(state.settings[each]?.settings),
+  );
+  const restored = differing.filter(each => kept.settings[each] && !(isNewCluster && each === 'backup'));
+  const wanted = Object.fromEntries(restored.map(each => [each, kept.settings[each]?.settings]));
+  // The restore of a cluster installs the storage first.
+  const packages = [
+    ...packagesForAll(packagesIn(kept) ?? { packages: [] }),
+    ...(isNewCluster ? [storageFacts.serverPackage] : []),
+  ];
+  const plan = await planSections(admin, admin.agent.view(), wanted, { isRestored: true, packages });
+  const users = plan.refusals.find(({ section }) => section === 'users');
+  if (isNewCluster && users) throw new Error(users.refused);
+  const absent = differing.filter(each => !kept.settings[each] && !isNewCluster && each !== 'members');
+  return {
+    command: { ...plan.command, secrets: { ...plan.command.secrets, ...secrets }, voting: kept.voting },
+    changes: [
+      ...votingChanges(kept, state),
+      ...Object.keys(secrets).map(name => `secret ${name}: restored`),
+      ...plan.changes,
+    ],
+    notes: [
+      ...plan.disruptions.map(each => `this will ${each}`),
+      ...absent.map(each => `${each} settings: not restored because the backup has none`),
+    ],
+    skipped: plan.refusals.map(
+      ({ section, refused, path = [] }) => `${[section, ...path].join('.')}: not restored: ${refused}`,
+    ),
+  };
+}
+
+/** Restores the configuration through the same validation as any other change. Skips the sections that fail it. @throws Refusal */
+export async function restoreState(
+  admin: AdminContext,
+  json: string,
+  { dryRun, isNewCluster }: { readonly dryRun: boolean; readonly isNewCluster: boolean },
+) {
+  if (!dryRun) await untilCaughtUp(admin);
+  const { command, changes, notes, skipped } = await planRestore(admin, json, isNewCluster).catch(
+    (error: Error) => {
+      throw error instanceof Refusal
+        ? error
+        : invalid('bad-backup', `cannot restore this backup: ${error.message}`);
+    },
+  );
+  if (!dryRun && changes.length > 0)
+    await commitPlan(admin, { command, changes: ['restored a backup', ...changes] });
+  return { changes: [...changes, ...(changes.length > 0 ? notes : []), ...skipped], skipped };
+}
+
+/** Returns a backup that includes every change committed before the call. */
+export const backup: Handler<'ExportState'> = async admin => {
+  const { agent } = admin;
+  await untilCaughtUp(admin);
+  const { applied } = agent.consensus.logIndexes;
+  const text = backupText({ atMs: Math.round(agent.wallMs), index: applied, state: agent.state });
+  return { content: Buffer.from(text), index: applied };
+};
+
+/** Restores a backup. With `dryRun`, returns the changes without applying them. */
+export const restore: Handler<'ImportState'> = (admin, { content, dryRun }) =>
+  restoreState(admin, content.toString('utf8'), { dryRun, isNewCluster: false });

@@ -1,0 +1,30 @@
+import { settingsIn } from '../../model/users.ts';
+import { serviceCallTimeoutMs } from '../limits.ts';
+import type { Handler } from './handler.ts';
+import { homeUsageOf } from './homes.ts';
+import { askHolder } from './workload.ts';
+
+const dayMs = 86_400_000;
+
+export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
+  const problems = new Set<string>();
+  const read = <Value>(answer: Promise<Value>) =>
+    answer.catch(({ message }: Error) => void problems.add(message));
+  const seconds = Math.ceil(Math.min(sinceMs || 30 * dayMs, 3650 * dayMs) / 1000);
+  const view = admin.agent.view();
+  const [hours = [], finished = [], homes] = await Promise.all([
+    read(askHolder(admin, 'slurm', 'slurm.hours', { seconds }, serviceCallTimeoutMs)),
+    read(askHolder(admin, 'slurm', 'slurm.finished', null, serviceCallTimeoutMs)),
+    view.assignments.some(({ service }) => service === 'home') ? read(homeUsageOf(admin, true)) : undefined,
+  ]);
+  const users = settingsIn(view)?.users ?? [];
+  const people = [...new Set([...users.map(({ name }) => name), ...hours.map(({ user }) => user)])].map(
+    user => {
+      const home = users.find(({ name }) => name === user)?.home;
+      const homeBytes = homes?.folders.find(({ name }) => `/home/${name}` === home)?.bytes ?? -1;
+      return { user, coreHours: 0, gpuHours: 0, homeBytes, ...hours.find(each => each.user === user) };
+    },
+  );
+  people.sort((a, b) => b.gpuHours - a.gpuHours || b.coreHours - a.coreHours);
+  return { people, finished, problems: [...problems] };
+};

@@ -1,0 +1,101 @@
+// Creates the controllers listed in src/agent/registry.ts, and connects them to the agent.
+
+import assert from 'node:assert/strict';
+import { dirname, join } from 'node:path';
+import type { Logger } from 'pino';
+import { remotePort } from '../../api/limits.ts';
+import { realHost } from '../../host/host.ts';
+import type { Controller } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { retryWithBackoff } from '../../reconcile/reconciler.ts';
+import type { AdminContext } from '../admin/handler.ts';
+import { healthOf } from '../admin/health-checks.ts';
+import { catchUp } from '../admin/leader.ts';
+import { localAdmin } from '../admin/local-admin.ts';
+import { saveRecords } from '../admin/services.ts';
+import { settingsBackup } from '../admin/state-backup.ts';
+import type { Config } from '../config.ts';
+import { httpPortOf } from '../http/listener.ts';
+import { definitions } from '../registry.ts';
+import { StateCopies } from '../replication/state-copies.ts';
+import { StateLink } from '../replication/state-link.ts';
+import type { Environment } from '../runtime/environment.ts';
+import { usageError } from '../start-error.ts';
+
+/** The parts of the agent that integrations use. */
+interface AgentParts {
+  readonly copies: StateCopies;
+  readonly wallMs: () => number;
+  /** Resolves when the agent has started. */
+  readonly admin: Promise<AdminContext>;
+}
+
+function contextOf(service: string, { values }: Config, { copies, wallMs, admin }: AgentParts): Context {
+  return {
+    dataDir: values.dataDir,
+    configDir: dirname(values.clusterKey),
+    ports: { httpPort: httpPortOf(values), remotePort },
+    peers: values.peers,
+    flag: name => values[`integrations.${service}.${name}`] === true,
+    retry: retryWithBackoff,
+    wallMs,
+    copies,
+    counterparts: {
+      ask: async (peer, name, request, timeoutMs) =>
+        (await admin).peers.ask(peer, name, request, timeoutMs).catch(() => undefined),
+    },
+    view: async () => (await admin).agent.view(),
+    catchUp: async () => (await catchUp(await admin)).refused === undefined,
+    detectSoftware: async () => (await admin).agent.detectSoftware(),
+    leader: async () => (await admin).agent.leadership.leader,
+    health: async () => (await healthOf(localAdmin(await admin))).checks,
+    stateBackup: async () => settingsBackup((await admin).agent),
+    record: async records => saveRecords(await admin, service, records),
+  };
+}
+
+/** Returns the controllers that are not disabled. @throws StartError if a required integration is not installed */
+export async function enabledControllers(config: Config, parts: AgentParts): Promise<Controller[]> {
+  const controllers: Controller[] = [];
+  for (const { name, software, create } of definitions) {
+    const setting = `integrations.${name}.enabled` as const;
+    if (config.values[setting] === false) continue;
+    const controller = await create(contextOf(name, config, parts));
+    if (software && config.values[setting] === true) {
+      const found = await controller.capabilities?.(realHost());
+      if (!found?.some(capability => capability.startsWith(`${name}-`)))
+        throw usageError(
+          `${setting} is true, but ${software.notInstalled}. Alternatively, change the setting to auto`,
+        );
+    }
+    controllers.push(controller);
+  }
+  return controllers;
+}
+
+interface CopyParts {
+  /** Resolves when the agent has started. */
+  readonly admin: Promise<AdminContext>;
+  readonly log: Logger;
+  readonly clocks: Pick<Environment, 'nowMs' | 'wallMs' | 'setTimer'>;
+}
+
+/** Opens this node's copy of the replicated state folder, even if the integration that owns the folder is disabled. */
+export function openCopies(dataDir: string, { admin, log, clocks }: CopyParts): Promise<StateCopies> {
+  const [owner, another] = definitions.filter(each => each.copiedState);
+  assert(owner?.copiedState && !another, 'peer.proto supports exactly one copied state folder');
+  const { role, title, rules } = owner.copiedState;
+  return StateCopies.open({
+    service: owner.name,
+    rules,
+    ...clocks,
+    folder: join(dataDir, 'copies', `${owner.name}-${role}`),
+    link: peer =>
+      new StateLink(
+        admin.then(({ peers }) => peers.connect(peer)),
+        clocks.setTimer,
+      ),
+    describe: async peer => (await admin).peers.describeCopy(peer),
+    onProblem: why => log.warn({ event: 'copy.failed' }, `the local copy of ${title} is out of date: ${why}`),
+  });
+}

@@ -1,0 +1,14 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface CheckDiskResponse {
+  'disk'?: (string);
+  'hasCopy'?: (boolean);
+  'disruption'?: (string);
+}
+
+export interface CheckDiskResponse__Output {
+  'disk': (string);
+  'hasCopy': (boolean);
+  'disruption': (string);
+}

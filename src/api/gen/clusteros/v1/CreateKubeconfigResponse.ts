@@ -1,0 +1,12 @@
+// Original file: proto/clusteros/v1/kubernetes.proto
+
+
+export interface CreateKubeconfigResponse {
+  'kubeconfig'?: (string);
+  'member'?: (string);
+}
+
+export interface CreateKubeconfigResponse__Output {
+  'kubeconfig': (string);
+  'member': (string);
+}

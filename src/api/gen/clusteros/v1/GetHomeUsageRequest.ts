@@ -1,0 +1,8 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface GetHomeUsageRequest {
+}
+
+export interface GetHomeUsageRequest__Output {
+}

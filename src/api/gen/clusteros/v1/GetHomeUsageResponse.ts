@@ -1,0 +1,16 @@
+// Original file: proto/clusteros/v1/home.proto
+
+import type { HomeFolder as _clusteros_v1_HomeFolder, HomeFolder__Output as _clusteros_v1_HomeFolder__Output } from '../../clusteros/v1/HomeFolder.ts';
+import type { Long } from '@grpc/proto-loader';
+
+export interface GetHomeUsageResponse {
+  'usedBytes'?: (number | string | Long);
+  'freeBytes'?: (number | string | Long);
+  'folders'?: readonly (_clusteros_v1_HomeFolder)[];
+}
+
+export interface GetHomeUsageResponse__Output {
+  'usedBytes': (number);
+  'freeBytes': (number);
+  'folders': (_clusteros_v1_HomeFolder__Output)[];
+}

@@ -1,0 +1,14 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface MoveDiskRequest {
+  'member'?: (string);
+  'path'?: (string);
+  'force'?: (boolean);
+}
+
+export interface MoveDiskRequest__Output {
+  'member': (string);
+  'path': (string);
+  'force': (boolean);
+}

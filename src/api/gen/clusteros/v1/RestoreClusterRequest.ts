@@ -1,0 +1,12 @@
+// Original file: proto/clusteros/v1/backup.proto
+
+
+export interface RestoreClusterRequest {
+  'backup'?: (string);
+  'dryRun'?: (boolean);
+}
+
+export interface RestoreClusterRequest__Output {
+  'backup': (string);
+  'dryRun': (boolean);
+}

@@ -1,0 +1,10 @@
+// Original file: proto/clusteros/v1/access.proto
+
+
+export interface RotateClusterKeyRequest {
+  'dryRun'?: (boolean);
+}
+
+export interface RotateClusterKeyRequest__Output {
+  'dryRun': (boolean);
+}

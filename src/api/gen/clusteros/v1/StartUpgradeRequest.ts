@@ -1,0 +1,13 @@
+// Original file: proto/clusteros/v1/upgrade.proto
+
+import type { PackageChange as _clusteros_v1_PackageChange, PackageChange__Output as _clusteros_v1_PackageChange__Output } from '../../clusteros/v1/PackageChange.ts';
+
+export interface StartUpgradeRequest {
+  'changes'?: readonly (_clusteros_v1_PackageChange)[];
+  'members'?: readonly (string)[];
+}
+
+export interface StartUpgradeRequest__Output {
+  'changes': (_clusteros_v1_PackageChange__Output)[];
+  'members': (string)[];
+}

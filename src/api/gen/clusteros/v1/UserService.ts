@@ -1,0 +1,54 @@
+// Original file: proto/clusteros/v1/user.proto
+
+import type * as grpc from '@grpc/grpc-js'
+import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AddUserRequest as _clusteros_v1_AddUserRequest, AddUserRequest__Output as _clusteros_v1_AddUserRequest__Output } from '../../clusteros/v1/AddUserRequest.ts';
+import type { ConfigChange as _clusteros_v1_ConfigChange, ConfigChange__Output as _clusteros_v1_ConfigChange__Output } from '../../clusteros/v1/ConfigChange.ts';
+import type { ListUsersRequest as _clusteros_v1_ListUsersRequest, ListUsersRequest__Output as _clusteros_v1_ListUsersRequest__Output } from '../../clusteros/v1/ListUsersRequest.ts';
+import type { ListUsersResponse as _clusteros_v1_ListUsersResponse, ListUsersResponse__Output as _clusteros_v1_ListUsersResponse__Output } from '../../clusteros/v1/ListUsersResponse.ts';
+import type { RemoveUserRequest as _clusteros_v1_RemoveUserRequest, RemoveUserRequest__Output as _clusteros_v1_RemoveUserRequest__Output } from '../../clusteros/v1/RemoveUserRequest.ts';
+
+export interface UserServiceClient extends grpc.Client {
+  AddUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  AddUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  AddUser(argument: _clusteros_v1_AddUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  AddUser(argument: _clusteros_v1_AddUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  addUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  addUser(argument: _clusteros_v1_AddUserRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  addUser(argument: _clusteros_v1_AddUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  addUser(argument: _clusteros_v1_AddUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  
+  ListUsers(argument: _clusteros_v1_ListUsersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  ListUsers(argument: _clusteros_v1_ListUsersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  ListUsers(argument: _clusteros_v1_ListUsersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  ListUsers(argument: _clusteros_v1_ListUsersRequest, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  listUsers(argument: _clusteros_v1_ListUsersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  listUsers(argument: _clusteros_v1_ListUsersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  listUsers(argument: _clusteros_v1_ListUsersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  listUsers(argument: _clusteros_v1_ListUsersRequest, callback: grpc.requestCallback<_clusteros_v1_ListUsersResponse__Output>): grpc.ClientUnaryCall;
+  
+  RemoveUser(argument: _clusteros_v1_RemoveUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  RemoveUser(argument: _clusteros_v1_RemoveUserRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  RemoveUser(argument: _clusteros_v1_RemoveUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  RemoveUser(argument: _clusteros_v1_RemoveUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  removeUser(argument: _clusteros_v1_RemoveUserRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  removeUser(argument: _clusteros_v1_RemoveUserRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  removeUser(argument: _clusteros_v1_RemoveUserRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  removeUser(argument: _clusteros_v1_RemoveUserRequest, callback: grpc.requestCallback<_clusteros_v1_ConfigChange__Output>): grpc.ClientUnaryCall;
+  
+}
+
+export interface UserServiceHandlers extends grpc.UntypedServiceImplementation {
+  AddUser: grpc.handleUnaryCall<_clusteros_v1_AddUserRequest__Output, _clusteros_v1_ConfigChange>;
+  
+  ListUsers: grpc.handleUnaryCall<_clusteros_v1_ListUsersRequest__Output, _clusteros_v1_ListUsersResponse>;
+  
+  RemoveUser: grpc.handleUnaryCall<_clusteros_v1_RemoveUserRequest__Output, _clusteros_v1_ConfigChange>;
+  
+}
+
+export interface UserServiceDefinition extends grpc.ServiceDefinition {
+  AddUser: MethodDefinition<_clusteros_v1_AddUserRequest, _clusteros_v1_ConfigChange, _clusteros_v1_AddUserRequest__Output, _clusteros_v1_ConfigChange__Output>
+  ListUsers: MethodDefinition<_clusteros_v1_ListUsersRequest, _clusteros_v1_ListUsersResponse, _clusteros_v1_ListUsersRequest__Output, _clusteros_v1_ListUsersResponse__Output>
+  RemoveUser: MethodDefinition<_clusteros_v1_RemoveUserRequest, _clusteros_v1_ConfigChange, _clusteros_v1_RemoveUserRequest__Output, _clusteros_v1_ConfigChange__Output>
+}

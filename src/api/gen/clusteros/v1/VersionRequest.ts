@@ -1,8 +1,0 @@
-// Original file: proto/clusteros/v1/admin.proto
-
-
-export interface VersionRequest {
-}
-
-export interface VersionRequest__Output {
-}

@@ -1,0 +1,22 @@
+// Original file: proto/clusteros/v1/job.proto
+
+import type { Job as _clusteros_v1_Job, Job__Output as _clusteros_v1_Job__Output } from '../../clusteros/v1/Job.ts';
+import type { NodeUse as _clusteros_v1_NodeUse, NodeUse__Output as _clusteros_v1_NodeUse__Output } from '../../clusteros/v1/NodeUse.ts';
+import type { JobCount as _clusteros_v1_JobCount, JobCount__Output as _clusteros_v1_JobCount__Output } from '../../clusteros/v1/JobCount.ts';
+import type { Long } from '@grpc/proto-loader';
+
+export interface Workload {
+  'jobs'?: readonly (_clusteros_v1_Job)[];
+  'nodes'?: readonly (_clusteros_v1_NodeUse)[];
+  'problems'?: readonly (string)[];
+  'jobCounts'?: readonly (_clusteros_v1_JobCount)[];
+  'waitingSinceMs'?: (number | string | Long);
+}
+
+export interface Workload__Output {
+  'jobs': (_clusteros_v1_Job__Output)[];
+  'nodes': (_clusteros_v1_NodeUse__Output)[];
+  'problems': (string)[];
+  'jobCounts': (_clusteros_v1_JobCount__Output)[];
+  'waitingSinceMs': (number);
+}

@@ -1,0 +1,76 @@
+// What `clusterctl backup set` and `clusterctl backup restore` share.
+
+import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
+import type { ConfigChange__Output } from '../../api/gen/clusteros/v1/ConfigChange.ts';
+import { signedText } from '../../model/signed-request.ts';
+import { usageError } from '../exit.ts';
+import { readInput } from '../files.ts';
+import { runLocal } from '../local-program.ts';
+import { withProgress } from '../progress.ts';
+import type { ChangeFlags } from '../settings.ts';
+import { applyChange } from '../settings.ts';
+import type { Session, Verb } from '../verb.ts';
+
+export interface RepositoryFlags extends ChangeFlags {
+  readonly member?: string;
+  readonly at?: string;
+  readonly passwordFile?: string;
+  readonly envFile?: string;
+  readonly sshKey?: string;
+}
+
+export const withRepositoryFlags = (verb: Verb) =>
+  verb
+    .option('--password-file <FILE>', 'file with the password of the repository')
+    .option('--env-file <FILE>', 'lines of NAME=VALUE for restic, such as AWS_ACCESS_KEY_ID')
+    .option('--ssh-key <FILE>', 'private key for an sftp repository')
+    .option(
+      '--member <NAME>',
+      'the storage member that reaches the repository (default: any, or this one for a folder)',
+    )
+    .option('--dry-run', 'show what would change, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false);
+
+/** Resolves with the exit code, and with the operation that makes the first backup; 0 if there is none. */
+export async function setRepository(
+  session: Session,
+  flags: RepositoryFlags,
+  repository: string,
+  forRestore: boolean,
+) {
+  const read = async (file: string | undefined) =>
+    file === undefined ? undefined : (await readInput(file)).toString();
+  const password = (await read(flags.passwordFile))?.trim();
+  if (password === '') throw usageError(`${flags.passwordFile} is empty`);
+  const given = {
+    member: flags.member,
+    at: flags.at,
+    password,
+    environment: await read(flags.envFile),
+    sshKey: await read(flags.sshKey),
+  };
+  const request = {
+    repository,
+    forRestore,
+    ...Object.fromEntries(Object.entries(given).filter(([, each]) => each !== undefined)),
+  };
+  let operation = 0;
+  const code = await applyChange(session, { ...flags, showsResults: true }, async options => {
+    const reply = await session.client.setRepository({ ...request, ...options });
+    ({ operation } = reply);
+    return reply.change as ConfigChange__Output;
+  });
+  return { code, operation };
+}
+
+/** munge(1) tells the storage member which user asks. An administrator needs no credential. */
+export const credentialFor = async (session: Session, request: Parameters<typeof signedText>[0]) =>
+  session.isLocalUser ? await runLocal(session, ['munge'], { input: signedText(request) }) : '';
+
+export const whileReading = <Reply>(session: Session, asked: Promise<Reply>) =>
+  withProgress(session, asked, async () => 'reading the repository');
+
+export async function backupsOf(session: Session): Promise<readonly Backup__Output[]> {
+  const credential = await credentialFor(session, 'list');
+  return (await whileReading(session, session.client.listBackups({ credential }))).backups;
+}

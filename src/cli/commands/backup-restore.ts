@@ -1,0 +1,153 @@
+// `clusterctl backup restore`: brings back a file, a user's home folder, the settings, or a whole cluster.
+import { resolve } from 'node:path';
+import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
+import { ageText } from '../../api/text.ts';
+import { usageError } from '../exit.ts';
+import { readInput } from '../files.ts';
+import { followOperation, followTask } from '../follow.ts';
+import { installTimeoutMs } from '../limits.ts';
+import { detailFormats, print } from '../output.ts';
+import { withProgress } from '../progress.ts';
+import { confirm, note, plain } from '../shell.ts';
+import type { Session, Verb } from '../verb.ts';
+import type { RepositoryFlags } from './backup-repository.ts';
+import {
+  backupsOf,
+  credentialFor,
+  setRepository,
+  whileReading,
+  withRepositoryFlags,
+} from './backup-repository.ts';
+
+const examples = `Examples:
+  clusterctl backup restore thesis.tex               # a file that you have deleted
+  clusterctl backup restore thesis.tex --overwrite   # a file that you have spoilt
+  clusterctl backup restore --user ada
+  clusterctl backup restore --file cluster.json      # the settings, from "clusterctl backup export"
+  clusterctl backup restore --all --from /mnt/usb/backup --password-file password   # in a new cluster
+`;
+
+interface Flags extends RepositoryFlags {
+  readonly user?: string;
+  readonly all: boolean;
+  readonly file?: string;
+  readonly from?: string;
+  readonly backup?: string;
+  readonly overwrite: boolean;
+  readonly yes: boolean;
+}
+
+export function addRestore(backup: Verb): void {
+  const verb = backup
+    .verb(
+      'restore',
+      'Restore missing files, or the settings. Users can restore their own files.',
+      detailFormats,
+      installTimeoutMs,
+    )
+    .addHelpText('before', examples)
+    .argument('[PATH]', 'a file or folder in /home')
+    .option('--user <USER>', "restore this user's home folder")
+    .option('--all', 'restore all home folders; in a new cluster, also the users and the settings', false)
+    .option(
+      '--file <FILE>',
+      'restore the settings, secrets and voters from "clusterctl backup export"; - for standard input',
+    )
+    .option('--backup <ID>', 'from "clusterctl backup list" (default: the newest that has the path)')
+    .option('--overwrite', 'also replace files that exist', false)
+    .option('--from <REPOSITORY>', 'first make this the repository of the cluster');
+  withRepositoryFlags(verb).run(restore);
+}
+
+async function restore(session: Session, flags: Flags, given: string | undefined): Promise<void> {
+  const { user, all, file, from, overwrite, dryRun, yes } = flags;
+  if ([given, user, all, file].filter(Boolean).length !== 1)
+    throw usageError('say what to restore', 'give one of PATH, --user USER, --all and --file FILE');
+  if (file) return await importState(session, flags, file);
+  if (from !== undefined) {
+    if (!flags.passwordFile) throw usageError('--from needs --password-file');
+    await setRepository(session, flags, from, true);
+    if (dryRun) return;
+  }
+  if (all && !session.isLocalUser) {
+    const backups = (await backupsOf(session)).filter(({ id }) => id === (flags.backup ?? id));
+    // The new cluster may already have backed up its empty home folders.
+    const [backup] = backups;
+    if ((from || !backup?.isOwn) && backups.some(({ cluster }) => cluster !== backup?.cluster))
+      throw usageError(
+        'the repository has backups of several clusters',
+        'add --backup with an ID from "clusterctl backup list"',
+      );
+    if (backup && !backup.isOwn) return await restoreCluster(session, flags, backup);
+  }
+  const path = given ? resolve(given) : user ? await homeOf(session, user) : '/home';
+  if (overwrite && !dryRun)
+    await confirm(
+      session.shell,
+      `This will undo all changes to the backed-up files in ${path}.`,
+      'restore',
+      yes,
+    );
+  await restoreFiles(session, flags, path);
+}
+
+async function homeOf({ client }: Session, user: string): Promise<string> {
+  return (await client.listUsers()).users.find(({ name }) => name === user)?.home ?? `/home/${user}`;
+}
+
+async function restoreFiles(
+  session: Session,
+  { backup = '', overwrite, dryRun }: Flags,
+  path: string,
+): Promise<void> {
+  const { client, shell } = session;
+  const request = { path, backup, overwrite, dryRun };
+  const credential = await credentialFor(session, request);
+  const { backups } = await whileReading(session, client.restoreFiles({ ...request, credential }));
+  const { text, answer } = await followTask(session, `restoring ${path}`, async () =>
+    client.getRestoreStatus({ credential: await credentialFor(session, 'status') }),
+  );
+  const { id = '', atMs = 0 } = backups.find(each => each.id === answer.trim()) ?? {};
+  const result = `${dryRun ? 'Would restore' : 'Restored'} ${path} from backup ${id}, made ${ageText(shell.nowMs() - atMs)} ago.`;
+  await print(session, { path, backup: id }, `${plain(result)}\n`);
+  note(shell, dryRun ? text.replace('Restored', 'would restore') : text);
+  if (!overwrite && text.includes('skipped'))
+    note(shell, 'Files that exist were kept. To replace them, add --overwrite.');
+}
+
+async function restoreCluster(
+  session: Session,
+  { dryRun, yes }: Flags,
+  { id, atMs }: Backup__Output,
+): Promise<void> {
+  const { client, shell } = session;
+  const { changes } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
+  for (const change of changes) note(shell, change);
+  const source = `backup ${id}, made ${ageText(shell.nowMs() - atMs)} ago`;
+  const what = `This will replace the users, the settings and the files in /home with those of ${source}.`;
+  if (dryRun) return note(shell, `${what} Nothing was changed.`);
+  await confirm(shell, what, 'restore', yes);
+  const { operation } = await whileReading(session, client.restoreCluster({ backup: id }));
+  note(shell, 'The restore has started, and continues if you press Ctrl-C.');
+  await followOperation(session, operation, {
+    live: async step => (step === 'files' ? (await client.getRestoreStatus()).text : ''),
+  });
+  await print(session, { backup: id, operation }, `Restored the cluster from ${source}.\n`);
+}
+
+async function importState(session: Session, { dryRun, yes }: Flags, file: string): Promise<void> {
+  const { client, shell } = session;
+  const content = await readInput(file);
+  const { changes } = await withProgress(
+    session,
+    client.importState({ content, dryRun: true }),
+    async () => 'checking the changes',
+  );
+  await print(session, { changes }, changes.map(change => `${plain(change)}\n`).join(''));
+  if (changes.length === 0)
+    return note(shell, 'The cluster already matches the backup. Nothing was changed.');
+  if (dryRun) return note(shell, 'Nothing was changed.');
+  await confirm(shell, 'This will change the running cluster as shown above.', 'restore', yes);
+  await client.importState({ content });
+  note(shell, 'Restored the backup.');
+}

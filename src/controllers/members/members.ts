@@ -1,0 +1,29 @@
+// The members controller: describes a change of the tags. The other controllers read them from the view.
+import type { Tags } from '../../model/members.ts';
+import { memberSettingsIn, membersShape } from '../../model/members.ts';
+import type { Controller } from '../../reconcile/controller.ts';
+
+const textOf = (tags: Tags = {}) =>
+  Object.entries(tags)
+    .map(pair => pair.join('='))
+    .sort()
+    .join(', ') || 'none';
+
+export const membersController = {
+  name: 'members',
+  settings: {
+    async validate(_host, view, wanted) {
+      const before = memberSettingsIn(view);
+      const entries = Object.entries(membersShape.parse(wanted)).filter(
+        ([, { tags }]) => Object.keys(tags).length > 0,
+      );
+      const after = Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+      const changes = Object.keys({ ...before, ...after }).flatMap(name => {
+        const [was, is] = [textOf(before[name]?.tags), textOf(after[name]?.tags)];
+        const note = view.nodes.some(each => each.name === name) ? '' : ', which is not a member yet';
+        return was === is ? [] : `tags of ${name}${note}: ${is} (was: ${was})`;
+      });
+      return { settings: after, changes };
+    },
+  },
+} satisfies Controller;

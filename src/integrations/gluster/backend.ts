@@ -1,0 +1,88 @@
+// The replicated home folders, as the homes controller sees them. With facts.ts, this is all that other folders import.
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { storageMembers, storageReport } from '../../model/home.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { fenceIn } from '../../reconcile/fencing.ts';
+import { Waiting } from '../../reconcile/reconciler.ts';
+import { ensureCertificate, restoreCertificate } from './certificate.ts';
+import { mountOptions } from './consistency.ts';
+import { Coordinator } from './coordinator.ts';
+import { glusterPortTimeoutMs } from './limits.ts';
+import { certificateKey, clientPattern, glusterdPort, volumeName } from './names.ts';
+import { decideHome, homeDisruptions, homeWork } from './placement.ts';
+import type { Change } from './repair-mount.ts';
+import { changeAsRoot } from './repair-mount.ts';
+import { capabilities, endStorage, removalDisruption, storageGroup } from './storage-role.ts';
+
+/**
+ * Returns the addresses from which to fetch the volume, in order. The client waits for each in turn, and a machine that is off never
+ * refuses the connection, so the members that respond come first.
+ * @throws Waiting while no member stores the home folders
+ */
+async function serversFor(host: Host, view: ClusterView, isUp: boolean): Promise<readonly string[]> {
+  const members = storageMembers(view);
+  // Mounted folders stay available while the volume changes.
+  if (members.length === 0 || (!isUp && !members.some(each => storageReport(each)?.state === 'ready')))
+    throw new Waiting('mount', 'waiting for a member that stores the home folders');
+  const isOwn = ({ id }: ViewNode) => id === view.self.id;
+  const ips = members.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a))).map(({ ip }) => ip);
+  if (isUp) return ips;
+  const accepting = await Promise.all(ips.map(ip => host.accepts(ip, glusterdPort, glusterPortTimeoutMs)));
+  if (!accepting.includes(true))
+    throw new Waiting('mount', 'waiting for a member that stores the home folders');
+  return [...ips.filter((_, at) => accepting[at]), ...ips.filter((_, at) => !accepting[at])];
+}
+
+/** Returns what to mount at /home, and installs the member's certificate. @throws Waiting, ServiceError */
+export async function prepareMount(host: Host, view: ClusterView, isUp: boolean) {
+  const [first, ...others] = await serversFor(host, view, isUp);
+  await ensureCertificate(host, view);
+  const more = others.length === 0 ? [] : [`backup-volfile-servers=${others.join(':')}`];
+  return { what: `${first}:/${volumeName}`, options: [...mountOptions, ...more] };
+}
+
+export const isClient = (host: Host, pid: number) => host.isRunning(pid, 'glusterfs');
+
+/** The PID of the client that serves /home; undefined if there is none. @throws ServiceError */
+export async function clientPid(host: Host): Promise<number | undefined> {
+  const args = ['--uid', '0', '--newest', '--full', clientPattern];
+  const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
+  // Only exit code 1 means that there is no such process. A working mount must not be detached after any other failure.
+  if (exitCode !== 0 && exitCode !== 1)
+    throw new ServiceError('unexpected', false, `pgrep failed: ${stderr}`);
+  return exitCode === 0 ? Number(stdout) : undefined;
+}
+
+export function replicatedStorage({
+  dataDir,
+  retry,
+  catchUp,
+}: Pick<Context, 'dataDir' | 'retry' | 'catchUp'>) {
+  const fence = fenceIn(`${dataDir}/fencing-home.json`);
+  const coordinator = new Coordinator(fence, catchUp);
+  return {
+    roleGroups: [storageGroup(retry, fence, coordinator), coordinator],
+    boundSecrets: [certificateKey.name],
+    capabilities,
+    decide: decideHome,
+    workLeft: homeWork,
+    disruptions: homeDisruptions,
+    removalDisruption,
+    /** Runs commands as root in the top folder, on the coordinator. Resolves with a message for each failure. @throws Waiting */
+    change: (host: Host, view: ClusterView, changes: readonly Change[]) =>
+      changeAsRoot(host, changes, work => coordinator.change(host, view, work)),
+    async withdraw(host: Host) {
+      await endStorage(host);
+      await restoreCertificate(host);
+    },
+  };
+}
+export type ReplicatedStorage = ReturnType<typeof replicatedStorage>;
+
+export { checkDisk, moveStatus, startMove } from './disk.ts';
+export { homeDisruptions, isCoordinator } from './placement.ts';
+export { type Change, installRepairMount, removeRepairMount } from './repair-mount.ts';
+export { usageOn } from './space.ts';

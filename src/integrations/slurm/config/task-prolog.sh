@@ -1,0 +1,43 @@
+#!/bin/sh
+# SLURM's TaskProlog, which runs before each task. It makes MPI, gloo and NCCL use the network that all members share. Otherwise, they
+# would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
+: "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${jobs_folder:?}" "${caches:?}"
+PATH=/usr/bin:/bin
+# A job may have its own settings.
+[ -n "$OMPI_MCA_btl_tcp_if_include$OMPI_MCA_btl_tcp_if_exclude" ] ||
+  echo "export OMPI_MCA_btl_tcp_if_include=$network"
+# Debian's PyTorch asks for libuv by default, but is built without it.
+[ -n "$USE_LIBUV" ] || [ ! -d /usr/lib/python3/dist-packages/torch ] || echo 'export USE_LIBUV=0'
+if [ -n "$device" ]; then
+  # srun passes on the defaults of the job's first node, whose interface may have another name.
+  interface() { [ -n "$2" ] && [ "$2" != "$CLUSTEROS_INTERFACE" ] || echo "export $1=$device"; }
+  interface GLOO_SOCKET_IFNAME "$GLOO_SOCKET_IFNAME"
+  interface NCCL_SOCKET_IFNAME "$NCCL_SOCKET_IFNAME"
+  interface TP_SOCKET_IFNAME "$TP_SOCKET_IFNAME"
+  # A device list would stop UCX from using InfiniBand.
+  [ -e /sys/class/infiniband ] || interface UCX_NET_DEVICES "$UCX_NET_DEVICES"
+  echo "export CLUSTEROS_INTERFACE=$device"
+fi
+renumber() {
+  [ -z "$2" ] || awk -v name="$1" -v own="$2" '/^# numbers / {
+    count = split(own, at, ","); for (i = 1; i <= count; i++) list = list "," $(at[i] + 3); print "export " name "=" substr(list, 2) }' "$gres_conf"
+}
+if [ -n "$SLURM_JOB_GPUS$SLURM_STEP_GPUS" ]; then
+  # CUDA would number the fastest card first.
+  [ -n "$CUDA_DEVICE_ORDER" ] || echo "export CUDA_DEVICE_ORDER=PCI_BUS_ID"
+  renumber CUDA_VISIBLE_DEVICES "$CUDA_VISIBLE_DEVICES"
+  renumber ROCR_VISIBLE_DEVICES "$ROCR_VISIBLE_DEVICES"
+fi
+# A container has neither of these folders.
+if [ -z "$SLURM_JOB_USER" ] || [ -n "$SLURM_CONTAINER" ]; then
+  case $TMPDIR in "$scratch"/*) echo 'export TMPDIR=/tmp' ;; esac
+  exit 0
+fi
+case $TMPDIR in '' | /tmp | "$scratch/$SLURM_JOB_USER" | "$jobs_folder"/*)
+  [ ! -O "$jobs_folder/$SLURM_JOB_ID" ] || echo "export TMPDIR=$jobs_folder/$SLURM_JOB_ID"
+esac
+[ -O "$scratch/$SLURM_JOB_USER" ] || exit 0
+for pair in $caches; do
+  [ -n "$(printenv "${pair%%=*}")" ] || echo "export $pair"
+done | sed "s|%u|$SLURM_JOB_USER|"
+exit 0

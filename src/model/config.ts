@@ -1,0 +1,122 @@
+// The configuration: one document with everything that a lab decides. It holds no secret, and nothing that ClusterOS keeps track of itself.
+// The cluster state stores it in sections, so that each controller can follow the version of its own.
+import { z } from 'zod';
+import { accessShape } from './access.ts';
+import { backupSettingsShape } from './backup.ts';
+import { firewallShape } from './firewall.ts';
+import { homeShape } from './home.ts';
+import { k3sFields, k3sShape } from './k3s.ts';
+import { membersShape } from './members.ts';
+import { notifyShape } from './notify.ts';
+import { packagesShape } from './packages.ts';
+import { sharesShape } from './shares.ts';
+import { slurmShape } from './slurm.ts';
+import { upgradeSettingsShape } from './upgrade.ts';
+import { usersShape } from './users.ts';
+import type { ClusterView } from './view.ts';
+
+/** The schema of each section, by the name of the controller that follows it. */
+const sectionShapes = {
+  users: usersShape,
+  packages: packagesShape,
+  members: membersShape,
+  slurm: slurmShape,
+  k3s: k3sFields,
+  shares: sharesShape,
+  home: homeShape,
+  backup: backupSettingsShape,
+  access: accessShape,
+  upgrade: upgradeSettingsShape,
+  notify: notifyShape,
+  firewall: firewallShape,
+};
+export type Section = keyof typeof sectionShapes;
+export const sections = Object.keys(sectionShapes) as Section[];
+
+export const configShape = z.strictObject({
+  users: usersShape.shape.users,
+  groups: usersShape.shape.groups,
+  packages: packagesShape.shape.packages,
+  aptSources: packagesShape.shape.sources,
+  gpuDrivers: packagesShape.shape.gpuDrivers,
+  members: membersShape.default({}).describe('The tags of each member, by its name.'),
+  slurm: slurmShape.prefault({}).describe('Partitions, accounting and other settings of SLURM.'),
+  k3s: k3sFields
+    .check(({ value, issues }) => {
+      for (const { path, message } of k3sShape.safeParse(value).error?.issues ?? [])
+        issues.push({ code: 'custom', input: value, path, message });
+    })
+    .prefault({})
+    .describe('Settings of Kubernetes.'),
+  shares: sharesShape.shape.rules,
+  home: homeShape.prefault({}).describe('The home folders.'),
+  backup: backupSettingsShape
+    .pick({ repository: true, member: true, at: true })
+    .prefault({})
+    .describe('The nightly backup. `clusterctl backup set` also stores its secrets.'),
+  access: accessShape.shape.entries,
+  upgrade: upgradeSettingsShape.prefault({}).describe('The weekly window for security updates.'),
+  notify: notifyShape
+    .pick({ format: true })
+    .prefault({})
+    .describe('Notifications. `clusterctl cluster notify set` stores the address of the webhook.'),
+  firewall: firewallShape.prefault({}).describe('The firewall of the members.'),
+});
+
+export type ClusterConfig = z.output<typeof configShape>;
+
+/** The keys of the document that are one field of a section. Each other key is the whole section of its name. */
+const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> = {
+  users: ['users', 'users'],
+  groups: ['users', 'groups'],
+  packages: ['packages', 'packages'],
+  aptSources: ['packages', 'sources'],
+  gpuDrivers: ['packages', 'gpuDrivers'],
+  shares: ['shares', 'rules'],
+  access: ['access', 'entries'],
+};
+const keys = configShape.keyof().options;
+
+/** The part of the document that belongs to a section. */
+export function sectionOf(config: ClusterConfig, section: Section): object {
+  const own = keys.flatMap(key => (fields[key]?.[0] === section ? [[fields[key][1], config[key]]] : []));
+  return own.length > 0 ? Object.fromEntries(own) : config[section];
+}
+
+/** Converts the path of a value in a section into its path in the document. */
+export function documentPath(section: Section, path: readonly PropertyKey[]): readonly PropertyKey[] {
+  const key = keys.find(each => fields[each]?.[0] === section && fields[each][1] === path[0]);
+  return key ? [key, ...path.slice(1)] : [section, ...path];
+}
+
+/** Fills in the defaults of stored settings. Returns undefined if a newer version of ClusterOS has written them. */
+export const withDefaults = (section: Section, stored: unknown): Record<string, unknown> | undefined =>
+  sectionShapes[section].safeParse(stored ?? {}).data;
+
+/** Returns the document of a cluster, or undefined if this version cannot read all of it. An edit would then delete the unknown settings. */
+export function configIn({ settings }: Pick<ClusterView, 'settings'>): ClusterConfig | undefined {
+  const stored = new Map(sections.map(each => [each, withDefaults(each, settings[each]?.settings)]));
+  if ([...stored.values()].includes(undefined)) return undefined;
+  const document = Object.fromEntries(
+    keys.map(key => [
+      key,
+      fields[key] ? stored.get(fields[key][0])?.[fields[key][1]] : stored.get(key as Section),
+    ]),
+  );
+  const { sinceMs: _status, ...backup } = stored.get('backup') ?? {};
+  return configShape.safeParse({ ...document, backup, notify: { format: 'off', ...stored.get('notify') } })
+    .data;
+}
+
+/** The log index of the last change of the configuration; 0 if it has never been changed. */
+export const configVersion = ({ settings }: Pick<ClusterView, 'settings'>): number =>
+  Math.max(0, ...Object.values(settings).map(({ version }) => version));
+
+/** The JSON Schema of the document, for editors. */
+export function configSchema() {
+  const schema = z.toJSONSchema(configShape, { io: 'input', target: 'draft-7' });
+  const packages = schema.properties?.packages as { items: object };
+  // The schema of a package does not show that its name alone will do.
+  packages.items = { anyOf: [{ type: 'string' }, packages.items] };
+  return { ...schema, title: 'The configuration of a ClusterOS cluster' };
+}

@@ -1,0 +1,163 @@
+// The requests that one member sends to another, for data that only one node needs, or that is too large for gossip or the log.
+import { z } from 'zod';
+import { backupShape, restoreRequest, taskStatus } from './backup.ts';
+import { shareShape } from './division.ts';
+import { homeUsage } from './home.ts';
+import { jobIdMax } from './limits.ts';
+import { packageName } from './packages.ts';
+import { surveyShape } from './upgrade.ts';
+import { finishedShape, hoursShape, workloadShape } from './workload.ts';
+
+const none = z.null();
+const text = z.string();
+const count = z.int().min(0);
+const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
+const request = <Input extends z.ZodType, Output extends z.ZodType>(input: Input, output: Output) => ({
+  input,
+  output,
+});
+
+/** The queue of the assignment `to` continues a copy from the assignment `from`. It has the jobs below `firstUnknown`, and those in `known`. */
+export const takeover = z.object({
+  from: z.int(),
+  to: z.int(),
+  firstUnknown: z.int(),
+  known: z.array(z.int()),
+});
+
+const slurm = {
+  /** A munge credential, with which the asker compares its key and its clock. */
+  'slurm.credential': request(none, text),
+  'slurm.keyHash': request(none, text),
+  'slurm.register': request(none, none),
+  /** The last jobs that ended on the member. `atS` is the Unix time of the epilog. */
+  'slurm.epilogs': request(none, list(z.object({ id: text, atS: count }))),
+  /** Answers with the path of the archive. */
+  'slurm.saveState': request(none, text),
+  /** The owners of queued jobs. The name is empty if the UID does not exist on the controller. */
+  'slurm.queueUsers': request(none, list(z.object({ uid: text, name: text }))),
+  'slurm.workload': request(none, workloadShape),
+  /** Asks for a lease for the slurmctld of the assignment `token`. A number is the duration in milliseconds. */
+  'slurm.lendLease': request(
+    z.object({ token: count }),
+    z.union([count.max(99_999), z.enum(['refused', 'later'])]),
+  ),
+  /** The IDs of the batch jobs that the member launched before this Unix time. */
+  'slurm.launches': request(z.object({ beforeS: count }), list(count)),
+  'slurm.takeover': request(z.object({ token: count }), takeover.nullable()),
+  /** The files of a job, in base64. A file is absent if it is missing or too large. */
+  'slurm.handInJob': request(
+    z.object({
+      token: count,
+      id: z.int().min(1).max(jobIdMax),
+      files: z.partialRecord(z.enum(['request', 'environment', 'script']), z.base64()),
+    }),
+    none,
+  ),
+  'slurm.hours': request(z.object({ seconds: count }), hoursShape),
+  'slurm.finished': request(none, finishedShape),
+  /** If `account` is not empty, the job must belong to that account. */
+  'slurm.cancelJob': request(z.object({ id: text, account: text }), none),
+};
+
+const snapshots = list(z.object({ name: text, bytes: count, atMs: count }));
+const k3s = {
+  'k3s.workload': request(none, workloadShape),
+  /** The asker's node in Kubernetes. `podsLeft`: the first few pods that a drain is still waiting for, as `NAMESPACE/NAME`. */
+  'k3s.node': request(
+    none,
+    z.object({
+      isThere: z.boolean(),
+      ready: z.boolean(),
+      why: text,
+      isCordoned: z.boolean(),
+      podsLeft: list(text),
+    }),
+  ),
+  /** What Kubernetes offers or uses on the member `name`. */
+  'k3s.booking': request(z.object({ name: text }), shareShape),
+  'k3s.admit': request(
+    z.object({ role: text }),
+    z.discriminatedUnion('kind', [
+      /** `token` is empty for a server, which already has the cluster's server token. */
+      z.object({ kind: z.literal('welcome'), token: text }),
+      z.object({ kind: z.literal('wait'), detail: text }),
+      z.object({ kind: z.literal('refused'), reason: text, detail: text }),
+    ]),
+  ),
+  'k3s.hasRole': request(z.object({ token: count }), z.boolean()),
+  'k3s.kubeconfig': request(z.object({ lifeMs: z.number() }), text),
+  'k3s.saveSnapshot': request(z.object({ name: text }), snapshots),
+  'k3s.snapshots': request(none, snapshots),
+  /** `term` and `index` are those of the last entry in the etcd log. */
+  'k3s.datastore': request(
+    none,
+    z.object({ isMember: z.boolean(), running: z.boolean(), term: count, index: count, changedAtMs: count }),
+  ),
+};
+
+/** The member waits until it has the backup settings of this `version`, because the request may follow them at once. */
+const versioned = z.object({ version: count });
+/** `credential` is from munge(1), and says which user asks. It is empty for an administrator. */
+const signed = versioned.extend({ credential: text });
+const files = {
+  /** A recent answer may come from a cache, and has no free space. */
+  'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
+  'home.checkDisk': request(
+    z.object({ path: text }),
+    z.object({ disk: text, hasCopy: z.boolean(), disruption: text }),
+  ),
+  'home.moveDisk': request(z.object({ path: text, force: z.boolean(), operation: count }), none),
+  'home.moveStatus': request(none, taskStatus.omit({ answer: true })),
+  'backup.start': request(versioned.extend({ creates: z.boolean() }), none),
+  'backup.status': request(versioned, taskStatus),
+  /** The cluster state in a backup. */
+  'backup.state': request(versioned.extend({ backup: text }), text),
+  'backup.list': request(signed, list(backupShape)),
+  /** Starts a restore, and answers with the backups in which it looks for the path. */
+  'backup.restore': request(signed.extend(restoreRequest.shape), list(backupShape)),
+  'backup.restoreStatus': request(signed, taskStatus),
+};
+
+const machine = {
+  /** An operator has resumed the member, so the controller `owner` must give up its reason for a drain. */
+  'member.resume': request(z.object({ owner: text }), none),
+  'health.acceptGpus': request(none, none),
+  'notify.test': request(none, none),
+  /** Answers with null if the packages can be installed. */
+  'packages.simulate': request(
+    z.object({ names: list(packageName) }),
+    z.object({ reason: text, message: text }).nullable(),
+  ),
+  'upgrade.survey': request(z.object({ securityOnly: z.boolean() }), surveyShape),
+  /** Answers with null while the command runs. The exit code is 124 or 137 after its time limit (timeout(1)). */
+  'console.run': request(
+    z.object({ id: text.regex(/^[0-9a-f]{32}$/) }),
+    z.object({ exitCode: z.int(), output: text, isCut: z.boolean() }).nullable(),
+  ),
+  /** `cursor` is the position after the previous answer; empty for the last `lines` lines. */
+  'console.log': request(
+    z.object({
+      unit: text.regex(/^\w[\w@.:*-]{0,200}$/, 'must be the name of a systemd unit'),
+      lines: z.int('must be a number').min(1, 'must be 1 to 2000').max(2000, 'must be 1 to 2000'),
+      cursor: text.regex(/^[\w=;]*$/),
+    }),
+    z.object({ text, cursor: text }),
+  ),
+  /** The content of each file, by name. */
+  'console.bundle': request(none, z.record(text, text)),
+};
+
+/** The schemas of each request and of its answer. Both are validated on arrival. */
+export const memberRequests = { ...slurm, ...k3s, ...files, ...machine };
+
+export type RequestName = keyof typeof memberRequests;
+export type RequestOf<Name extends RequestName> = z.output<(typeof memberRequests)[Name]['input']>;
+export type AnswerTo<Name extends RequestName> = z.output<(typeof memberRequests)[Name]['output']>;
+
+/** Parses another member's answer. @throws Error if it is invalid */
+export function answerFrom<Name extends RequestName>(name: Name, json: string): AnswerTo<Name> {
+  const { data, error } = memberRequests[name].output.safeParse(JSON.parse(json));
+  if (error) throw new Error(`invalid answer to ${name}: ${error.issues[0]?.message}`);
+  return data as AnswerTo<Name>;
+}

@@ -1,0 +1,93 @@
+// How to write an operation as a list of steps. The leader runs them in order, and records each one that is done.
+
+import type { Services } from '../model/availability.ts';
+import type { TaskStatus } from '../model/backup.ts';
+import type { Section } from '../model/config.ts';
+import type { Operation, OperationKind, OperationOf, SpecOf } from '../model/operations.ts';
+import type { AnswerTo, RequestName, RequestOf } from '../model/requests.ts';
+import type { CommandOf, OperatorCommand } from '../model/state/command.ts';
+import type { ClusterView, ViewNode } from '../model/view.ts';
+
+/** What the leader can do for an operation. A method rejects with an Error if it has failed, and the step is then tried again. */
+export interface OperationContext {
+  view(): ClusterView;
+  readonly services: Services;
+  /** The IDs of the voters; undefined while they change. */
+  voters(): readonly string[] | undefined;
+  commit(command: OperatorCommand): Promise<void>;
+  /** Rejects with a StepFailure if the member itself refuses. */
+  ask<Name extends RequestName>(
+    node: ViewNode,
+    name: Name,
+    request: RequestOf<Name>,
+  ): Promise<AnswerTo<Name>>;
+  replaceClusterKey(): Promise<void>;
+  /** Does nothing if the service has no key yet. */
+  replaceServiceKey(service: string): Promise<void>;
+  addPackage(name: string): Promise<void>;
+  /** Restores the state in the backup of a lost cluster. Resolves with a description of each section that it could not restore. */
+  restoreState(backup: string): Promise<readonly string[]>;
+  /** Says who does not use a section of the configuration yet; undefined if all do. */
+  pending(section: Section): string | undefined;
+}
+
+export interface OperationStepOf<Kind extends OperationKind> {
+  readonly name: string;
+  /** The operation fails if the step takes longer under one leader. Default: an hour. */
+  readonly limitMs?: number;
+  /**
+   * Resolves with undefined when the step is done. Otherwise, resolves with what it waits for, and is called again. A new leader repeats the
+   * step that was running, so running it twice must be harmless.
+   * @param waitedMs time since this leader first ran the step
+   * @throws StepFailure to end the operation. After any other error, the step is tried again with backoff
+   */
+  run(
+    context: OperationContext,
+    operation: OperationOf<Kind>,
+    waitedMs: number,
+  ): Promise<string | undefined> | Promise<void>;
+}
+
+export interface Sequence<Kind extends OperationKind = OperationKind> {
+  readonly kind: Kind;
+  readonly service: string;
+  readonly steps: readonly OperationStepOf<Kind>[];
+}
+
+export class StepFailure extends Error {
+  override readonly name = 'StepFailure';
+  readonly reason: string;
+
+  constructor(reason: string, detail: string) {
+    super(detail);
+    this.reason = reason;
+  }
+}
+
+/** The command that starts an operation on `node`. */
+export function opening<Kind extends OperationKind>(
+  { kind, service, steps }: Sequence<Kind>,
+  node: string,
+  spec: SpecOf<Kind>,
+  atMs: number,
+): CommandOf<'open-operation'> {
+  const names = steps.map(({ name }) => name);
+  return {
+    kind: 'open-operation',
+    operation: kind,
+    service,
+    role: kind,
+    node,
+    token: 0,
+    steps: names,
+    atMs,
+    ...(spec && { spec: spec as NonNullable<Operation['spec']> }),
+  };
+}
+
+/** Describes a task that is still running; undefined once it is done. @throws StepFailure */
+export function progressOf({ state, text }: Pick<TaskStatus, 'state' | 'text'>): string | undefined {
+  if (state === 'running') return text;
+  if (state !== 'done') throw new StepFailure('task-failed', text || 'it was interrupted');
+  return undefined;
+}

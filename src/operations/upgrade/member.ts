@@ -1,0 +1,351 @@
+// A member's part in an upgrade: does what its step says, and reports the result. All progress is in files, because the agent is replaced and
+// the machine reboots on the way.
+
+import { logEnd, textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { isBusy, startTask, systemctl } from '../../host/systemd.ts';
+import {
+  aptError,
+  aptGet,
+  aptTimeoutS,
+  aptUnit,
+  ask,
+  change,
+  finishInterrupted,
+  installedOn,
+  refresh,
+  requireRoom,
+  simulate,
+} from '../../integrations/apt/apt.ts';
+import { partOf } from '../../integrations/apt/guarded.ts';
+import { gpusOf } from '../../integrations/gpu/inventory.ts';
+import { counted } from '../../model/counted.ts';
+import { isHere } from '../../model/drains.ts';
+import type { Condition, ServiceReport } from '../../model/report.ts';
+import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
+import type { Upgrade, UpgradeProgress } from '../../model/state/upgrade.ts';
+import { service, upgradeLog, upgradeRoles } from '../../model/upgrade.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { brokenRule, changesFor, needsDrain } from './plan.ts';
+import {
+  contactFile,
+  failedKernelPrefix,
+  installScript,
+  kernelPin,
+  tryKernelScript,
+  watchdogScript,
+  watchdogUnit,
+  watchdogUnitText,
+} from './scripts.ts';
+import { canBootOnce, kernelsOf, needsReboot, platformOf } from './survey.ts';
+
+/** How long a new agent must have run before it counts as working. */
+const settleMs = 15_000;
+/** Time that a member has to pass its checks. Only time in contact with the cluster counts. */
+const checkTimeoutMs = 300_000;
+const unitFile = `/etc/systemd/system/${watchdogUnit}`;
+
+type Result = readonly [conditions: readonly Condition[], detail?: string];
+
+export class MemberSteps implements RoleGroup {
+  readonly name = upgradeRoles.step;
+  readonly #folder: string;
+  readonly #parts: Pick<Context, 'dataDir' | 'retry' | 'wallMs'>;
+  readonly #startedAtMs: number;
+  #download: { readonly token: number; readonly result: Result } | undefined;
+  #isUpgrading = false;
+  #checkingSinceMs: number | undefined;
+
+  constructor(parts: Pick<Context, 'dataDir' | 'retry' | 'wallMs'>) {
+    this.#parts = parts;
+    this.#folder = `${parts.dataDir}/upgrade`;
+    this.#startedAtMs = parts.wallMs();
+  }
+
+  isRestless(): boolean {
+    return this.#isUpgrading;
+  }
+
+  async pass(
+    host: Host,
+    view: ClusterView,
+    onReport: (report: ServiceReport) => void,
+  ): Promise<readonly ServiceReport[]> {
+    const { upgrade, nodes, self } = view;
+    const own = upgrade?.members[self.id];
+    const begun = Number((await this.#read(host, 'token')) ?? 0);
+    this.#isUpgrading = ['install', 'reboot', 'check', 'confirm', 'rollback'].includes(own?.step ?? '');
+    // Nobody confirms an observer's view.
+    const isObserver = nodes.some(each => each.id === self.id && each.standing === 'observer');
+    const hasContact =
+      view.isCurrent || (isObserver && nodes.some(each => each.standing === 'voter' && isHere(each)));
+    if (!hasContact || own?.step !== 'check') this.#checkingSinceMs = undefined;
+    if (begun > 0 && hasContact && own?.step !== 'rollback')
+      await host.writeFile(contactFile, '', { mode: 0o600, isVolatile: true });
+    // After a restart, the saved cluster state can be older than the turn.
+    if (begun > (own?.token ?? upgrade?.id ?? begun)) return [];
+    if (begun > 0 && (!this.#isUpgrading || begun !== own?.token) && !(await this.end(host))) return [];
+    const mayGoOn = own && !['download', 'done', 'failed'].includes(own.step) && upgrade?.state !== 'aborted';
+    if (!this.#isUpgrading && !mayGoOn && (await host.listFolder(this.#folder)).length > 0)
+      await ask(host, 'rm', '-rf', '--', this.#folder);
+    if (!upgrade || !own) return [];
+    const report = ([conditions, detail = '']: Result) =>
+      ({
+        service,
+        role: this.name,
+        token: own.token,
+        state: 'ready',
+        step: '',
+        reason: '',
+        detail: oneLine(detail),
+        conditions,
+      }) as const;
+    const failed = (error: unknown): Result => [['failed'], messageOf(error)];
+    if (own.step === 'download' && upgrade.state !== 'aborted') {
+      if (this.#download?.token !== own.token) {
+        onReport(report([[], 'downloading']));
+        this.#download = { token: own.token, result: await this.#fetch(host, view, upgrade).catch(failed) };
+      }
+      return [report(this.#download.result)];
+    }
+    if (own.step === 'rollback') return [report(await this.#rollBack(host, own))];
+    return this.#isUpgrading && hasContact
+      ? [report(await this.#advance(host, view, upgrade, own).catch(failed))]
+      : [];
+  }
+
+  /** Stops the watchdog, and keeps a new kernel that has passed. Resolves with false while a rollback is running. */
+  async end(host: Host): Promise<boolean> {
+    if ((await this.#read(host, 'token')) === undefined) return true;
+    const hasFailed = (await this.#read(host, 'failure')) !== undefined;
+    if (hasFailed && (await isBusy(host, watchdogUnit))) return false;
+    if ((await textOf(host, unitFile)) !== undefined) await systemctl(host, 'disable', '--now', watchdogUnit);
+    await host.removeFile(unitFile);
+    if (!hasFailed && (await this.#read(host, 'kernel')) === (await kernelsOf(host)).running) {
+      await host.removeFile(kernelPin);
+      await change(host, ['update-grub']);
+    }
+    // The previous packages stay, because the member may have a second turn.
+    await ask(
+      host,
+      'find',
+      this.#folder,
+      '-type',
+      'f',
+      '!',
+      '-name',
+      '*.deb',
+      '!',
+      '-name',
+      'token',
+      '-delete',
+    );
+    await host.removeFile(`${this.#folder}/token`);
+    return true;
+  }
+
+  async #read(host: Host, name: string): Promise<string | undefined> {
+    return (await textOf(host, `${this.#folder}/${name}`))?.trim();
+  }
+
+  #write(host: Host, name: string, text: string): Promise<void> {
+    return host.writeFile(`${this.#folder}/${name}`, text, { mode: 0o600 });
+  }
+
+  async #fetch(host: Host, view: ClusterView, upgrade: Upgrade): Promise<Result> {
+    const isRetry = upgrade.members[view.self.id]?.token !== upgrade.id;
+    if (isRetry && (await hasFailedKernel(host)))
+      await ask(host, 'sed', '-i', `/^${failedKernelPrefix}/d`, kernelPin);
+    await repairDpkg(host);
+    const { targets, changes } = await dueOn(host, view, upgrade).catch(async () => {
+      // This member may have been offline when the others fetched their package lists.
+      await refresh(host);
+      return dueOn(host, view, upgrade);
+    });
+    const rule = changes.map(each => brokenRule(each, changes)).find(Boolean);
+    if (rule) throw new Error(rule);
+    await requireRoom(host, changes);
+    await this.#parts.retry(
+      () => change(host, [...aptGet, 'install', '--download-only', '--no-remove', ...targets]),
+      () => true,
+    );
+    // What needs no drain comes first, in a turn of its own, so that it does not wait for a long job.
+    const reboots =
+      (await withoutDrain(host, targets)).changes.length === 0 &&
+      (changes.length > 0 || (await needsReboot(host)));
+    // A member that has failed before must pass the checks, even if its packages stayed installed.
+    const isCurrent = changes.length === 0 && !isRetry;
+    return [
+      [
+        'downloaded',
+        ...(reboots ? (['reboots'] as const) : []),
+        ...(isCurrent ? (['current'] as const) : []),
+      ],
+      `downloaded ${counted(changes.length, 'package')}`,
+    ];
+  }
+
+  async #advance(host: Host, view: ClusterView, upgrade: Upgrade, own: UpgradeProgress): Promise<Result> {
+    const failure = await this.#read(host, 'failure');
+    if (failure !== undefined) return [['failed'], failure];
+    if (own.step === 'reboot') return [[], 'rebooting'];
+    if (own.step === 'check') {
+      this.#checkingSinceMs ??= view.wallMs;
+      const [conditions, detail = ''] = await this.#check(host, view);
+      return [
+        view.wallMs - this.#checkingSinceMs < checkTimeoutMs ? conditions : [...conditions, 'overdue'],
+        detail,
+      ];
+    }
+    if (own.step === 'confirm') {
+      const hasMore = (await needsReboot(host)) || (await targetsOn(host, view, upgrade)).length > 0;
+      return (await this.end(host)) ? [hasMore ? ['confirmed', 'reboots'] : ['confirmed']] : [[]];
+    }
+    if (await isBusy(host, aptUnit)) return [[], 'installing'];
+    const result = await this.#read(host, 'result');
+    if (result === undefined) return this.#install(host, view, upgrade, own);
+    if (result !== '0') throw aptError(await logEnd(host, upgradeLog));
+    if (
+      own.reboots &&
+      (await textOf(host, kernelPin)) !== undefined &&
+      (await this.#read(host, 'kernel')) === undefined
+    ) {
+      const { running, newest } = await kernelsOf(host);
+      if (newest === running && (await hasFailedKernel(host))) return [['installed']];
+      await change(host, ['bash', '-c', tryKernelScript(newest)]);
+      await this.#write(host, 'kernel', newest);
+    }
+    return [['installed']];
+  }
+
+  /** Starts the watchdog and then the installation. After a power cut, this runs once more. */
+  async #install(
+    host: Host,
+    view: ClusterView,
+    upgrade: Upgrade,
+    { token, reboots }: UpgradeProgress,
+  ): Promise<Result> {
+    const attempts = Number((await this.#read(host, 'attempts')) ?? 0);
+    if (attempts >= 3) throw new Error('the installation was interrupted three times');
+    await repairDpkg(host);
+    const due = await dueOn(host, view, upgrade);
+    const { targets, changes } = reboots ? due : await withoutDrain(host, due.targets);
+    // The download may have been days ago.
+    await requireRoom(host, changes);
+    const { running, newest } = await kernelsOf(host);
+
+    const pinsKernel =
+      reboots &&
+      (running !== newest || changes.some(({ name }) => name.startsWith('linux-image'))) &&
+      (await canBootOnce(host));
+    const ours = changes
+      .filter(({ name, from }) => from !== '' && partOf(name) === 'ClusterOS')
+      .map(({ name }) => name);
+    await host.ensureFolder(this.#folder, { mode: 0o700 });
+    await this.#write(host, 'install', installScript({ targets, ours, pinsKernel }));
+    if (attempts === 0) {
+      await host.rename(upgradeLog, `${upgradeLog}.1`);
+      await host.writeFile(upgradeLog, '', { mode: 0o600 });
+      await this.#write(host, 'watchdog', watchdogScript(running));
+      await this.#write(host, 'gpus', String(await workingGpus(host, view)));
+      await this.#write(host, 'token', String(token));
+      await host.writeFile(unitFile, watchdogUnitText(`${this.#folder}/watchdog`), { mode: 0o644 });
+    }
+    await systemctl(host, 'enable', '--now', watchdogUnit);
+    await this.#write(host, 'attempts', String(attempts + 1));
+    // The package list may have taken the unit meanwhile.
+    if (!(await isBusy(host, aptUnit)))
+      await startTask(host, ['bash', `${this.#folder}/install`], {
+        unit: aptUnit,
+        properties: [`RuntimeMaxSec=${aptTimeoutS}`],
+      });
+    return [[], 'installing'];
+  }
+
+  async #check(host: Host, view: ClusterView): Promise<Result> {
+    const [kernel, { running }] = [await this.#read(host, 'kernel'), await kernelsOf(host)];
+    if (kernel !== undefined && kernel !== running)
+      return [['failed'], `the kernel ${kernel} did not boot, so the machine came back with ${running}`];
+    if (Math.abs(this.#parts.wallMs() - this.#startedAtMs) < settleMs) return [[], 'watching the new agent'];
+    const [gpus, formerGpus] = [await workingGpus(host, view), Number(await this.#read(host, 'gpus'))];
+    if (gpus < formerGpus) return [[], `only ${gpus} of ${formerGpus} GPUs work: run "clusterctl gpu list"`];
+    const problem = await jobProblem(host, view);
+    if (problem !== '') return [[], `the test job failed: ${problem}`];
+    return [['passed']];
+  }
+
+  async #rollBack(host: Host, { detail }: UpgradeProgress): Promise<Result> {
+    if ((await this.#read(host, 'attempts')) === undefined)
+      return [['rolled-back'], 'Nothing was rolled back'];
+    const result = await this.#read(host, 'rolled-back');
+    if (result === '0')
+      return [
+        ['rolled-back'],
+        'ClusterOS, k3s and the kernel are as before. Other packages are not rolled back',
+      ];
+    if (result !== undefined) return [['rolled-back'], 'The rollback failed too'];
+    if ((await this.#read(host, 'failure')) === undefined) await this.#write(host, 'failure', detail);
+    await systemctl(host, 'start', watchdogUnit);
+    return [[], 'rolling back'];
+  }
+}
+
+/** Returns the frozen versions that this machine still lacks, and what apt would do to install them. @throws ServiceError */
+async function dueOn(host: Host, view: ClusterView, upgrade: Upgrade) {
+  const targets = await targetsOn(host, view, upgrade);
+  return { targets, changes: await simulate(host, 'install', '--no-remove', ...targets) };
+}
+
+/** The part of `all` that can be installed while jobs run; nothing if it depends on the rest. */
+async function withoutDrain(host: Host, all: readonly string[]) {
+  const isLive = all.every(each => !needsDrain(each.split('=')[0] ?? ''));
+  const targets = all.filter(
+    each => isLive || !(needsDrain(each.split('=')[0] ?? '') || each.startsWith('linux-')),
+  );
+  const changes = await simulate(host, 'install', '--no-remove', ...targets).catch(() => undefined);
+  return changes?.every(({ name }) => !needsDrain(name))
+    ? { targets, changes }
+    : { targets: [], changes: [] };
+}
+
+const workingGpus = async (host: Host, { wallMs }: ClusterView) =>
+  (await gpusOf(host).cards(wallMs, settleMs)).filter(({ problem }) => problem === '').length;
+
+const hasFailedKernel = async (host: Host) =>
+  (await textOf(host, kernelPin))?.includes(failedKernelPrefix) === true;
+
+/** A package that dpkg cannot configure must not block the version that fixes it. If there is none, apt reports it again. */
+const repairDpkg = (host: Host) =>
+  finishInterrupted(host).catch(error => {
+    if (serviceErrorFrom(error).reason !== 'package-broken') throw error;
+  });
+
+async function targetsOn(host: Host, { self }: ClusterView, upgrade: Upgrade): Promise<readonly string[]> {
+  const installed = await installedOn(host);
+  const targets: string[] = [];
+  for (const { name, from, to } of changesFor(upgrade, self.name, await platformOf(host))) {
+    const present = installed.get(name);
+    const isOlder = async (version: string) =>
+      version === from ||
+      (await host.run('dpkg', ['--compare-versions', version, 'lt', to], { timeoutMs: commandTimeoutMs }))
+        .exitCode === 0;
+    if (present ? !present.isHeld && (await isOlder(present.version)) : from === '')
+      targets.push(`${name}=${to}`);
+  }
+  return targets;
+}
+
+/** Starts a task through slurmd. It needs no allocation, because the member may be drained, or full for days (srun(1), --no-allocate). */
+async function jobProblem(host: Host, { self, assignments }: ClusterView): Promise<string> {
+  if (!assignments.some(each => each.node === self.id && each.service === 'slurm' && each.role === 'worker'))
+    return '';
+  const { exitCode, stderr } = await host.run(
+    'srun',
+    ['--no-allocate', `--nodelist=${self.name}`, '--chdir=/', '--export=NONE', '/bin/true'],
+    { timeoutMs: 60_000 },
+  );
+  return exitCode === 0 ? '' : stderr.trim().split('\n').at(-1) || `srun exited with ${exitCode}`;
+}

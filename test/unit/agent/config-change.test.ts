@@ -1,0 +1,260 @@
+// The path by which the configuration changes, with the real validators and the real state machine.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { noCaller } from '../../../src/agent/admin/caller.ts';
+import { applyConfig, getConfig, presentConfig } from '../../../src/agent/admin/config.ts';
+import type { AdminContext } from '../../../src/agent/admin/handler.ts';
+import { backupText, restoreState } from '../../../src/agent/admin/state-backup.ts';
+import { addUser, removeUser } from '../../../src/agent/admin/users.ts';
+import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
+import { definitions } from '../../../src/agent/registry.ts';
+import { tagsIn } from '../../../src/model/members.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
+import { emptyState } from '../../../src/model/state/cluster-state.ts';
+import type { Command } from '../../../src/model/state/command.ts';
+import type { ClusterView } from '../../../src/model/view.ts';
+import { secretText } from '../../../src/model/view.ts';
+import type { Context } from '../../../src/reconcile/definition.ts';
+import { MemoryHost } from '../integrations/memory-host.ts';
+import { clusterView, viewNode } from '../integrations/views.ts';
+
+const sealer = sealerFrom(new Uint8Array(32), count => new Uint8Array(count));
+
+/** A cluster of one member, atlas, whose log commits at once. */
+async function newCluster() {
+  const counterparts = { ask: async () => null };
+  const context = {
+    dataDir: '/data',
+    configDir: '/etc',
+    flag: () => false,
+    counterparts,
+  } as unknown as Context;
+  const controllers = await Promise.all(definitions.map(({ create }) => create(context)));
+  const host = new MemoryHost();
+  host.programs.set('getent', () => ({ exitCode: 2 }));
+  host.programs.set('stat', () => ({ exitCode: 1, stderr: '' }));
+  const log: Command[] = [];
+  const commit = (command: Command) => {
+    const { state, refused = '' } = applyCommand(agent.state, command, log.push(command));
+    agent.state = state;
+    return { refused, index: 0 };
+  };
+  const agent = {
+    state: emptyState,
+    options: { controllers, sealer },
+    leadership: { leader: 'a' },
+    consensus: { logIndexes: { applied: 0 } },
+    nowMs: 0,
+    wallMs: 0,
+    record: () => undefined,
+    records: () => [],
+    until: async () => {},
+    view: (): ClusterView => {
+      const { settings, secrets } = agent.state;
+      const self = viewNode({ id: 'a', name: 'atlas' });
+      return clusterView({ self, nodes: [self], settings, secret: name => sealer.open(secrets[name] ?? '') });
+    },
+  };
+  const peers = {
+    confirm: async () => ({ index: 0 }),
+    decide: async (_leader: unknown, command: Command) => commit(command),
+  };
+  const admin = { agent, host, peers, caller: noCaller } as unknown as AdminContext;
+  commit({ kind: 'admit', node: 'a', name: 'atlas' });
+  return {
+    admin,
+    agent,
+    log,
+    commit,
+    show: async () => (await getConfig(admin, {})).document ?? '',
+    apply: (document: string, more = {}) =>
+      applyConfig(admin, {
+        document,
+        fileName: 'lab.yaml',
+        dryRun: false,
+        force: false,
+        webhook: '',
+        ...more,
+      }),
+    add: (name: string, uid?: number) =>
+      addUser(admin, { user: { name, groups: [], sshKeys: [], ...(uid && { uid }) }, dryRun: false }),
+    uidOf: (name: string) => presentConfig(agent.state).users.find(each => each.name === name)?.uid,
+    backup: () => backupText({ atMs: 1, index: 1, state: agent.state }),
+    restore: (text: string) => restoreState(admin, text, { dryRun: false, isNewCluster: false }),
+  };
+}
+
+const example = readFileSync(new URL('../../../examples/cluster.yaml', import.meta.url), 'utf8');
+const everything = `${example
+  .replace(/^# (home|backup):/gm, '$1:')
+  .replace('# accounting', 'accounting')
+  .replace('  - htop', '  - slurmdbd\n  - mariadb-server\n  - glusterfs-server')}
+k3s: { servers: 3, serviceCidr: 10.96.0.0/16, roles: { borea: none } }
+notify: { format: slack }
+firewall: { trustedNetworks: [192.168.1.0/24] }
+`;
+
+test('the document of one cluster gives the same document in a new one, and applying it again changes nothing', async () => {
+  for (const file of [example, everything]) {
+    const [first, second] = [await newCluster(), await newCluster()];
+    await first.apply(file, { force: true });
+    assert.equal(first.log.length, 2, 'one entry commits all sections');
+    const document = await first.show();
+    assert.match(document, /name: bob\n +uid: 20001/);
+    await second.apply(document, { force: true });
+    assert.equal(await second.show(), document);
+    for (const again of [file, document]) assert.deepEqual((await second.apply(again)).changes, []);
+    assert.equal(second.log.length, 2);
+  }
+});
+
+test('the document contains no secret', async () => {
+  const cluster = await newCluster();
+  await cluster.apply('backup: { repository: "sftp:nas:backup" }', {
+    webhook: 'https://ntfy.example/canary',
+  });
+  const password = secretText(cluster.agent.view(), 'backup/password');
+  assert.equal(password.length, 32);
+  for (const secret of [password, 'canary'])
+    assert.ok(!`${await cluster.show()}${JSON.stringify(cluster.log)}`.includes(secret));
+  await assert.rejects(cluster.apply('backup: { password: x }'), /unknown setting "password"/);
+});
+
+test('a file with one mistake changes nothing, and the error names its line', async () => {
+  const cluster = await newCluster();
+  const good = 'users:\n  - name: ada\npackages: [htop]\n';
+  for (const [rest, error] of [
+    [
+      'slurm:\n  partitions:\n    - name: a\n      default: true\n      maxtime: 5\n',
+      /^lab.yaml:8: .*unknown setting "maxtime"; did you mean "maxTime"/,
+    ],
+    ['upgrade:\n  hours: 4\n  schedule: Sunday\n', /^lab.yaml:6: upgrade.schedule: use a day and a time/],
+    ['acess: []\n', /^lab.yaml:4: .*did you mean "access"/],
+    ['members:\n  atlas:\n    tags: { Site: north }\n', /^lab.yaml:6: .*invalid tag key "Site"/],
+    ['k3s:\n  servers: 3\n  clusterCidr: 100.64.0.0/16\n', /^lab.yaml:6: k3s.clusterCidr: .* overlaps/],
+    [
+      'slurm:\n  failoverSeconds: 9\n  accounting: { enabled: true }\n  extra: [ClusterName=x]\n',
+      /^lab.yaml:7: slurm.extra: .*managed by ClusterOS/,
+    ],
+    ['\nhome: { storage: replicated }\n', /^lab.yaml:5: home: no member can store/],
+    ['users: []\n', /^lab.yaml:4: invalid YAML: Map keys must be unique/],
+  ] as const)
+    await assert.rejects(cluster.apply(good + rest, { force: true }), { message: error });
+  await assert.rejects(cluster.apply('users:\n  - name: ada\n  - name: root\n'), {
+    message: /^lab.yaml:3: users.1: the name root belongs/,
+  });
+  await assert.rejects(cluster.apply('# nothing\n'), /the document is empty/);
+  assert.equal(cluster.log.length, 1);
+});
+
+test('omitted fields have defaults', async () => {
+  const cluster = await newCluster();
+  await cluster.apply('users:\nslurm: { accounting: { enabled: true } }');
+  assert.partialDeepStrictEqual(presentConfig(cluster.agent.state).slurm, {
+    partitions: [{ name: 'main', default: true }],
+    accounting: { enabled: true },
+  });
+});
+
+test('a change that removes a user needs a confirmation', async () => {
+  const cluster = await newCluster();
+  await cluster.add('ada');
+  await assert.rejects(cluster.apply('packages: [htop]'), {
+    reason: 'disruptive',
+    message: /would remove ada from all members/,
+  });
+  assert.deepEqual(presentConfig(cluster.agent.state).packages, []);
+  await cluster.apply('packages: [htop]', { force: true });
+  assert.equal(cluster.uidOf('ada'), undefined);
+});
+
+test('an edit is refused if any part of the configuration has changed since it began', async () => {
+  const cluster = await newCluster();
+  const { version } = await getConfig(cluster.admin, {});
+  await cluster.add('ada');
+  await assert.rejects(cluster.apply('packages: [htop]', { version, force: true }), {
+    reason: 'settings-changed-meanwhile',
+  });
+});
+
+test('users who are added at the same time all get a UID of their own', async () => {
+  const cluster = await newCluster();
+  const names = ['ada', 'bob', 'eve', 'gil'];
+  await Promise.all(names.map(name => cluster.add(name)));
+  assert.deepEqual(names.map(cluster.uidOf).sort(), [20_000, 20_001, 20_002, 20_003]);
+});
+
+test('no UID is given out twice: not after a restore, an older file, a removal, or on request', async () => {
+  const cluster = await newCluster();
+  await cluster.add('ada');
+  const [backup, file] = [cluster.backup(), await cluster.show()];
+  const undo = {
+    bob: () => cluster.restore(backup),
+    eve: () => cluster.apply(file, { force: true }),
+    gil: () => removeUser(cluster.admin, { name: 'gil', dryRun: false, force: true }),
+    hal: async () => {},
+  };
+  const uids = [];
+  for (const [name, remove] of Object.entries(undo)) {
+    await cluster.add(name);
+    uids.push(cluster.uidOf(name));
+    await remove();
+  }
+  assert.deepEqual(uids, [20_001, 20_002, 20_003, 20_004]);
+  await assert.rejects(async () => cluster.add('ida', 20_001), /ID 20001 was given to bob/);
+  await assert.rejects(
+    cluster.apply('groups: [{ name: lab, gid: 20002 }]', { force: true }),
+    /ID 20002 was given to eve/,
+  );
+  await cluster.add('bob', 20_001);
+});
+
+test('a new cluster that restores a backup does not give out the UID of a user who was removed before it', async () => {
+  const [lost, cluster] = [await newCluster(), await newCluster()];
+  await lost.add('ada');
+  await removeUser(lost.admin, { name: 'ada', dryRun: false, force: true });
+  await cluster.restore(lost.backup());
+  await cluster.add('eve');
+  assert.equal(cluster.uidOf('eve'), 20_001);
+});
+
+test('a restore brings back the tags, keeps settings that cannot change now, and says why', async () => {
+  const [lost, cluster] = [await newCluster(), await newCluster()];
+  await lost.apply('members: { atlas: { tags: { site: north } } }\nk3s: { clusterCidr: 10.50.0.0/16 }');
+  const view = cluster.agent.view;
+  cluster.agent.view = () => ({ ...view(), secretNames: ['k3s/ca'] });
+  const { skipped } = await cluster.restore(lost.backup());
+  assert.match(skipped.join(), /^k3s.clusterCidr: not restored: cannot be changed once/);
+  assert.deepEqual(Object.keys(cluster.agent.state.settings), ['members']);
+  assert.deepEqual(tagsIn(cluster.agent.state, 'atlas'), { site: 'north' });
+  assert.deepEqual((await cluster.restore(lost.backup())).changes, skipped);
+});
+
+test('a machine brings its tags along once, a reinstalled one gets them back, and a removal deletes them', async () => {
+  const { agent, commit } = await newCluster();
+  commit({ kind: 'admit', node: 'b', name: 'borea', tags: { site: 'north' } });
+  commit({ kind: 'admit', node: 'c', name: 'borea', replaces: 'b', tags: { site: 'south' } });
+  assert.deepEqual(tagsIn(agent.state, 'borea'), { site: 'north' });
+  commit({ kind: 'remove', node: 'c', atMs: 0 });
+  assert.deepEqual(presentConfig(agent.state).members, {});
+});
+
+test('a new SSH key with the comment of the old one is a change', async () => {
+  const cluster = await newCluster();
+  const withKey = (last: string) =>
+    `users: [{ name: ada, sshKeys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${last.repeat(43)} ada@laptop"] }]`;
+  await cluster.apply(withKey('A'));
+  await cluster.apply(withKey('B'));
+  assert.match(await cluster.show(), /BBBB ada@laptop/);
+});
+
+test('a configuration that a newer version has written cannot be edited', async () => {
+  const cluster = await newCluster();
+  cluster.commit({
+    kind: 'configure',
+    from: { users: 0 },
+    sections: { users: { users: [], fromTheFuture: true } },
+  });
+  await assert.rejects(cluster.add('ada'), /newer version of ClusterOS/);
+});
