@@ -1,3 +1,5 @@
+// Generates a module that contains the definitions from proto/, so that the programs do not have to read and parse these files. The module
+// replaces src/api/definition.ts in the bundle.
 import { join } from 'node:path';
 import { definitionsIn } from '../../src/api/proto-files.ts';
 

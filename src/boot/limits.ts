@@ -53,7 +53,7 @@ export const wifiTrialPollMs = 1000;
 export const wifiTrialSettleMs = 5000;
 /** Grace period after `wifi-setup set` reaches its timeout. If the command was killed, a systemd timer restores the old WiFi settings when this period ends. */
 export const wifiDeadManGraceMs = 60_000;
-/** Timeout for systemctl and systemd-run. */
+/** Timeout for systemctl. */
 export const systemctlTimeoutMs = 10_000;
 /** Maximum number of members that a reachability check tries to connect to. One successful connection is enough. */
 export const reachPeersMax = 16;

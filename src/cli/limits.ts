@@ -18,7 +18,7 @@ export const clusterKeyBytes = 32;
 export const doctorTimeoutMsDefault = 60_000;
 /** Default timeout for `k3s snapshot save`, which writes the whole datastore. */
 export const snapshotTimeoutMsDefault = 150_000;
-/** Default timeout for `k3s recover` and `k3s restore`. Allows time for all servers to stop, and for one of them to copy its datastore and restart k3s. */
+/** Default timeout for `k3s recover`. Allows time for all servers to stop, and for one of them to copy its datastore and restart k3s. */
 export const recoverTimeoutMsDefault = 900_000;
 
 /** Refresh interval for `top`. */

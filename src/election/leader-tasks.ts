@@ -2,7 +2,7 @@
 import { isApproved } from '../model/state/admission.ts';
 import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { Command } from '../model/state/command.ts';
-import { mayRaiseVersion } from '../model/state/upgrade.ts';
+import { mayRaiseVersion } from '../model/state/versions.ts';
 import {
   admissionBurst,
   admissionProofMs,

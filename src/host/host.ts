@@ -1,4 +1,4 @@
-// Gives integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
+// Gives controllers and integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
 // test/unit/contract/host.suite.ts checks that the fake behaves like the real host.
 import { constants } from 'node:fs';
 import {

@@ -1,4 +1,4 @@
-// Takes a port of the cluster back from an ordinary user. systemd normally stops users from binding these ports (firewall/reservation.ts).
+// Takes a port of the cluster back from an ordinary user. systemd normally stops users from binding these ports (see reservation.ts).
 // A user can still hold one if the program is older than the reservation, or if systemd was built without BPF, as in Debian 12.
 import { textOf, textOrEmpty } from './file-text.ts';
 import { entriesOf } from './getent.ts';

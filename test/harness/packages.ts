@@ -16,6 +16,7 @@ const journeys = [
   ...debianBuilder,
   ...diskTools,
   ...k3sCompiler,
+  ...pythonClient,
   'apt-utils',
   'curl',
   'gnupg',
@@ -26,16 +27,7 @@ const journeys = [
 
 /** The packages of each suite. `quick` is "make test". */
 export const suitePackages: Readonly<Record<string, readonly string[]>> = {
-  quick: [
-    ...clusterPackages,
-    ...diskTools,
-    ...pythonClient,
-    'fish',
-    'netplan.io',
-    'shellcheck',
-    'wpasupplicant',
-    'zsh',
-  ],
+  quick: [...clusterPackages, ...diskTools, 'fish', 'netplan.io', 'shellcheck', 'wpasupplicant', 'zsh'],
   e2e: journeys,
   faults: [...journeys, 'chromium', 'iptables'],
   vm: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],

@@ -1,5 +1,5 @@
 // Adds events to the cluster history, so that they survive restarts. Only the leader records events, to avoid duplicates. Operator commands
-// are not recorded here, because they are added to the history when they are applied (election/history.ts).
+// are not recorded here, because they are added to the history when they are applied (model/state/history.ts).
 import { randomUUID } from 'node:crypto';
 import { recordedEventsMax } from '../../model/limits.ts';
 import type { RecordedEvent } from '../../model/state/command.ts';

@@ -1,3 +1,4 @@
+// Shows, tags, drains and removes members, and handles the approval of new machines.
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';

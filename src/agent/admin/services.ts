@@ -1,3 +1,4 @@
+// Admin API handlers for services: showing roles, moving the exclusive role, rotating keys and recovering a datastore.
 import type { KeyRotation } from '../../api/gen/clusteros/v1/KeyRotation.ts';
 import type { ServicePart } from '../../api/gen/clusteros/v1/ServicePart.ts';
 import type { MemberRecord } from '../../membership/member.ts';

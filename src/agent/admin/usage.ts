@@ -1,3 +1,4 @@
+// Asks the members what people and jobs have used.
 import { settingsIn } from '../../model/users.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
 import type { Handler } from './handler.ts';

@@ -1,5 +1,5 @@
 // Lets people use the web page and clusterctl from their own computers. Listens on this machine's tailnet address, but only while the
-// `access` service settings grant someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
+// `access` list grants someone a role. Tailscale encrypts the connections, and tailscaled identifies the caller, so no passwords
 // are needed. Browsers and clusterctl member share one port. The agent can distinguish between them because only clusterctl sends the HTTP/2
 // preface (RFC 9113, section 3.4).
 import { once } from 'node:events';

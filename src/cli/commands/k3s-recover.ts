@@ -1,3 +1,5 @@
+// `clusterctl k3s recover`: recovers Kubernetes from one server's datastore or from a snapshot. `clusterctl k3s forget`: starts an empty
+// Kubernetes cluster after all servers are lost.
 import type { Datastore__Output } from '../../api/gen/clusteros/v1/Datastore.ts';
 import type { Snapshot__Output } from '../../api/gen/clusteros/v1/Snapshot.ts';
 import { ageText } from '../../api/text.ts';

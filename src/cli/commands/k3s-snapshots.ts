@@ -1,3 +1,4 @@
+// `clusterctl k3s snapshot`: lists and creates snapshots of the Kubernetes datastore.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { Snapshot__Output } from '../../api/gen/clusteros/v1/Snapshot.ts';
 import { ageText } from '../../api/text.ts';

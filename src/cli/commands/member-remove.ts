@@ -1,3 +1,4 @@
+// `clusterctl member remove`: starts the permanent removal of a member, and follows it.
 import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';

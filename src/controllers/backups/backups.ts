@@ -12,7 +12,6 @@ import type { TaskStatus } from '../../model/backup.ts';
 import {
   ageReport,
   candidatesIn,
-  isDue,
   recordOf,
   runnerIn,
   secretKeys,
@@ -32,6 +31,7 @@ import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import type { Requester } from './restore.ts';
 import { administrator, restoreTask, signerOf, snapshotsOf, startRestore } from './restore.ts';
+import { isDue } from './schedule.ts';
 
 type Parts = Pick<Context, 'view' | 'record' | 'stateBackup'>;
 

@@ -1,3 +1,4 @@
+// Reads this member's logs, and collects its part of a support bundle.
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import type { Command } from '../../host/systemd.ts';

@@ -1,3 +1,4 @@
+// The homes controller: gives all members the same home folders, either stored on an NFS server or replicated across three members.
 import { replicatedStorage } from '../../integrations/gluster/backend.ts';
 import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { noStorage, service, settingsFrom, settingsIn } from '../../model/home.ts';

@@ -1,3 +1,4 @@
+// The notifications controller: sends the cluster's problems, and SLURM's mail, to the lab's webhook.
 import { Backoff } from '../../host/backoff.ts';
 import { keepFiles } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';

@@ -1,3 +1,4 @@
+// Checks a change of the package list before it is saved. Every member that would get a package simulates the installation.
 import type { Host } from '../../host/host.ts';
 import { refresh } from '../../integrations/apt/apt.ts';
 import { partOf } from '../../integrations/apt/guarded.ts';

@@ -1,4 +1,4 @@
-// Checks the users' home folders, and creates those that are not in the replicated storage (home/entries.ts creates the others).
+// Checks the users' home folders, and creates those that are not in the replicated storage (controllers/homes/entries.ts creates the others).
 
 import type { Host } from '../../host/host.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';

@@ -13,7 +13,7 @@ import { caSecret, files } from './names.ts';
 import { agentConfig, essenceOf, joinLineOf, urlOf } from './node/config-file.ts';
 import { fixedByCoordinator } from './node/failures.ts';
 import { FlannelWatch } from './node/flannel.ts';
-import { writeMark } from './node/installation-record.ts';
+import { writeInstallation } from './node/installation-record.ts';
 import { forgetKubelet, inspect, letIn, type Means, writeConfig, writeSecret } from './node/local-k3s.ts';
 import { logOf, startK3s, stopK3s } from './node/service-unit.ts';
 import { skewOf, versionOf } from './versions.ts';
@@ -35,7 +35,7 @@ export class K3sAgent {
     const { counterparts, restarts, markFile } = this.#means;
     if (!view.secret(caSecret)) throw new Waiting('admission', 'waiting for the first server');
     const own = await inspect(host, view, this.#means, 'agent');
-    const { running, traces, mark, config } = own;
+    const { running, traces, installation, config } = own;
     const [server] = readyServers(view);
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
     const skew = server && !running ? skewOf(versionOf(own.member), versionOf(server)) : '';
@@ -45,7 +45,7 @@ export class K3sAgent {
     const joins = server ? urlOf(server.ip) : joinLineOf(config);
     if (joins === undefined) throw new Waiting('admission', 'waiting for a ready server');
     const hasToken = (await host.readFile(files.joinToken)) !== undefined;
-    if (mark?.kind !== 'agent' || mark.token !== assignment.token || !hasToken)
+    if (installation?.kind !== 'agent' || installation.token !== assignment.token || !hasToken)
       return this.#admission(view, assignment, 'ask the coordinator to admit this node');
     const text = agentConfig(own, settingsIn(view), joins);
     const startedWith = essenceOf(text);
@@ -56,7 +56,7 @@ export class K3sAgent {
         await writeConfig(host, text);
         if (!traces.isNode) await this.#stop(host);
       });
-    if (running && mark.startedWith !== startedWith)
+    if (running && installation.startedWith !== startedWith)
       return action('start', 'restart k3s with the new settings', this.#stop);
     const status = running ? await ownStatus(view, counterparts) : undefined;
     const isLost = await this.#flannel.isDue(host, view, restarts, status?.ready === true);
@@ -75,7 +75,12 @@ export class K3sAgent {
     if (!running)
       return restarts.start(life, 'start k3s as an agent', async () => {
         const { clusterId } = view;
-        await writeMark(host, markFile, { clusterId, kind: 'agent', token: assignment.token, startedWith });
+        await writeInstallation(host, markFile, {
+          clusterId,
+          kind: 'agent',
+          token: assignment.token,
+          startedWith,
+        });
         await restarts.launch(life, () => startK3s(host, 'agent'));
       });
     if (status?.isThere === false && restarts.lacksNode(life))
@@ -97,7 +102,12 @@ export class K3sAgent {
       await this.#stop(host);
       await writeSecret(host, files.joinToken, joinToken);
       await forgetKubelet(host);
-      await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'agent', token, startedWith: '' });
+      await writeInstallation(host, markFile, {
+        clusterId: view.clusterId,
+        kind: 'agent',
+        token,
+        startedWith: '',
+      });
     });
   }
 }

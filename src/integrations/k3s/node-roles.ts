@@ -17,7 +17,7 @@ import { absence } from './capabilities.ts';
 import { released, withdrawK3s } from './datastore/release-role.ts';
 import { agentParts, caSecret, files, roles, serverParts, serverToken } from './names.ts';
 import { certificateProblem } from './node/certificates.ts';
-import { isOf, type Mark, readMark } from './node/installation-record.ts';
+import { type Installation, isOf, readInstallation } from './node/installation-record.ts';
 import type { Means } from './node/local-k3s.ts';
 import { syncFiles } from './node/power-cut.ts';
 import { isRunning, stopWithContainers } from './node/service-unit.ts';
@@ -62,19 +62,19 @@ export class NodeRoles implements RoleGroup {
     const assignment = server ?? ownRole(view, roles.agent);
     const recovery = server && recoveryOf(view)?.node === server.node ? recoveryOf(view) : undefined;
     try {
-      const mark = await this.#markOf(host, view);
+      const installation = await this.#markOf(host, view);
       if (!assignment) {
         this.#last = undefined;
-        const reports = await released(host, view, mark);
+        const reports = await released(host, view, installation);
         if (reports?.[0]?.state !== 'failing') await this.#means.podShare.release(host);
         return reports ?? (await absence(host, view, this.#means.markFile));
       }
       // If k3s is still running in its previous role, stop it before starting it in the new role.
-      if (mark && mark.kind !== assignment.role && (await isRunning(host, mark.kind)))
-        await stopWithContainers(host, mark.kind);
-      if (recovery && mark?.recovered !== recovery.id) {
+      if (installation && installation.kind !== assignment.role && (await isRunning(host, installation.kind)))
+        await stopWithContainers(host, installation.kind);
+      if (recovery && installation?.recovered !== recovery.id) {
         await this.#fence.admit(host, assignment);
-        const report = await recover(host, view, this.#means, mark, recovery);
+        const report = await recover(host, view, this.#means, installation, recovery);
         if (report) return [reportWith(assignment, report)];
       }
       return [await this.#reconciled(host, view, assignment, onReport)];
@@ -119,11 +119,11 @@ export class NodeRoles implements RoleGroup {
   }
 
   /** Returns this machine's installation record for this cluster. If the Kubernetes cluster was discarded, moves the k3s data aside. */
-  async #markOf(host: Host, view: ClusterView): Promise<Mark | undefined> {
+  async #markOf(host: Host, view: ClusterView): Promise<Installation | undefined> {
     const { markFile } = this.#means;
-    const mark = await readMark(host, markFile);
-    if (!isOf(view, mark)) return undefined;
-    if (mark.token >= (view.forgotten[service] ?? 0)) return mark;
+    const installation = await readInstallation(host, markFile);
+    if (!isOf(view, installation)) return undefined;
+    if (installation.token >= (view.forgotten[service] ?? 0)) return installation;
     await withdrawK3s(host, markFile, view.wallMs);
     return undefined;
   }
@@ -138,11 +138,11 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
   const problem = view.secret(caSecret) ? '' : await syncFiles(host);
   if (problem !== '') return { detail: problem };
   const hash = await authorityHash(host);
-  const mark = await readMark(host, markFile);
+  const installation = await readInstallation(host, markFile);
   const token = (await textOrEmpty(host, files.serverToken)).trim();
   const keyId = view.secretId(serverToken.name);
   const hasNewToken = secretIn(token) === view.secret(serverToken.name)?.toHex();
-  const isCurrent = mark?.startedWith === startedWithOf(await textOrEmpty(host, files.config), token);
+  const isCurrent = installation?.startedWith === startedWithOf(await textOrEmpty(host, files.config), token);
   await offerDevicePlugin(host, view);
   // The server stays ready even if the home folders are unavailable, because most pods do not need them.
   const homeProblem = await offerHomeStorage(host, view);
@@ -150,7 +150,7 @@ async function serverFacts(host: Host, view: ClusterView, markFile: string): Pro
     status: {
       ...(hash !== undefined && { caHash: hash }),
       ...(hasNewToken && { serverTokenId: keyId }),
-      ...(mark?.recovered !== undefined && { recovered: mark.recovered }),
+      ...(installation?.recovered !== undefined && { recovered: installation.recovered }),
     },
     detail:
       oneLine(homeProblem) || (isCurrent ? '' : 'waiting for its turn to restart with the new settings'),

@@ -11,7 +11,7 @@ import { commandTimeoutMs, credentialLifeMaxMs, snapshotTimeoutMs } from './limi
 import { folders, roles } from './names.ts';
 import { urlOf } from './node/config-file.ts';
 import { errorFrom } from './node/failures.ts';
-import { readMark } from './node/installation-record.ts';
+import { readInstallation } from './node/installation-record.ts';
 import { isRunning } from './node/service-unit.ts';
 import { kubeconfig } from './server/admin-credential.ts';
 import { ownRole } from './view.ts';
@@ -70,7 +70,8 @@ async function datastoreOf(
   markFile: string,
 ): Promise<AnswerTo<'k3s.datastore'>> {
   const assignment = ownRole(view, roles.server);
-  const isOwn = assignment !== undefined && (await readMark(host, markFile))?.token === assignment.token;
+  const isOwn =
+    assignment !== undefined && (await readInstallation(host, markFile))?.token === assignment.token;
   const end = isOwn ? await logEndOf(host) : undefined;
   const [newest] = await filesIn(host, `${folders.members}/wal`);
   return {

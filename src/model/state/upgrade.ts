@@ -53,9 +53,9 @@ const isMemberUpgrading = ({ upgrade, nodes }: State) =>
 const hasEnded = (upgrade: Upgrade | undefined) =>
   !upgrade || upgrade.state === 'done' || upgrade.state === 'aborted';
 
-/** The cluster version must not rise while a member may still go back to its previous agent. */
-export const mayRaiseVersion = (cluster: State): boolean =>
-  hasEnded(cluster.upgrade) && !isMemberUpgrading(cluster);
+/** Whether a member may still go back to its previous agent. */
+export const mayRollBack = (cluster: State): boolean =>
+  !hasEnded(cluster.upgrade) || isMemberUpgrading(cluster);
 
 export function startUpgrade(
   cluster: State,

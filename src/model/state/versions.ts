@@ -1,6 +1,9 @@
 // The version gate. An agent cannot read a log that contains a command it does not know, so the leader accepts a command only once every
 // member supports it (docs/compatibility.md).
+
+import type { ClusterState } from './cluster-state.ts';
 import type { Command } from './command.ts';
+import { mayRollBack } from './upgrade.ts';
 
 /** Returns the lowest cluster version at which all agents apply `command` in the same way. A new command does not compile without a case. */
 export function versionNeeded(command: Command): number {
@@ -37,3 +40,6 @@ export function versionNeeded(command: Command): number {
       return 1;
   }
 }
+
+/** The cluster version never falls, so it rises only when every member will keep its agent. */
+export const mayRaiseVersion = (cluster: ClusterState): boolean => !mayRollBack(cluster);

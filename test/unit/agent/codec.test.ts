@@ -10,7 +10,7 @@ import {
   helloFrame,
 } from '../../../src/agent/peers/codec.ts';
 import type { Frame, Frame__Output } from '../../../src/api/gen/clusteros/v1/Frame.ts';
-import { v1 } from '../../../src/api/proto.ts';
+import { protocolVersion, v1 } from '../../../src/api/proto.ts';
 import { claimBytesMax } from '../../../src/membership/limits.ts';
 import { envelope, id, messages } from './sample-messages.ts';
 
@@ -33,7 +33,7 @@ test('every message survives encoding and decoding', () => {
       signature: Buffer.alloc(64, 2).toString('base64'),
     },
   };
-  assert.deepEqual(greetingFrom(overTheWire(helloFrame(greeting, 1))), greeting);
+  assert.deepEqual(greetingFrom(overTheWire(helloFrame(greeting, protocolVersion))), greeting);
 });
 
 test('malformed frames are rejected with a reason', () => {
@@ -54,12 +54,18 @@ test('malformed frames are rejected with a reason', () => {
     [records({ body: 'x'.repeat(claimBytesMax + 1) }), /a record is longer than/],
     [accused({ observer: 'short' }), /observer is not a valid ID/],
     [
-      overTheWire({ hello: { epoch: '9007199254740993', address: 'a:1' } }),
+      overTheWire({ hello: { protocol: protocolVersion, epoch: '9007199254740993', address: 'a:1' } }),
       /epoch is not a non-negative integer/,
     ],
-    [overTheWire({ hello: { address: 'nowhere' } }), /not in HOST:PORT format/],
-    [overTheWire({ hello: { address: '100.64.0.9:99999' } }), /not in HOST:PORT format/],
-    [overTheWire({ hello: { address: 'a:1', name: 'x'.repeat(5000) } }), /name is longer than/],
+    [overTheWire({ hello: { protocol: protocolVersion, address: 'nowhere' } }), /not in HOST:PORT format/],
+    [
+      overTheWire({ hello: { protocol: protocolVersion, address: '100.64.0.9:99999' } }),
+      /not in HOST:PORT format/,
+    ],
+    [
+      overTheWire({ hello: { protocol: protocolVersion, address: 'a:1', name: 'x'.repeat(5000) } }),
+      /name is longer than/,
+    ],
     [overTheWire({ ping: { loss: Number.NaN } }), /loss is not between 0 and 1/],
     [overTheWire({ buckets: { digests: Array(1000).fill(1) } }), /digests has more than/],
     [append('{'), /log entry 5 is not valid JSON/],

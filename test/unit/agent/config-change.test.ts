@@ -28,6 +28,7 @@ async function newCluster() {
     dataDir: '/data',
     configDir: '/etc',
     flag: () => false,
+    wallMs: () => 0,
     counterparts,
   } as unknown as Context;
   const controllers = await Promise.all(definitions.map(({ create }) => create(context)));

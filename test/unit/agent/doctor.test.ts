@@ -61,10 +61,10 @@ async function findingsOf(machine: Machine): Promise<readonly Finding[]> {
     return reply;
   };
   const agent = {
-    status: () =>
+    getStatus: () =>
       answer({ id: 'id-atlas', name: 'atlas', version: '0.1.0', address: '100.64.0.1:7443', waitingFor: '' }),
-    members: () => answer({ members }),
-    leader: async () => {
+    listMembers: () => answer({ members }),
+    getLeader: async () => {
       if (!leads) throw new AdminError('unavailable', 'the cluster has no leader', 'no-quorum');
       return { name: 'atlas', term: 3 };
     },

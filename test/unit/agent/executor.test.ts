@@ -95,7 +95,7 @@ test('a group that rests for long gets a pass when its daemon exits, and when an
 });
 
 test('a report names the drain that the pass knew of', async () => {
-  const drain = { ...operatorDrain('fans'), id: 7 };
+  const drain = { ...operatorDrain('fans'), id: 41 };
   const { seen, runUntil } = bench({ pass: async () => [ready] }, viewNode({ id: 'a', drain }));
   await runUntil(1);
   assert.equal(seen.reports[0]?.drainId, 41);

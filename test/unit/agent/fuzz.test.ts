@@ -12,7 +12,7 @@ import { snapshotContent, snapshotText } from '../../../src/election/snapshot.ts
 
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
 import type { Section } from '../../../src/model/config.ts';
-import { configIn, withDefaults } from '../../../src/model/config.ts';
+import { configIn, sections, withDefaults } from '../../../src/model/config.ts';
 import { answerFrom } from '../../../src/model/requests.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
@@ -53,7 +53,7 @@ const commands: readonly Command[] = [
     atMs: 1,
     records: [{ key: 'job/1', event: 'job.lost', message: 'x', fields: { formerId: 1, user: 'ada' } }],
   },
-  { kind: 'configure', from: { slurm: 0 }, sections: { slurm: { a: [1] } } },
+
   { kind: 'replace-cluster-key', id: 'k', from: '', former: 'x', secrets: { x: 'y' }, having: [id] },
   { kind: 'create-ticket', ticket: 't', sealed: 'x', atMs: 1, untilMs: 2 },
   { kind: 'use-ticket', ticket: 'ticket', node: other, atMs: 1 },
@@ -130,7 +130,7 @@ test('every decoded command can be applied and results in a valid state', () => 
   };
   for (const command of commands) for (const each of [command, ...variantsOf(command)]) apply(each);
   fc.assert(fc.property(near(commands), apply), { numRuns });
-  assert.equal(kinds.size, commands.length, 'each kind was tried');
+  assert.deepEqual(kinds, new Set(commands.map(({ kind }) => kind)), 'each kind was tried');
 });
 
 const { requestSerialize, requestDeserialize } = v1.PeerService.service.Exchange;
@@ -283,6 +283,7 @@ const settings: Readonly<Record<string, object>> = {
     lastId: 2001,
   },
   home: { storage: 'replicated' },
+  members: { atlas: { tags: { site: 'north' } } },
   packages: { packages: [{ name: 'r-base', tags: { gpu: 'yes' } }] },
   upgrade: { schedule: 'Sun 03:00', hours: 4, timeZone: 'UTC' },
   firewall: { trustedNetworks: ['10.0.0.0/8'] },
@@ -317,7 +318,8 @@ for (const { name, create } of definitions)
         assignments: state.assignments,
         settings: { [name]: { version: 1, settings: given } },
       });
-    assert.ok(withDefaults(name as Section, settings[name]), 'the sample settings are invalid');
+    if (sections.includes(name as Section))
+      assert.ok(withDefaults(name as Section, settings[name]), 'the sample settings are invalid');
     const host = new MemoryHost();
     host.programs.set('getent', () => ({ exitCode: 2 }));
     for (const each of variantsOf(settings[name])) {

@@ -43,8 +43,8 @@ async function sessionOf(t: TestContext, role: string) {
   });
   await once(session, 'remoteSettings');
   /** Announces a request of the largest size, but sends only its beginning. Resolves with the agent's gRPC status. */
-  const beginRequest = async (method: string) => {
-    const path = apiMethods[method as AdminMethod].path;
+  const beginRequest = async (method: AdminMethod) => {
+    const path = apiMethods[method].path;
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
     const beginning = Buffer.alloc(1000);
     beginning.writeUInt32BE(messageBytesMax, 1);
@@ -58,15 +58,15 @@ async function sessionOf(t: TestContext, role: string) {
 test("a viewer's large request is refused before it has arrived", async t => {
   const { session, beginRequest } = await sessionOf(t, 'viewer');
   assert.equal(session.remoteSettings.maxConcurrentStreams, callsPerConnectionMax);
-  assert.equal(await beginRequest('Status'), status.RESOURCE_EXHAUSTED);
-  assert.equal(await beginRequest('Restore'), status.PERMISSION_DENIED);
+  assert.equal(await beginRequest('GetStatus'), status.RESOURCE_EXHAUSTED);
+  assert.equal(await beginRequest('ImportState'), status.PERMISSION_DENIED);
 });
 
 test("an administrator's unfinished request is discarded", async t => {
   const { beginRequest } = await sessionOf(t, 'administrator');
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const ticks = setInterval(() => t.mock.timers.tick(requestArrivalMs), 50);
-  const code = await beginRequest('Restore');
+  const code = await beginRequest('ImportState');
   clearInterval(ticks);
   t.mock.timers.reset();
   assert.equal(code, status.DEADLINE_EXCEEDED);

@@ -13,7 +13,7 @@ test("a member's generation is that of its slowest role, not counting housekeepi
   const [record, consensus] = [{ observedGeneration: 0 }, { appliedIndex: 5 }];
   const timers: (() => void)[] = [];
   const generation = new ObservedGeneration({
-    options: { integrations: [{ roleGroups: [fast, slow, { ...group('cleaning'), isBackground: true }] }] },
+    options: { controllers: [{ roleGroups: [fast, slow, { ...group('cleaning'), isBackground: true }] }] },
     environment: { setTimer: (_ms: number, run: () => void) => timers.push(run) && (() => timers.pop()) },
     consensus,
     membership: { self: () => record },

@@ -68,8 +68,8 @@ const votes = { voters: 3, votersAnswering: 3, quorum: 2 };
 export function healthy() {
   const leader = { id: idOf('atlas'), name: 'atlas', address: '100.64.0.1:7443', term: 7 };
   return {
-    version: { version, node: process.version, protocol: 1 },
-    status: {
+    getVersion: { version, node: process.version, protocol: 2 },
+    getStatus: {
       id: idOf('atlas'),
       name: 'atlas',
       address: '100.64.0.1:7443',
@@ -79,20 +79,20 @@ export function healthy() {
       uptimeMs: 76 * hour,
       ...votes,
     } as Record<string, unknown>,
-    members: {
+    listMembers: {
       members: [member('atlas'), member('borea', { seenMs: 400 }), member('ceres', { seenMs: 1999 })],
       leader: 'atlas',
       term: 7,
       ...votes,
     },
-    leader: { ...leader, sinceMs: 76 * hour, confirmed: true } as unknown,
+    getLeader: { ...leader, sinceMs: 76 * hour, confirmed: true } as unknown,
     checkReports: { generation: 30 } as unknown,
-    operations: { operations: [operation(21, 'atlas', 'done')] },
-    events: [
+    listOperations: { operations: [operation(21, 'atlas', 'done')] },
+    streamEvents: [
       event(2 * hour, 'leader.elected', 'atlas', 'atlas was elected leader in term 7', { term: '7' }),
       event(9 * second, 'member.suspected', 'ceres', 'ceres is not responding', { accusers: '2' }),
     ],
-    workload: {
+    getWorkload: {
       jobs: [
         {
           id: '17',
@@ -170,34 +170,26 @@ export function kubernetes() {
   const parts = replies.listMembers.members.flatMap(({ name, services }) =>
     services.map(each => part(name, each, { holds: each.role === 'coordinator' })),
   );
-  const datastore = (term: number, index: number, ageS: number) => ({
-    isMember: true,
-    running: true,
+  const datastore = (member: string, term: number, index: number, ageS: number, running = true) => ({
+    member,
+    running,
     term,
     index,
     changedAtMs: nowMs - ageS * second,
   });
-  const snapshot = (name: string, ageMs: number, bytes: number) => ({
-    snapshots: [{ name, atMs: nowMs - ageMs, bytes }],
-  });
-  const answers: Record<string, unknown> = {
-    'snapshots atlas': snapshot('before-upgrade-atlas-1764000000', 2 * hour, 3_400_000),
-    'snapshots borea': snapshot('etcd-snapshot-borea-1764040000', hour, 3_500_000),
-    'snapshots ceres': { snapshots: [] },
-    'datastore atlas': datastore(4, 900, 5),
-    'datastore borea': { ...datastore(3, 800, 300), running: false },
-    'datastore ceres': datastore(4, 700, 60),
-  };
+  const snapshots = [
+    { name: 'etcd-snapshot-borea-1764040000', member: 'borea', atMs: nowMs - hour, bytes: 3_500_000 },
+    { name: 'before-upgrade-atlas-1764000000', member: 'atlas', atMs: nowMs - 2 * hour, bytes: 3_400_000 },
+  ];
+  const datastores = [
+    datastore('atlas', 4, 900, 5),
+    datastore('ceres', 4, 700, 60),
+    datastore('borea', 3, 800, 300, false),
+  ];
   return {
     ...replies,
-    showService: { service: 'k3s', parts },
-    /** The answers of the service commands, by command and member. If an answer is an error, the command fails. */
-    answers,
-    callService: ({ verb, member }: { readonly verb: string; readonly member: string }) => {
-      const answer = answers[`${verb} ${member}`.trimEnd()];
-      return answer === undefined || answer instanceof Error
-        ? answer
-        : { answer: JSON.stringify(answer), member: member || 'atlas' };
-    },
+    getService: { service: 'k3s', parts },
+    listSnapshots: { snapshots, servers: 3 },
+    listDatastores: { datastores, servers: 3 },
   };
 }

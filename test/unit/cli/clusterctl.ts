@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { run } from '../../../src/cli/program.ts';
 import type { Shell } from '../../../src/cli/shell.ts';
-import { healthy, nowMs } from './cluster.ts';
+import { nowMs } from './cluster.ts';
 import { type FakeAgent, fakeAgent, type Replies } from './fake-agent.ts';
 
 export interface Result {
@@ -50,11 +50,8 @@ export async function clusterctlWith(
   return { ...result, requests: agent.requests.filter(isChange) };
 }
 
-const unchanging = healthy();
-
-function isChange([name, { dryRun, verb = '' }]: FakeAgent['requests'][number]): boolean {
-  const isRead = Object.hasOwn(unchanging, name) || /^(show|voting$|diagnose|recovered|backup)/.test(name);
-  return !isRead && !dryRun && !['datastore', 'snapshots'].includes(verb);
+function isChange([name, { dryRun }]: FakeAgent['requests'][number]): boolean {
+  return !dryRun && !/^(get|list|check|stream|diagnose|export)/.test(name);
 }
 
 export const launcher = fileURLToPath(new URL('../../../bin/clusterctl', import.meta.url));

@@ -13,10 +13,10 @@ const offered = async (line: string) =>
 
 for (const [line, words] of [
   ['mem', ['members', 'member']],
-  ['member sh', ['show']],
+  ['member sh', ['show', 'share']],
   ['members --st', ['--state']],
   ['members -o j', ['json']],
-  ['-o json lead', ['leader']],
+  ['-o json cluster lead', ['leader']],
   ['members --role l', ['leader', 'learner']],
   ['key create --out x', ['//files']],
   ['service move s', ['slurm']],
@@ -24,7 +24,7 @@ for (const [line, words] of [
   ['completion z', ['zsh']],
   ['member show a', ['atlas']],
   ['member tag atlas x', []],
-  ['access grant ada@example.com v', ['viewer']],
+  ['user access grant ada@example.com v', ['viewer']],
   ['cluster use a', []],
 ] as const)
   test(`"clusterctl ${line}" completes to ${words.join(', ') || 'nothing'}`, async () => {
@@ -38,7 +38,7 @@ test('the bash script completes words', isInstalled('bash') ? {} : { skip: 'need
     COMP_WORDS=(clusterctl '') COMP_CWORD=1; _clusterctl; printf '%s|' "\${COMPREPLY[@]:0:3}"`;
   const env = { PATH: `${dirname(launcher)}:${process.env.PATH}` };
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', script], { encoding: 'utf8', env });
-  assert.deepEqual([stdout, stderr], ['show|table|wide|json|yaml|name|init|join|invite|', '']);
+  assert.deepEqual([stdout, stderr], ['show|share|table|wide|json|yaml|name|init|join|invite|', '']);
 });
 
 for (const shell of ['bash', 'zsh', 'fish'])

@@ -28,12 +28,12 @@ const usage: readonly (readonly [args: string, error: RegExp, hint: RegExp])[] =
   ['wait', /required option '--for/, /--help/],
   ['wait --for members=0', /"members=0" for --for/, /members=N/],
   ['wait --for leader=atlas', /"leader=atlas" for --for/, /use leader/],
-  ['voters --count 4', /"4" for --count/, /use 1, 3 or 5/],
+  ['cluster voters --count 4', /"4" for --count/, /use 1, 3 or 5/],
   ['service move home', /"home" for SERVICE/, /use slurm or k3s/],
-  ['access grant ada owner', /"owner" for ROLE/, /use viewer, operator or administrator/],
+  ['user access grant ada owner', /"owner" for ROLE/, /use viewer, operator or administrator/],
   ['completion tcsh', /"tcsh" for SHELL/, /use bash, zsh or fish/],
   ['k3s snapshot save --name Before', /"Before" for --name/, /use lowercase/],
-  ['k3s restore --server atlas', /required option '--snapshot/, /--help/],
+  ['config apply', /required option '-f, --file/, /--help/],
   ['user add ada --uid x', /"x" for --uid/, /use a number/],
   ['key create --out -', /does not print the key/, /--out/],
   ['members --endpoint 100.64.0.1:7443', /invalid endpoint/, /cluster over the tailnet/],
@@ -127,28 +127,28 @@ for (const [name, code] of [
   ['DEADLINE_EXCEEDED', 7],
 ] as const)
   test(`clusterctl exits with ${code} for the gRPC status ${name}`, async () => {
-    const result = await clusterctlWith({ leader: refusal(name, '', 'for a reason') }, 'leader');
+    const result = await clusterctlWith({ getLeader: refusal(name, '', 'for a reason') }, 'cluster leader');
     assert.equal(result.code, code, result.stderr);
     assert.match(result.stderr, /^error: .*\nhint: .*\n$/);
   });
 
 test('options work before and after the command, and the last one takes effect', async () => {
   await using agent = await fakeAgent(healthy());
-  const { stdout } = await clusterctl(`--endpoint ${agent.endpoint} -o name --no-headers leader`);
+  const { stdout } = await clusterctl(`--endpoint ${agent.endpoint} -o name --no-headers cluster leader`);
   assert.equal(stdout, 'atlas\n');
-  assert.match((await clusterctlWith(healthy(), '-o name leader -o json')).stdout, /^\{/);
+  assert.match((await clusterctlWith(healthy(), '-o name cluster leader -o json')).stdout, /^\{/);
 });
 
 test('version prints the versions of clusterctl and the agent, and warns if they differ', async () => {
-  const build = { version, node: process.version, protocol: 1 };
+  const build = { version, node: process.version, protocol: 2 };
   const same = await clusterctlWith(healthy(), 'version -o json');
   const client = { program: 'clusterctl', ...build };
   assert.deepEqual(JSON.parse(same.stdout), { client, agent: { program: 'node-agent', ...build } });
   assert.equal(same.stderr, '');
-  const older = await clusterctlWith({ version: { ...build, version: '0.0.9' } }, 'version');
+  const older = await clusterctlWith({ getVersion: { ...build, version: '0.0.9' } }, 'version');
   assert.match(older.stderr, /^warning: the agent is version 0\.0\.9, but clusterctl is version /);
-  const newer = await clusterctlWith({ version: { ...build, protocol: 2 } }, 'version');
-  assert.match(newer.stderr, /^warning: the agent uses protocol 2/);
+  const newer = await clusterctlWith({ getVersion: { ...build, protocol: 3 } }, 'version');
+  assert.match(newer.stderr, /^warning: the agent uses protocol 3/);
   const alone = await clusterctl('version -o json --endpoint unix:/nonexistent/agent.sock');
   assert.deepEqual([alone.code, JSON.parse(alone.stdout)], [3, { client, agent: null }]);
   assert.equal((await clusterctl('version --client')).code, 0);

@@ -50,7 +50,8 @@ export async function fakeAgent(replies: Replies, folder?: string): Promise<Fake
     requests.push([name, request]);
     const reply = replies[name];
     return typeof reply === 'function' ? reply(request) : reply;
-  }; // Like a real agent, this one computes the health from its other replies.
+  };
+  // Like a real agent, this one computes the health from its other replies.
   const asked = (method: 'GetStatus' | 'ListMembers' | 'ListOperations' | 'GetLeader') => async () => {
     const reply = replyTo(`${method[0]?.toLowerCase()}${method.slice(1)}`, {});
     if (reply === undefined) return new Promise(() => {});

@@ -27,7 +27,7 @@ const absent = report('slurm', 'worker', 'absent', 'install slurm-wlm and munge'
 
 const unreliable = {
   ...healthy(),
-  members: {
+  listMembers: {
     members: [
       member('atlas', { address: '127.0.0.1:17443', role: 'voter', tags: { site: 'north', rack: 'r2' } }),
       member('borea', { state: 'degraded', loss: 0.618, tags: { gpu: '' } }),
@@ -89,16 +89,23 @@ const voting = {
     { id: idOf('ceres'), name: 'ceres', role: 'voter', override: 'always', why: 'set by an operator' },
   ],
 };
-const settings = {
+const config = {
+  users: [{ name: 'ada', uid: 20_000, sshKeys: ['ssh-ed25519 AAAA ada@laptop'] }],
+  access: [{ who: 'Ada@example.com', role: 'viewer' }],
+};
+
+const getConfig = {
   version: 41,
-  settings: Buffer.from('{"users":[{"name":"ada","uid":20000,"sshKeys":["ssh-ed25519 AAAA ada@laptop"]}]}'),
-  followed: true,
+  document: 'users:\n  - name: ada\n',
+  json: JSON.stringify({ users: config.users, access: config.access }),
 };
-const access = {
-  ...settings,
-  settings: Buffer.from('{"entries":[{"who":"Ada@example.com","role":"viewer"}]}'),
+const harmless = { version: 41, changes: ['partition fast is added'] };
+const disruptive = {
+  version: 41,
+  changes: ['partition fast is removed'],
+  disruptions: ['end 2 jobs in partition fast'],
 };
-const changed = { ...settings, changes: ['partition fast is removed'], harms: ['2 jobs in partition fast'] };
+const inUseLater = { ...harmless, pending: [{ section: 'slurm', detail: 'atlas has not reported yet' }] };
 const pending = { id: 'f'.repeat(32), name: 'fresh', address: '100.64.0.9:7443' };
 const tailnetKey = { id: 'k1', key: 'tskey-auth-x', tags: ['tag:cluster'] };
 const recoveredJobs = {
@@ -143,11 +150,21 @@ const hostileMember = {
   }),
 };
 
-const removal = {
-  removeMember: {},
-  rotateClusterKey: { key: 'the cluster key' },
-  rotateKey: { key: 'munge.key' },
-};
+const removalThat = (outcome: 'done' | 'failed') => ({
+  removeMember: { operation: 7 },
+  listOperations: {
+    operations: [
+      {
+        id: 7,
+        kind: 'remove',
+        member: 'borea',
+        outcome,
+        steps: [{ name: 'cluster-key', state: outcome, detail: 'no leader' }],
+      },
+    ],
+  },
+});
+const removal = removalThat('done');
 const died = { ...withMembers(member('borea', { state: 'dead' })), ...removal };
 const drain = { drainMember: {} };
 const noLeader = 'the cluster would have no leader: a quorum needs 2 of 3 voters, and atlas is drained';
@@ -166,27 +183,34 @@ const unknownWork = withMembers(
 const rebooted = (outcome: string, state: string, detail: string) => ({
   ...drained,
   rebootMember: { operation: 7 },
-  operations: {
+  listOperations: {
     operations: [
       { id: 7, kind: 'reboot', member: 'atlas', outcome, steps: [{ name: 'reboot', state, detail }] },
     ],
   },
 });
 
-/** Returns a Kubernetes cluster in which some service commands have other answers. */
-function kubernetesWith(answers: Readonly<Record<string, unknown>>, more: Replies = {}): Replies {
-  const replies = kubernetes();
-  Object.assign(replies.answers, answers);
-  return { ...replies, ...more };
-}
+const kubernetesWith = (more: Replies): Replies => ({ ...kubernetes(), ...more });
 
-const kubeconfig = { kubeconfig: 'apiVersion: v1\n' };
+const kubeconfig = (member: string) => ({ createKubeconfig: { kubeconfig: 'apiVersion: v1\n', member } });
+const { snapshots } = kubernetes().listSnapshots;
+const noServers = { ...died, listSnapshots: {}, listDatastores: {} };
 const spaceless = refusal('FAILED_PRECONDITION', 'member-failed', 'borea: no space left on device');
-const noStore = { isMember: false };
-const sameName = { 'snapshots ceres': { snapshots: [{ name: 'before-upgrade-ceres-1', atMs: nowMs }] } };
+const noStore = {
+  listDatastores: {
+    servers: 3,
+    datastores: kubernetes().listDatastores.datastores.filter(each => each.member !== 'ceres'),
+  },
+};
+const sameName = {
+  listSnapshots: {
+    servers: 3,
+    snapshots: [{ name: 'before-upgrade-ceres-1', member: 'ceres', atMs: nowMs }, ...snapshots],
+  },
+};
 const recovery = (outcome: 'done' | 'failed') => ({
   recoverService: { operation: 40 },
-  operations: { operations: [operation(40, 'atlas', outcome, { kind: 'recover', role: 'server' })] },
+  listOperations: { operations: [operation(40, 'atlas', outcome, { kind: 'recover', role: 'server' })] },
 });
 
 /** The command lines of each topic, and the replies of the agent. The default is a healthy cluster. */
@@ -197,25 +221,25 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['status --short'],
     ['status -o yaml'],
     ['top', withMembers(member('atlas', { capabilities: ['cores=8', 'memory-mib=16384', 'gpus=1'] }))],
-    ['approval', { approval: { required: true, waiting: [pending] } }],
-    ['approval off', { approval: { joining: [pending] } }],
-    ['leader'],
-    ['leader -o json', { leader: { name: 'atlas', term: 7 } }],
-    ['leader', { leader: { name: 'atlas', term: 7 } }],
-    ['leader', { leader: refusal('UNAVAILABLE', 'no-leader', 'no leader is known') }],
-    ['leader transfer borea -o name', { transferLeader: { name: 'borea' } }],
+    ['invite approval', { changeApproval: { required: true, waiting: [pending] } }],
+    ['invite approval off', { changeApproval: { joining: [pending] } }],
+    ['cluster leader'],
+    ['cluster leader -o json', { getLeader: { name: 'atlas', term: 7 } }],
+    ['cluster leader', { getLeader: { name: 'atlas', term: 7 } }],
+    ['cluster leader', { getLeader: refusal('UNAVAILABLE', 'no-leader', 'no leader is known') }],
+    ['cluster leader transfer borea -o name', { transferLeader: { name: 'borea' } }],
     ['operations', ailing()],
     ['operations', kubernetesOperations()],
-    ['operations', { operations: { operations: [] } }],
+    ['operations', { listOperations: { operations: [] } }],
     ['operations -o yaml'],
     ['events'],
     ['events -o wide --no-headers'],
     ['events --member ceres -o yaml'],
     ['events --member nobody'],
-    ['events --no-headers', { events: hostile }],
+    ['events --no-headers', { streamEvents: hostile }],
     ['doctor', { diagnose: findings }],
-    ['voters', { voting }],
-    ['voters --count 5', { changeVoting: voting }],
+    ['cluster voters', { getVoting: voting }],
+    ['cluster voters --count 5', { changeVoting: voting }],
   ],
   'commands about members': [
     ['members'],
@@ -233,14 +257,14 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ],
     ['member demote ceres -o name', { changeVoting: voting }],
     ['member demote ceres --auto --no-headers', { changeVoting: voting }],
-    ['member approve fresh', { approval: {} }],
-    ['member show ceres', { showMember: shown }],
-    ['member show ceres -o yaml', { showMember: shown }],
-    ['member show ceres', { showMember: hostileMember }],
-    ['member show nobody', { showMember: unknownMember }],
+    ['member approve fresh', { changeApproval: {} }],
+    ['member show ceres', { getMember: shown }],
+    ['member show ceres -o yaml', { getMember: shown }],
+    ['member show ceres', { getMember: hostileMember }],
+    ['member show nobody', { getMember: unknownMember }],
     ['member tag ceres gpu=a100 rack=r=2 site-', { tagMember: { tags: { gpu: 'a100', rack: 'r=2' } } }],
     ['member tag ceres gpu- -o json', { tagMember: { tags: {} } }],
-    ['member tag ceres gpu=a100 site- --dry-run', { showMember: shown }],
+    ['member tag ceres gpu=a100 site- --dry-run', { getMember: shown, tagMember: { tags: { gpu: 'a100' } } }],
     ['member remove borea --dry-run'],
     ['member remove borea'],
     ['member remove borea --yes --force', removal],
@@ -248,7 +272,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['member remove borea --dry-run', died],
     ['member remove borea --yes', died],
     ['member remove borea --yes --no-rotate -o json', died],
-    ['member remove borea --yes', { ...died, rotateKey: refusal('UNAVAILABLE', 'no-leader', 'no leader') }],
+    ['member remove borea --yes', { ...died, ...removalThat('failed') }],
     ['member remove nobody --yes'],
     ['member drain borea --deadline 2h --requeue --dry-run', drained],
     ['member drain atlas --reason fans', { ...drained, ...drain }],
@@ -268,8 +292,8 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ],
   ],
   'commands about services': [
-    ['service show slurm', { showService: slurm }],
-    ['service show slurm -o yaml', { showService: { ...slurm, parts: slurm.parts.slice(2, 3) } }],
+    ['service show slurm', { getService: slurm }],
+    ['service show slurm -o yaml', { getService: { ...slurm, parts: slurm.parts.slice(2, 3) } }],
     ['service show k3s', kubernetes()],
     ['service show k3s', brokenKubernetes()],
     ['service move slurm --to borea --no-headers', { moveService: slurm }],
@@ -277,87 +301,85 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
       'service move slurm',
       { moveService: refusal('FAILED_PRECONDITION', 'no-copy', 'borea has no copy of the controller state') },
     ],
-    ['service rotate-key slurm --dry-run', { rotateKey: rotated }],
-    ['service rotate-key slurm --yes', { rotateKey: rotated }],
-    ['service rotate-key slurm', { rotateKey: { ...rotated, key: 'slurm/munge.key' } }],
-    ['service settings slurm', { showSettings: settings }],
-    [
-      'service settings slurm -o json',
-      {
-        showSettings: {
-          ...settings,
-          followed: false,
-          detail: 'atlas has not yet reported that it is using the latest settings',
-        },
-      },
-    ],
-    ['service configure slurm --file /dev/null --dry-run', { showSettings: settings, configure: changed }],
-    ['service configure slurm --file /dev/null', { showSettings: settings, configure: changed }],
-    [
-      'service configure slurm --file /dev/null --yes --force',
-      { showSettings: settings, configure: changed },
-    ],
-    ['service configure slurm --file /dev/null --yes', { showSettings: settings, configure: settings }],
-    ['service configure slurm --file /nowhere/slurm.yaml'],
-    ['home set fs1:/home --yes', { showSettings: settings, configure: changed }],
-    ['slurm recovered', { recoveredJobs }],
-    ['user list', { showSettings: settings }],
-    ['user add bea --uid 2001 --group lab', { showSettings: settings, configure: changed }],
-    ['user add ada', { showSettings: settings }],
-    ['user remove ada', { showSettings: settings, configure: changed }],
-    ['user remove nobody --yes', { showSettings: settings }],
-    ['access list', { showSettings: access }],
-    ['access grant ada@example.com operator --account ada', { showSettings: access, configure: changed }],
-    ['access revoke ada@example.com', { showSettings: access, configure: changed }],
-    ['access revoke bob@example.com', { showSettings: access }],
+    ['service rotate-key slurm --dry-run', { rotateServiceKey: rotated }],
+    ['service rotate-key slurm --yes', { rotateServiceKey: rotated }],
+    ['service rotate-key slurm', { rotateServiceKey: { ...rotated, key: 'slurm/munge.key' } }],
+    ['service recovered-jobs', { listRecoveredJobs: recoveredJobs }],
+  ],
+  'commands about the configuration': [
+    ['config show', { getConfig }],
+    ['config show -o json', { getConfig }],
+    ['config diff -f /dev/null', { applyConfig: disruptive }],
+    ['config diff -f /dev/null', { applyConfig: {} }],
+    ['config apply -f /dev/null --dry-run', { applyConfig: disruptive }],
+    ['config apply -f /dev/null', { applyConfig: disruptive }],
+    ['config apply -f /dev/null --yes', { applyConfig: disruptive }],
+    ['config apply -f /dev/null', { applyConfig: inUseLater }],
+    ['config apply -f /dev/null', { applyConfig: {} }],
+    ['config apply -f /nowhere/cluster.yaml'],
+    ['home set fs1:/home --yes', { getConfig, applyConfig: disruptive }],
+    ['user list', { getConfig }],
+    ['user add bea --uid 2001 --group lab', { addUser: harmless }],
+    ['user add ada', { addUser: refusal('FAILED_PRECONDITION', 'user-exists', 'user ada already exists') }],
+    ['user remove ada', { removeUser: disruptive }],
+    ['user set nobody --sudo', { getConfig }],
+    ['user access list', { getConfig }],
+    ['user access grant ada@example.com operator --account ada', { getConfig, applyConfig: harmless }],
+    ['user access revoke ada@example.com', { getConfig, applyConfig: harmless }],
+    ['user access revoke bob@example.com', { getConfig }],
   ],
   'commands about Kubernetes': [
-    ['k3s kubeconfig', kubernetesWith({ kubeconfig })],
-    ['k3s kubeconfig --ttl 36h --server borea', kubernetesWith({ 'kubeconfig borea': kubeconfig })],
+    ['k3s kubeconfig', kubernetesWith(kubeconfig('atlas'))],
+    ['k3s kubeconfig --ttl 36h --server borea', kubernetesWith(kubeconfig('borea'))],
     ['k3s snapshot list', kubernetes()],
-    ['k3s snapshot list -o name', kubernetesWith({ 'snapshots ceres': spaceless })],
-    ['k3s snapshot list', died],
     [
-      'k3s snapshot save --name a',
-      kubernetesWith({ 'snapshot-save': kubernetes().answers['snapshots atlas'] }),
+      'k3s snapshot list -o name',
+      kubernetesWith({ listSnapshots: { snapshots, servers: 3, silent: ['ceres (dead)'] } }),
     ],
-    ['k3s snapshot save --server borea', kubernetesWith({ 'snapshot-save borea': spaceless })],
+    ['k3s snapshot list', noServers],
+    ['k3s snapshot save --name a', kubernetesWith({ saveSnapshot: snapshots[1] })],
+    ['k3s snapshot save --server borea', kubernetesWith({ saveSnapshot: spaceless })],
     ['k3s recover --dry-run', kubernetes()],
     [`k3s recover --dry-run --server ${idOf('ceres')}`, kubernetes()],
     ['k3s recover --server nobody', kubernetes()],
-    ['k3s recover --server ceres', kubernetesWith({ 'datastore ceres': noStore })],
-    ['k3s recover --server ceres', died],
+    ['k3s recover --server ceres', kubernetesWith(noStore)],
+    ['k3s recover --server ceres', noServers],
     ['k3s recover', kubernetes()],
-    ['k3s recover --yes', kubernetesWith({}, recovery('done'))],
-    ['k3s recover --yes', kubernetesWith({}, recovery('failed'))],
-    ['k3s restore --snapshot before-upgrade --dry-run', kubernetes()],
-    ['k3s restore --snapshot before-upgrade', kubernetesWith(sameName)],
-    ['k3s restore --snapshot before-upgrade --server borea', kubernetes()],
+    ['k3s recover --yes', kubernetesWith(recovery('done'))],
+    ['k3s recover --yes', kubernetesWith(recovery('failed'))],
+    ['k3s recover --snapshot before-upgrade --dry-run', kubernetes()],
+    ['k3s recover --snapshot before-upgrade', kubernetesWith(sameName)],
+    ['k3s recover --snapshot before-upgrade --server borea', kubernetes()],
     [
-      'k3s restore --snapshot etcd-snapshot-borea-1764040000 --server borea --yes',
-      kubernetesWith({}, recovery('done')),
+      'k3s recover --snapshot etcd-snapshot-borea-1764040000 --server borea --yes',
+      kubernetesWith(recovery('done')),
     ],
     ['k3s forget --dry-run', kubernetes()],
-    ['k3s forget --yes', kubernetesWith({}, { forgetService: {} })],
+    ['k3s forget --yes', kubernetesWith({ forgetService: {} })],
   ],
   'commands about keys and backups': [
     ['key rotate --yes', { rotateClusterKey: { ...rotated, awaited: [] } }],
-    ['ticket create --ttl 1h', { createTicket: { ticket: 'ticket:x', untilMs: 1 } }],
-    ['tailnet-key create --tags tag:a,tag:b', { createTailnetKey: tailnetKey }],
-    ['tailnet-key forget-client'],
-    ['tailnet-key forget-client --yes', { keepTailnetClient: {} }],
-    ['backup -', { backup: { content: Buffer.from('{"kept":1}\n') } }],
-    ['restore /dev/null --dry-run', { restore: { changes: ['secret munge-key: restored'] } }],
-    ['restore /dev/null', { restore: { changes: ['secret munge-key: restored'] } }],
-    ['restore /dev/null --yes', { restore: { changes: ['secret munge-key: restored'] } }],
-    ['restore /dev/null --yes', { restore: {} }],
-    ['restore /nowhere/backup'],
+    ['invite --ticket --ttl 1h', { createTicket: { ticket: 'ticket:x', untilMs: 1 } }],
+    ['key tailnet create --tags tag:a,tag:b', { createTailnetKey: tailnetKey }],
+    ['key tailnet forget-client'],
+    ['key tailnet forget-client --yes', { keepTailnetClient: {} }],
+    ['backup export -', { exportState: { content: Buffer.from('{"kept":1}\n') } }],
+    [
+      'backup restore --file /dev/null --dry-run',
+      { importState: { changes: ['secret munge-key: restored'] } },
+    ],
+    ['backup restore --file /dev/null', { importState: { changes: ['secret munge-key: restored'] } }],
+    ['backup restore --file /dev/null --yes', { importState: { changes: ['secret munge-key: restored'] } }],
+    ['backup restore --file /dev/null --yes', { importState: {} }],
+    ['backup restore --file /nowhere/backup'],
   ],
 };
 
 /** Formats a request as `name field=value`, without the fields that are not set. */
 function requestText([name, request]: readonly [string, object]): string {
-  const fields = Object.entries(request).filter(([, value]) => value && String(value) !== '');
+  const fields = Object.entries(request).filter(
+    ([key, value]) => !key.startsWith('_') && value && String(value) !== '',
+  );
   const texts = fields.map(
     ([key, value]) => `${key}=${Buffer.isBuffer(value) ? value : JSON.stringify(value)}`,
   );

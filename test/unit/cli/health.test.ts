@@ -10,7 +10,7 @@ type Cluster = ReturnType<typeof healthy>;
 /** Returns a change that replaces the members. */
 const members =
   (...all: ReturnType<typeof member>[]) =>
-  ({ members }: Cluster) => {
+  ({ listMembers: members }: Cluster) => {
     members.members = all;
   };
 const runs = (name: 'atlas' | 'borea' | 'ceres', ...services: ReturnType<typeof report>[]) =>
@@ -26,9 +26,9 @@ const cases: readonly (readonly [
   [
     'a running operation and a starting service are expected to finish',
     cluster => {
-      cluster.operations.operations.push(operation(22, 'borea', 'running'));
-      cluster.status.operationsRunning = 1;
-      cluster.members.members[1] = runs('borea', report('slurm', 'worker', 'starting'));
+      cluster.listOperations.operations.push(operation(22, 'borea', 'running'));
+      cluster.getStatus.operationsRunning = 1;
+      cluster.listMembers.members[1] = runs('borea', report('slurm', 'worker', 'starting'));
     },
     'SETTLING',
     'operations    running    slurm worker setup on borea is at step 2 of 2 (start-slurmd)',
@@ -36,7 +36,7 @@ const cases: readonly (readonly [
   ],
   [
     'an operation that is about to start is expected to finish',
-    ({ status }) => Object.assign(status, { decisionsDue: 2 }),
+    ({ getStatus: status }) => Object.assign(status, { decisionsDue: 2 }),
     'SETTLING',
     'operations    starting   2 about to start',
   ],
@@ -54,7 +54,7 @@ const cases: readonly (readonly [
   ],
   [
     'another cluster with the same key needs attention',
-    ({ status }) => Object.assign(status, { otherClusters: ['ceres'] }),
+    ({ getStatus: status }) => Object.assign(status, { otherClusters: ['ceres'] }),
     'DEGRADED',
     'cluster       conflict   another cluster has the same key: ceres',
   ],
@@ -75,7 +75,7 @@ const cases: readonly (readonly [
   ],
   [
     'a failed operation does not count once a later operation on the same member has succeeded',
-    ({ operations, status }) => {
+    ({ listOperations: operations, getStatus: status }) => {
       operations.operations = [
         operation(21, 'atlas', 'failed'),
         operation(30, 'atlas', 'done'),
@@ -89,7 +89,7 @@ const cases: readonly (readonly [
   [
     'a leader without a majority needs attention',
     cluster => {
-      cluster.leader = refusal('UNAVAILABLE', 'no-quorum', 'this node cannot reach a majority');
+      cluster.getLeader = refusal('UNAVAILABLE', 'no-quorum', 'this node cannot reach a majority');
     },
     'DEGRADED',
     'leader        none       this node cannot reach a majority',
@@ -97,8 +97,8 @@ const cases: readonly (readonly [
   [
     'a leader is healthy even if a follower cannot confirm it',
     cluster => {
-      cluster.status.id = idOf('borea');
-      Object.assign(cluster.leader as object, { confirmed: false });
+      cluster.getStatus.id = idOf('borea');
+      Object.assign(cluster.getLeader as object, { confirmed: false });
     },
     'HEALTHY',
   ],
@@ -131,7 +131,7 @@ const cases: readonly (readonly [
         member('borea', { state: 'dead', seenMs: 7_200_000 }),
         member('ceres', { state: 'suspect', seenMs: 9000 }),
       )(cluster);
-      cluster.status.votersAnswering = 1;
+      cluster.getStatus.votersAnswering = 1;
     },
     'DEGRADED',
     'members       dead       atlas has high message loss; borea has not responded for 2h; ceres has not responded for 9s',
@@ -140,8 +140,8 @@ const cases: readonly (readonly [
   [
     'a node that has not joined a cluster yet says why',
     cluster => {
-      cluster.status = { name: 'atlas' };
-      cluster.leader = refusal('UNAVAILABLE', 'no-leader', 'no cluster yet: discovery window, 8 s to go');
+      cluster.getStatus = { name: 'atlas' };
+      cluster.getLeader = refusal('UNAVAILABLE', 'no-leader', 'no cluster yet: discovery window, 8 s to go');
       members()(cluster);
     },
     'DEGRADED',
@@ -167,7 +167,7 @@ for (const [title, change, verdict, ...faults] of cases)
 
 test('the message at login shows the health even if the jobs cannot be counted in time', async () => {
   const workload = refusal('DEADLINE_EXCEEDED', '', 'Deadline exceeded');
-  const { code, stdout } = await clusterctlWith({ ...healthy(), workload }, 'status --short');
+  const { code, stdout } = await clusterctlWith({ ...healthy(), getWorkload: workload }, 'status --short');
   assert.equal(
     stdout,
     'Cluster lab: healthy. No problems found.\nCounting the jobs took too long. Run "clusterctl top" to see them.\n',

@@ -18,8 +18,8 @@ const kubeconfig = (authority = 'bGFi', name = 'lab') =>
   });
 
 const merge = (env: Readonly<Record<string, string>>) => {
-  const answer = JSON.stringify({ kubeconfig: kubeconfig() });
-  return clusterctlWith({ callService: { answer, member: 'atlas' } }, 'k3s kubeconfig --merge', { env });
+  const createKubeconfig = { kubeconfig: kubeconfig(), member: 'atlas' };
+  return clusterctlWith({ createKubeconfig }, 'k3s kubeconfig --merge', { env });
 };
 const modeOf = async (path: string) => (await stat(path)).mode & 0o777;
 

@@ -16,7 +16,7 @@ import { fakeAgent } from './fake-agent.ts';
 const watched = (name: string, ...updates: unknown[]) => ({ ...healthy(), [name]: updates });
 
 test('members -w prints the list, then one line for each changed member', async () => {
-  const { members } = healthy();
+  const { listMembers: members } = healthy();
   const updates: unknown[] = [members];
   await using agent = await fakeAgent({ ...healthy(), watchMembers: updates });
   const watch = startClusterctl('members -w', agent.endpoint);
@@ -74,7 +74,7 @@ test('events -w prints the recorded events, and then new events as they occur', 
 });
 
 test('a watch exits with 3 when the agent stops, and disconnects after Ctrl-C', async () => {
-  const agent = await fakeAgent(watched('watchMembers', healthy().members));
+  const agent = await fakeAgent(watched('watchMembers', healthy().listMembers));
   const [interrupted, left] = [
     startClusterctl('members -w', agent.endpoint),
     startClusterctl('members -w', agent.endpoint),
@@ -140,7 +140,7 @@ test('a closed pipe does not change the exit code of any program', () => {
 });
 
 test('a closed pipe ends a watch', async () => {
-  await using agent = await fakeAgent(watched('watchMembers', healthy().members));
+  await using agent = await fakeAgent(watched('watchMembers', healthy().listMembers));
   const { code } = await startClusterctl('members -w', agent.endpoint, { before: unread }).ended;
   assert.equal(code, 0);
 });

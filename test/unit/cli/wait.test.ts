@@ -21,24 +21,24 @@ test('wait returns at once if all conditions are met', async () => {
 });
 
 for (const [condition, change, detail] of [
-  ['leader', { leader: refusal('UNAVAILABLE', 'no-leader', 'no leader is known') }, 'no leader is known'],
+  ['leader', { getLeader: refusal('UNAVAILABLE', 'no-leader', 'no leader is known') }, 'no leader is known'],
   ['members=2', {}, '3 alive'],
   ['members=4', {}, '3 alive'],
   [
     'healthy',
-    { members: ailing().members },
+    { listMembers: ailing().listMembers },
     'members: ceres has not responded for 9s; dione was shut down; slurm: borea: slurmd exited.*',
   ],
   ['healthy', { checkReports: { behind: ['borea'] } }, 'no report on the latest changes from borea'],
   ['healthy', { checkReports: { silent: ['ceres'] } }, 'no answer from ceres'],
   [
     'healthy',
-    { members: { members: [member('atlas', { bootId: 'new', services: [] })] } },
+    { listMembers: { members: [member('atlas', { bootId: 'new', services: [] })] } },
     'reports: waiting for the first reports of atlas',
   ],
-  ['operations', { status: { operationsRunning: 2 } }, '2 running, 0 about to start'],
-  ['operations', { status: { decisionsDue: 1 } }, '0 running, 1 about to start'],
-  ['healthy', { status: undefined }, 'request timed out'],
+  ['operations', { getStatus: { operationsRunning: 2 } }, '2 running, 0 about to start'],
+  ['operations', { getStatus: { decisionsDue: 1 } }, '0 running, 1 about to start'],
+  ['healthy', { getStatus: undefined }, 'request timed out'],
 ] as const)
   test(`wait --for ${condition} exits with 7 and prints the last state (${detail})`, async () => {
     const args = `wait --for leader --for ${condition} --timeout 1s`;
@@ -49,16 +49,16 @@ for (const [condition, change, detail] of [
   });
 
 test('wait returns when a change meets the condition', async () => {
-  const three = healthy().members;
+  const three = healthy().listMembers;
   const answers = [three, three, { ...three, members: three.members.slice(0, 2) }];
-  const replies = { ...healthy(), members: () => answers.shift() };
+  const replies = { ...healthy(), listMembers: () => answers.shift() };
   const { code } = await clusterctlWith(replies, 'wait --for members=2 --timeout 20s');
   assert.deepEqual([code, answers], [0, []]);
 });
 
 test('wait judges the health by the current reports, not by those that it saw first', async () => {
-  const answers = [healthy().members];
-  const replies = { ...healthy(), members: () => answers.shift() ?? ailing().members };
+  const answers = [healthy().listMembers];
+  const replies = { ...healthy(), listMembers: () => answers.shift() ?? ailing().listMembers };
   assert.equal((await clusterctlWith(replies, 'wait --for healthy --timeout 1s')).code, 7);
 });
 
@@ -77,7 +77,7 @@ test('wait also waits for the agent to start, and exits with 3 if it never start
 
 test('k3s recover starts only after the name is typed, and prints its steps', async () => {
   const operations = [operation(40, 'atlas', 'running', { kind: 'recover' })];
-  const replies = { ...kubernetes(), operations: { operations }, recoverService: { operation: 40 } };
+  const replies = { ...kubernetes(), listOperations: { operations }, recoverService: { operation: 40 } };
   const questions: string[] = [];
   const refused = await clusterctlWith(replies, 'k3s recover', {
     ask: async question => {
@@ -92,13 +92,13 @@ test('k3s recover starts only after the name is typed, and prints its steps', as
   assert.equal(late.code, 7);
   assert.match(
     late.stderr,
-    /\nstep 2 of 2 \(start-slurmd\) \.\.\.\nerror: the recovery is still running after 200ms\nhint: run "clusterctl operations -w" to see its progress\n$/,
+    / is at step 2 of 2 \(start-slurmd\)\nerror: timed out after 200ms: .*\nhint: it continues without this command: run "clusterctl operations -w"\n$/,
   );
   const answers = [operations, [operation(40, 'atlas', 'done')]];
-  const finishing = { ...replies, operations: () => ({ operations: answers.shift() }) };
+  const finishing = { ...replies, listOperations: () => ({ operations: answers.shift() }) };
   const done = await clusterctlWith(finishing, 'k3s recover', { ask: async () => ' atlas ' });
   assert.deepEqual([done.code, done.requests.length], [0, 1]);
-  assert.match(done.stderr, /\nstep 2 of 2 \(start-slurmd\) \.\.\.\nhint: /);
+  assert.match(done.stderr, / is at step 2 of 2 \(start-slurmd\)\nhint: /);
 });
 
 test('a change of settings prints its progress, and stops when it is finished', async t => {

@@ -1,4 +1,5 @@
 // Every version must read what each release has sent and saved, and must tolerate what a later one adds (docs/compatibility.md).
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { version } from '../../../src/api/version.ts';
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
 import { settingsIn as k3sSettingsIn } from '../../../src/model/k3s.ts';
 import { settingsIn as userSettingsIn } from '../../../src/model/users.ts';
+import { nodeAgent } from '../../harness/agents/agent-host.ts';
 import { must } from '../../harness/command.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
 import { waitFor } from '../../harness/wait-for.ts';

@@ -7,7 +7,7 @@ import { type ClusterState, emptyState } from '../../../src/model/state/cluster-
 import type { Command, RecordedEvent } from '../../../src/model/state/command.ts';
 
 const nodes = { a: { id: 'a', name: 'atlas', admittedAt: 1 }, b: { id: 'b', name: 'borea', admittedAt: 2 } };
-const start: ClusterState = { ...emptyState, clusterVersion: 2, nodes };
+const start: ClusterState = { ...emptyState, nodes };
 
 /** Applies commands of an operator, and returns the messages in the history. */
 function messagesAfter(commands: readonly Command[], by = 'ada@example.com'): readonly string[] {
@@ -22,12 +22,12 @@ test('the history names the operator, and keeps the name of a removed member', (
     messagesAfter([
       { kind: 'drain', node: 'b', reason: 'new disk', requeueAtMs: 0 },
       { kind: 'remove', node: 'b', atMs: 5 },
-      { kind: 'configure', from: { slurm: 0 }, sections: { slurm: {} } },
+      { kind: 'configure', from: { slurm: 0 }, sections: { slurm: {} }, summary: 'partition gpu is new' },
     ]),
     [
       'ada@example.com drained borea: new disk',
       'ada@example.com removed borea',
-      'ada@example.com changed the settings of slurm',
+      'ada@example.com changed the configuration: partition gpu is new',
     ],
   );
 });

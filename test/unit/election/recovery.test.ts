@@ -100,20 +100,16 @@ test('a recovery keeps all log entries of the node, continues the term of the la
   );
 });
 
-test('a snapshot from an old version gets default values, and a snapshot from a newer version is refused', () => {
-  const {
-    clusterVersion: _clusterVersion,
-    removed: _removed,
-    recoveries: _recoveries,
-    sessions: _sessions,
-    settings: _settings,
-    ...old
-  } = after(founding);
+test('a snapshot from before 0.3.0 or from a newer version is refused, and so is an incomplete one', () => {
+  const whole = after(founding);
   const configuration = { voters: ['a'], outgoing: [], learners: [] };
-  const read = (version: number) => snapshotContent(JSON.stringify({ version, configuration, state: old }));
-  assert.deepEqual(read(1), { configuration, state: after(founding) });
-  assert.throws(() => read(8), /version 8/);
-  assert.throws(() => read(7), /does not contain a valid cluster state/);
+  const { version: own } = JSON.parse(snapshotText({ configuration, state: whole }));
+  const read = (version: number, state: object = whole) =>
+    snapshotContent(JSON.stringify({ version, configuration, state }));
+  assert.deepEqual(read(own), { configuration, state: whole });
+  assert.throws(() => read(own - 1), /before ClusterOS 0\.3\.0/);
+  assert.throws(() => read(own + 1), new RegExp(`version ${own + 1}`));
+  assert.throws(() => read(own, { ...whole, sessions: undefined }), /does not contain a valid cluster state/);
 });
 
 test('property: a snapshot restores the whole state', () => {

@@ -118,7 +118,7 @@ test("a member that does not come back, or not healthy, fails its reboot and tho
     cluster.drain('a');
     cluster.reboot('a', 'b');
     cluster.report('a', 'worker', { state: 'drained' });
-    cluster.report('a', 'storage', failing());
+    cluster.report('a', 'storage', { state: 'failing' });
     if (reason === 'not-back') cluster.change('a', { state: 'left', awayMs: rebootTimeoutMs });
     else cluster.back('a', 'overdue');
     assert.deepEqual([cluster.reboots(), cluster.owners('a')], [[reason, 'earlier-failed'], ['operator']]);

@@ -32,7 +32,7 @@ function startMungedWith(host: MemoryHost, key: number): void {
 
 test('a worker reports how far its clock is off, and keeps this text while the difference hardly changes', async () => {
   const { bench, atlas, borea, pass, worker } = await readyPair();
-  const checks = () => bench.questions.filter(question => question === 'credential').length;
+  const checks = () => bench.questions.filter(question => question === 'slurm.credential').length;
   borea.host.clockAheadS = 600;
   await pass();
   const report = worker();

@@ -4,12 +4,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { isDue } from '../../../src/controllers/backups/schedule.ts';
 import { cleanScript } from '../../../src/controllers/logins/scratch.ts';
 import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
-import { ageReport, backupSettingsShape, isDue } from '../../../src/model/backup.ts';
+import { ageReport, backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
 

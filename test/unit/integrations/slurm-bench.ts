@@ -4,7 +4,9 @@ import { machineCapabilities } from '../../../src/agent/machine.ts';
 import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
 import type { OperationView } from '../../../src/model/operations.ts';
 import type { ServiceReport } from '../../../src/model/report.ts';
+import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import type { Assignment } from '../../../src/model/state/cluster-state.ts';
+import { emptyState } from '../../../src/model/state/cluster-state.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../src/model/view.ts';
 import type { Counterparts } from '../../../src/reconcile/counterparts.ts';
 import { applied } from './k3s/log-state.ts';
@@ -126,6 +128,18 @@ export class Bench {
   }
 
   apply(decision: Decision): void {
+    if (decision.kind === 'drain' || decision.kind === 'resume') {
+      const { node } = decision;
+      const before = {
+        ...emptyState,
+        nodes: { [node]: { id: node, name: node, admittedAt: 0 } },
+        drains: Object.fromEntries(this.drains),
+      };
+      const drain = applyCommand(before, decision, ++this.index).state.drains[node];
+      if (drain) this.drains.set(node, drain);
+      else this.drains.delete(node);
+      return;
+    }
     const { assignments, operations } = this;
     const before = { assignments, operations, secretNames: [...this.secrets.keys()], index: this.index };
     const after = applied(before, decision);

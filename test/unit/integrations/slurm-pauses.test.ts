@@ -80,7 +80,7 @@ test('a paused controller is killed, and never continues, if its successor has s
 test('a successor that has not started lends its lease, and does not start while the loan lasts', async () => {
   const { bench, a, b } = await readyCluster();
   await a.slurm.exclusiveRole?.pause(a.host);
-  const token = bench.controller?.token;
+  const token = bench.controller?.token ?? assert.fail();
   bench.move(b);
   let nowMs = 29_900;
   bench.roleLease = { ...openLease, knownForMs: () => nowMs };

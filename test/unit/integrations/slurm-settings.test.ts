@@ -180,7 +180,7 @@ test('settings that SLURM or this version of ClusterOS cannot use change nothing
     [
       { extra: ['WrongKey=1'] },
       'ready',
-      /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl service configure/,
+      /slurmctld rejected the latest settings \(.*unrecognized key: WrongKey\).*clusterctl config edit/,
     ],
     [
       { failoverSeconds: 'red' },

@@ -8,7 +8,7 @@ import { realHost } from '../../../src/host/host.ts';
 import { changesFrom } from '../../../src/integrations/apt/apt.ts';
 import type { Condition } from '../../../src/model/report.ts';
 import type { Upgrade } from '../../../src/model/state/upgrade.ts';
-import { mayRaiseVersion } from '../../../src/model/state/upgrade.ts';
+import { mayRaiseVersion } from '../../../src/model/state/versions.ts';
 import { openWindow } from '../../../src/model/upgrade.ts';
 import { planFrom } from '../../../src/operations/upgrade/plan.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';

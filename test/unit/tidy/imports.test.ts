@@ -14,41 +14,58 @@ interface Rule {
 }
 
 const rules: Readonly<Record<string, Rule>> = {
-  membership: {
-    folders: [],
-    why: 'a core depends on no other folder, so that it also runs in the simulator',
-  },
-  election: { folders: [], why: 'a core depends on no other folder, so that it also runs in the simulator' },
+  model: { folders: [], why: 'everybody may import the model' },
+  membership: { folders: ['model'], why: 'a core also runs in the simulator' },
+  election: { folders: ['model'], why: 'a core also runs in the simulator' },
   api: { folders: [], why: 'clients must not depend on the daemon' },
+  host: { folders: ['model'], why: 'it knows this machine, and none of its users' },
+  reconcile: { folders: ['model', 'host'], why: 'it is the same for all controllers' },
   integrations: {
-    folders: [],
-    why: 'integrations get a view and a host, and never call the agent',
+    folders: ['model', 'host', 'reconcile'],
+    why: 'an integration knows its outside system, and not who uses it',
+  },
+  controllers: {
+    folders: ['model', 'host', 'reconcile', 'integrations'],
+    why: 'a controller gets a view and a host, and never calls the agent',
+  },
+  operations: {
+    folders: ['model', 'host', 'reconcile', 'integrations'],
+    why: 'an operation reaches the controllers through the model',
   },
   agent: {
-    folders: ['membership', 'election', 'integrations', 'api'],
+    folders: [
+      'model',
+      'membership',
+      'election',
+      'api',
+      'host',
+      'reconcile',
+      'integrations',
+      'controllers',
+      'operations',
+    ],
     why: 'the agent connects the other parts',
   },
   cli: {
-    folders: ['api', 'setup'],
+    folders: ['model', 'api', 'host', 'setup'],
     why: 'clusterctl is a thin client of the API, once the machine has an agent',
   },
   setup: {
-    folders: ['agent', 'boot', 'election', 'integrations', 'api'],
+    folders: ['model', 'api', 'host', 'integrations', 'agent', 'boot'],
     why: 'it prepares a machine for its agent',
   },
   page: { folders: ['api'], why: 'it runs in a browser, and imports only types' },
-  boot: { folders: ['integrations', 'api'], why: 'boot programs run before or without an agent' },
+  boot: {
+    folders: ['model', 'api', 'host', 'integrations'],
+    why: 'boot programs run before or without an agent',
+  },
 };
 
 /** Files that store the data of the two cores. They may use Node modules and packages. */
 const stores = new Set(['src/membership/table-store.ts', 'src/election/log-store.ts']);
-/** The only files in src/integrations that may use processes, files and sockets. */
-const doors = new Set([
-  'src/host/child-process.ts',
-  'src/host/host.ts',
-  'src/host/safe-paths.ts',
+/** The clients that speak to an outside system over a socket of their own. */
+const clients = new Set([
   'src/integrations/k3s/api/kube-client.ts',
-  'src/agent/replication/disk.ts',
   'src/integrations/tailscale/local-api.ts',
   'src/integrations/tailscale/auth-key.ts',
 ]);
@@ -62,6 +79,13 @@ function importsOf(text: string): string[] {
     match => match[1] ?? match[2] ?? '',
   );
 }
+
+/** All imports between the source files, as paths from the root. */
+const edges = sources.flatMap(file =>
+  importsOf(read(file))
+    .filter(name => name.startsWith('.'))
+    .map(name => [file, new URL(name, `file:///${file}`).pathname.slice(1)] as const),
+);
 
 /** Removes comments and strings, in which the banned words are harmless. */
 function codeOf(text: string): string {
@@ -90,9 +114,9 @@ test('each folder imports only from the folders that it may use', () => {
   }
 });
 
-test('the cores use no Node modules, packages, clocks or random numbers', () => {
+test('the model and the cores use no Node modules, packages, clocks or random numbers', () => {
   for (const file of sources) {
-    const core = file.startsWith('src/membership/') || file.startsWith('src/election/');
+    const core = /^src\/(model|membership|election)\//.test(file);
     if (!core || stores.has(file)) continue;
     const text = read(file);
     for (const imported of importsOf(text)) {
@@ -110,9 +134,55 @@ test('the cores use no Node modules, packages, clocks or random numbers', () => 
   }
 });
 
-test('only a few files of the integrations use processes, files and sockets directly', () => {
+test('controllers learn of each other only through the model', () => {
+  const controllerOf = (file: string) => /^src\/controllers\/([^/]+)\//.exec(file)?.[1];
+  const direct = edges.filter(
+    ([from, to]) => controllerOf(from) && controllerOf(to) && controllerOf(from) !== controllerOf(to),
+  );
+  assert.deepEqual(direct, []);
+});
+
+test('only src/integrations/gluster knows that the homes use GlusterFS', () => {
+  const isInside = (file: string) => file.startsWith('src/integrations/gluster/');
+  assert.deepEqual(
+    edges.filter(([from, to]) => !isInside(from) && isInside(to) && !/\/(facts|backend)\.ts$/.test(to)),
+    [],
+    'import facts.ts or backend.ts',
+  );
+  const others = [...sources, ...globSync('src/**/*.sh', { cwd: root })].filter(file => !isInside(file));
+  const statementsOf = (file: string) =>
+    read(file).replace(/\/\*\*[\s\S]*?\*\/|^\s*(\/\/|# ).*|(from |import\()'[^']*'/gm, '');
+  assert.deepEqual(
+    others.filter(file => /gluster/i.test(statementsOf(file))),
+    [],
+  );
+});
+
+test('Raft knows nothing of upgrades or services', () => {
+  const named = /^src\/model\/(state\/(?!upgrade|drains)[\w-]+|limits)\.ts$/;
+  assert.deepEqual(
+    edges.filter(
+      ([from, to]) => from.startsWith('src/election/') && to.startsWith('src/model/') && !named.test(to),
+    ),
+    [],
+  );
+});
+
+test('units are started in one place, and scripts are files that shellcheck reads', () => {
+  assert.deepEqual(
+    sources.filter(file => read(file).includes("'systemd-run'")),
+    ['src/host/systemd.ts'],
+  );
+  const inline = /.#!\/|'(ba)?sh',\s*\[?'-\w*c',\s*['`]/;
+  assert.deepEqual(
+    sources.filter(file => inline.test(read(file))),
+    [],
+  );
+});
+
+test('src/host is the only door to the machine', () => {
   for (const file of sources) {
-    if (!file.startsWith('src/integrations/') || doors.has(file)) continue;
+    if (!/^src\/(reconcile|integrations|controllers|operations)\//.test(file) || clients.has(file)) continue;
     for (const imported of importsOf(read(file))) {
       const closed = /^node:(child_process|fs|net|http|https|os)|^node:fs\/promises/.test(imported);
       assert.ok(!closed, `${file} imports ${imported}: use Host, which has a fake for tests`);
@@ -121,7 +191,7 @@ test('only a few files of the integrations use processes, files and sockets dire
 });
 
 test('the agent starts processes in one place, and changes their UID only with setpriv', () => {
-  const ofAgent = sources.filter(file => /^src\/(agent|api|election|integrations|membership)\//.test(file));
+  const ofAgent = sources.filter(file => !/^src\/(boot|cli|setup)\//.test(file));
   assert.deepEqual(
     ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
     // `node-agent wifi` opens no database.
@@ -177,6 +247,9 @@ function roomsOf(place: string): Map<string, Set<string>> {
 for (const place of [
   'src/agent',
   'src/boot',
+
+  'src/host',
+  'src/operations',
   'src/integrations',
   'src/integrations/slurm',
   'src/integrations/k3s',

@@ -11,7 +11,7 @@ import { events, logOnlyEvents } from '../../../src/agent/runtime/event-log.ts';
 import { exitCodeHelp } from '../../../src/cli/exit.ts';
 import { quietAdmin, quietAgent } from '../agent/quiet-agent.ts';
 import { clusterctl } from '../cli/clusterctl.ts';
-import { serviceSettings } from './service-settings.ts';
+import { configRows } from './config-rows.ts';
 
 const bin = new URL('../../../bin/', import.meta.url).pathname;
 
@@ -38,16 +38,18 @@ function commandsIn(help: string): (readonly [string, string])[] {
   return found.filter(([name]) => !name.startsWith('help'));
 }
 
+/** These have subcommands, but also work without one. */
+const alsoAlone = ['invite', 'doctor', 'cluster leader'];
+
 async function clusterctlCommands(verbs = ''): Promise<(readonly [string, string])[]> {
   const { stdout } = await clusterctl(`${verbs} --help`);
   const rows: (readonly [string, string])[] = [];
   for (const [name, summary] of commandsIn(stdout)) {
-    const [word = ''] = name.split(' ');
-    const inner = await clusterctlCommands(`${verbs} ${word}`.trim());
-    // `clusterctl cluster leader` has subcommands, but also works without one.
-    if (inner.length > 0 && word !== 'leader') rows.push(...inner);
-    else rows.push([`\`clusterctl ${`${verbs} ${name.replace(/ ?\[options\]/, '')}`.trim()}\``, summary]);
-    if (word === 'leader') rows.push(...inner);
+    const path = `${verbs} ${name.split(' ')[0]}`.trim();
+    const inner = await clusterctlCommands(path);
+    if (inner.length === 0 || alsoAlone.includes(path))
+      rows.push([`\`clusterctl ${`${verbs} ${name.replace(/ ?\[options\]/, '')}`.trim()}\``, summary]);
+    rows.push(...inner);
   }
   return rows;
 }
@@ -133,11 +135,11 @@ ${table(
   ]),
 )}
 
-## Service settings
+## Configuration
 
-These settings apply to the whole cluster. \`clusterctl service settings SERVICE\` prints them as YAML, and \`clusterctl service configure SERVICE --file FILE\` replaces them. \`[]\` in a name marks a list.
+These settings apply to the whole cluster. \`clusterctl config show\` prints them as one YAML document, and \`clusterctl config apply -f FILE\` replaces them. \`[]\` in a name marks a list.
 
-${serviceSettings.map(([service, rows]) => `### ${service}\n\n${table(['setting', 'default', 'what it does'], rows)}`).join('\n\n')}
+${table(['setting', 'default', 'what it does'], configRows)}
 
 ## Exit codes
 
@@ -169,6 +171,7 @@ ${table(['metric', 'type', 'meaning'], await metrics())}
 | \`/etc/clusteros/{node.yaml,tailscale.env,wifi.env}\` | settings |
 | \`/var/lib/clusteros/node.key\` | the identity of this member |
 | \`/var/lib/clusteros/log/\` | the replicated log |
+| \`/var/lib/clusteros/format\` | the format of the data folder |
 | \`/var/lib/clusteros/members/\` | a cache of the member table. You can delete it while the agent is stopped |
 | \`/var/lib/clusteros/copies/\` | copies of a service's state, on standbys |
 | \`/var/lib/clusteros/log.before-recovery-*\`, \`log.given-up-*.json\` | old logs. Nothing reads them |

@@ -20,7 +20,7 @@ test('docs/reference.md matches the code', async () => {
 test('every event that the code writes directly to the log is in the reference', () => {
   const logged = globSync(new URL('../../../src/**/*.ts', import.meta.url).pathname)
     // The messages to the webhook have a field of the same name.
-    .filter(file => !file.includes('/integrations/notify/'))
+    .filter(file => !file.includes('/controllers/notifications/'))
     .flatMap(file => [...readFileSync(file, 'utf8').matchAll(/\bevent: '([^']+)'/g)])
     .map(([, name = '']) => name);
   assert.deepEqual(

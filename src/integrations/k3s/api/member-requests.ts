@@ -1,3 +1,5 @@
+// Kubernetes-related requests between members. A node asks the coordinator for admission and for its own status. Join tokens are sent only
+// in the responses, and never appear in logs, gossip or command arguments. An invalid response is treated as no response.
 import type { AnswerTo, RequestName, RequestOf } from '../../../model/requests.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';

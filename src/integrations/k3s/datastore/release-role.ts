@@ -7,25 +7,26 @@ import { ServiceError, serviceErrorFrom } from '../../../model/service-error.ts'
 import type { ClusterView } from '../../../model/view.ts';
 import { files, folders } from '../names.ts';
 import { configMark } from '../node/config-file.ts';
-import { type Mark, readMark } from '../node/installation-record.ts';
+import { type Installation, readInstallation } from '../node/installation-record.ts';
 import { forgetUnit, isRunning, stopWithContainers } from '../node/service-unit.ts';
 import { reportWith } from '../reports.ts';
 import { leaveOf } from '../view.ts';
 import { setAside } from './datastore.ts';
 
 /**
- * Stops and cleans up the k3s service described by `mark`, if needed. Resolves with a report, or undefined if there is nothing to report.
+ * Stops and cleans up the k3s service described by `installation`, if needed. Resolves with a report, or undefined if there is nothing to report.
  * The leader needs the report to complete the `leave` operation, even if k3s was never started for the role.
  */
 export async function released(
   host: Host,
   view: ClusterView,
-  mark: Mark | undefined,
+  installation: Installation | undefined,
 ): Promise<readonly ServiceReport[] | undefined> {
-  const assignment = leaveOf(view, view.self.id) ?? (mark && { role: mark.kind, token: mark.token });
+  const assignment =
+    leaveOf(view, view.self.id) ?? (installation && { role: installation.kind, token: installation.token });
   if (!assignment) return undefined;
   try {
-    if (mark) await end(host, mark, view.wallMs);
+    if (installation) await end(host, installation, view.wallMs);
     return [reportWith(assignment, { state: 'released' })];
   } catch (error) {
     const { reason, message: detail } = serviceErrorFrom(error);
@@ -33,7 +34,7 @@ export async function released(
   }
 }
 
-async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
+async function end(host: Host, { kind }: Installation, nowMs: number): Promise<void> {
   const isConfigured = (await textOrEmpty(host, files.config)).startsWith(configMark);
   if (!isConfigured && !(await isRunning(host, kind))) return;
   await stopWithContainers(host, kind);
@@ -48,17 +49,17 @@ async function end(host: Host, { kind }: Mark, nowMs: number): Promise<void> {
  * what is left on the machine, or with an empty string if nothing is left.
  */
 export async function withdrawK3s(host: Host, markFile: string, nowMs: number): Promise<string> {
-  let mark: Mark | undefined;
+  let installation: Installation | undefined;
   try {
-    mark = await readMark(host, markFile);
+    installation = await readInstallation(host, markFile);
   } catch (error) {
     // If the record is unreadable, k3s might have been set up outside ClusterOS, so leave it running.
     if (error instanceof ServiceError) return error.message;
     throw error;
   }
-  if (!mark) return '';
-  await end(host, mark, nowMs);
-  await forgetUnit(host, mark.kind);
+  if (!installation) return '';
+  await end(host, installation, nowMs);
+  await forgetUnit(host, installation.kind);
   // Move the data aside, because another cluster would reject this node's password and certificates.
   const aside = `${folders.data}.before-${nowMs}`;
   await host.rename(folders.data, aside);

@@ -17,10 +17,10 @@ const shape = z.object({
   /** ID of the last recovery operation that this server completed. */
   recovered: z.int().optional(),
 });
-export type Mark = z.infer<typeof shape>;
+export type Installation = z.infer<typeof shape>;
 
 /** @throws ServiceError when the file is damaged */
-export async function readMark(host: Host, file: string): Promise<Mark | undefined> {
+export async function readInstallation(host: Host, file: string): Promise<Installation | undefined> {
   const bytes = await host.readFile(file);
   if (bytes === undefined) return undefined;
   try {
@@ -31,8 +31,8 @@ export async function readMark(host: Host, file: string): Promise<Mark | undefin
   }
 }
 
-export async function writeMark(host: Host, file: string, mark: Mark): Promise<void> {
-  await host.writeFile(file, `${JSON.stringify(mark)}\n`, { mode: 0o600 });
+export async function writeInstallation(host: Host, file: string, installation: Installation): Promise<void> {
+  await host.writeFile(file, `${JSON.stringify(installation)}\n`, { mode: 0o600 });
 }
 
 /** Signs that k3s has run on this machine, whether or not ClusterOS set it up. */
@@ -59,10 +59,10 @@ export async function tracesOf(host: Host): Promise<Traces> {
 /** True when this machine has a k3s installation that does not belong to this cluster. */
 export function isForeign(
   { isMember, isNode }: Pick<Traces, 'isMember' | 'isNode'>,
-  mark: Mark | undefined,
+  installation: Installation | undefined,
   view: Pick<ClusterView, 'clusterId' | 'formerClusters'>,
 ): boolean {
-  return (isMember || isNode) && !isOf(view, mark);
+  return (isMember || isNode) && !isOf(view, installation);
 }
 
 /**
@@ -71,9 +71,9 @@ export function isForeign(
  */
 export function isOf(
   { clusterId, formerClusters }: Pick<ClusterView, 'clusterId' | 'formerClusters'>,
-  mark: Mark | undefined,
-): mark is Mark {
-  return mark !== undefined && [clusterId, ...formerClusters].includes(mark.clusterId);
+  installation: Installation | undefined,
+): installation is Installation {
+  return installation !== undefined && [clusterId, ...formerClusters].includes(installation.clusterId);
 }
 
 export function foreignK3s(): ServiceError {

@@ -10,7 +10,14 @@ import { askForAdmission } from '../api/member-requests.ts';
 import { files, folders } from '../names.ts';
 import { nodeOf } from '../view.ts';
 import type { Place } from './config-file.ts';
-import { foreignK3s, isForeign, type Mark, readMark, type Traces, tracesOf } from './installation-record.ts';
+import {
+  foreignK3s,
+  type Installation,
+  isForeign,
+  readInstallation,
+  type Traces,
+  tracesOf,
+} from './installation-record.ts';
 import type { PodShare } from './pod-share.ts';
 import type { Restarts } from './restarts.ts';
 import { isRunning, type Kind, missingK3s } from './service-unit.ts';
@@ -25,7 +32,7 @@ export interface Means {
 
 /** The state of k3s on this machine. */
 export interface OwnK3s extends Place {
-  readonly mark: Mark | undefined;
+  readonly installation: Installation | undefined;
   readonly traces: Traces;
   readonly running: boolean;
   /** The settings file that ClusterOS has written; empty if it does not exist. */
@@ -40,11 +47,18 @@ export async function inspect(
   kind: Kind,
 ): Promise<OwnK3s> {
   if ((await host.which('k3s')) === undefined) throw missingK3s();
-  const mark = await readMark(host, markFile);
+  const installation = await readInstallation(host, markFile);
   const traces = await tracesOf(host);
-  if (isForeign(traces, mark, view)) throw foreignK3s();
+  if (isForeign(traces, installation, view)) throw foreignK3s();
   const [running, config] = [await isRunning(host, kind), await textOrEmpty(host, files.config)];
-  return { ...placeOf(host, view), share: await podShare.claim(host, view), mark, traces, running, config };
+  return {
+    ...placeOf(host, view),
+    share: await podShare.claim(host, view),
+    installation,
+    traces,
+    running,
+    config,
+  };
 }
 
 /** @throws ServiceError if no interface has this member's address */

@@ -35,7 +35,7 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
 }
 
 /**
- * Creates the parent folder of all volumes on an NFS server; on replicated storage, the coordinator creates it (home/entries.ts). Also
+ * Creates the parent folder of all volumes on an NFS server; on replicated storage, the coordinator creates it (controllers/homes/entries.ts). Also
  * checks its type and owner, because a user could have put a symbolic link there while /home was writable.
  * @returns why the folder cannot be used; empty when there is no problem
  */

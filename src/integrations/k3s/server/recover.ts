@@ -13,7 +13,14 @@ import { stillServing } from '../leader/recovery.ts';
 import { copyTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { serverConfig } from '../node/config-file.ts';
-import { foreignK3s, isForeign, isOf, type Mark, tracesOf, writeMark } from '../node/installation-record.ts';
+import {
+  foreignK3s,
+  type Installation,
+  isForeign,
+  isOf,
+  tracesOf,
+  writeInstallation,
+} from '../node/installation-record.ts';
 import { type Means, placeOf, writeSecret } from '../node/local-k3s.ts';
 import { isRunning, stopK3s } from '../node/service-unit.ts';
 import { formerTokens, secretIn, sha256, tokenFrom, writeServerFiles } from './server-files.ts';
@@ -22,19 +29,19 @@ import { formerTokens, secretIn, sha256, tokenFrom, writeServerFiles } from './s
 async function assertRecoverable(
   host: Host,
   view: ClusterView,
-  mark: Mark | undefined,
+  installation: Installation | undefined,
   snapshot: string,
 ): Promise<void> {
   const traces = await tracesOf(host);
   const failure = (reason: string, detail: string) => new ServiceError(reason, true, detail, true);
   if (snapshot === '') {
-    if (traces.isMember && isOf(view, mark)) return;
+    if (traces.isMember && isOf(view, installation)) return;
     throw failure(
       'no-datastore',
       'this server has no datastore for this cluster: choose another server with "clusterctl k3s recover"',
     );
   }
-  if (isForeign(traces, mark, view)) throw foreignK3s();
+  if (isForeign(traces, installation, view)) throw foreignK3s();
   if (!(await host.listFolder(folders.snapshots)).includes(snapshot))
     throw failure(
       'no-snapshot',
@@ -58,11 +65,11 @@ export async function recover(
   host: Host,
   view: ClusterView,
   { markFile, restarts }: Means,
-  mark: Mark | undefined,
+  installation: Installation | undefined,
   { id, token, steps, spec: { snapshot } }: OperationOf<'recover'>,
 ): Promise<Partial<ServiceReport> | undefined> {
   if (steps[0]?.state !== 'done') {
-    await assertRecoverable(host, view, mark, snapshot);
+    await assertRecoverable(host, view, installation, snapshot);
     const detail = 'cannot recover the cluster until the leader has stopped the other servers';
     return { state: 'starting', step: 'check', detail, status: { canRecover: id } };
   }
@@ -76,7 +83,13 @@ export async function recover(
     if (snapshot !== '') await prepareServer(host, view, snapshot);
     await resetDatastore(host, `recovery-${id}`, snapshot);
     const { clusterId } = view;
-    await writeMark(host, markFile, { clusterId, kind: 'server', token, startedWith: '', recovered: id });
+    await writeInstallation(host, markFile, {
+      clusterId,
+      kind: 'server',
+      token,
+      startedWith: '',
+      recovered: id,
+    });
   });
   return undefined;
 }

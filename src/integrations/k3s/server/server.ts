@@ -18,7 +18,7 @@ import { apiPort, caSecret, files, folders, roles, serverToken } from '../names.
 import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';
-import { writeMark } from '../node/installation-record.ts';
+import { writeInstallation } from '../node/installation-record.ts';
 import { inspect, letIn, type Means, type OwnK3s } from '../node/local-k3s.ts';
 import type { Life } from '../node/restarts.ts';
 import { logOf, startK3s, stopK3s } from '../node/service-unit.ts';
@@ -140,16 +140,16 @@ export class K3sServer {
 
   /** The step that starts or restarts k3s, or fixes a problem that prevents it from becoming ready. @param text the settings */
   async #run(host: Host, pass: Pass, text: string): Promise<Step | undefined> {
-    const { view, assignment, running, traces, mark, problem, node, isLeaving } = pass;
+    const { view, assignment, running, traces, installation, problem, node, isLeaving } = pass;
     const { restarts, markFile } = this.#means;
     const token = (await textOrEmpty(host, files.serverToken)).trim();
     const startedWith = startedWithOf(text, token);
     // Keep the old settings until it is this server's turn to restart, because the other servers restart only while this one is ready.
-    const resizes = running && shareLineOf(mark?.startedWith ?? '') !== shareLineOf(text);
+    const resizes = running && shareLineOf(installation?.startedWith ?? '') !== shareLineOf(text);
     this.#resizeSinceMs = resizes ? (this.#resizeSinceMs ?? view.wallMs) : undefined;
     // A share changes without a new version of the settings. So the others must first hear that this server is outdated.
     const isAnnounced = !resizes || Math.abs(view.wallMs - (this.#resizeSinceMs ?? 0)) >= announceMs;
-    if (running && mark?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
+    if (running && installation?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
     const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
     if (node?.ready) {
@@ -167,12 +167,12 @@ export class K3sServer {
         // k3s creates only its default snapshot folder (k3s, pkg/etcd, snapshotDir).
         await host.ensureFolder(folders.snapshots, { mode: 0o700 });
         // Write the installation record before k3s starts, because a datastore without one is assumed to belong to another cluster.
-        await writeMark(host, markFile, {
+        await writeInstallation(host, markFile, {
           clusterId: view.clusterId,
           kind: 'server',
           token: assignment.token,
           startedWith,
-          recovered: mark?.recovered,
+          recovered: installation?.recovered,
         });
         await restarts.launch(life, () => startK3s(host, 'server'));
       });
@@ -222,7 +222,12 @@ export class K3sServer {
       await letIn(view, counterparts, 'server');
       await this.#stop(host);
       await setAside(host, view.wallMs);
-      await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token, startedWith: '' });
+      await writeInstallation(host, markFile, {
+        clusterId: view.clusterId,
+        kind: 'server',
+        token,
+        startedWith: '',
+      });
     });
   }
 
@@ -244,10 +249,10 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
 ]);
 
 /** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
-function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, mark, assignment }: Pass): string {
+function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, installation, assignment }: Pass): string {
   if (isFirst) return '';
   // A datastore from an earlier role assignment is stale: it lacks all writes made since that assignment ended.
-  const isCurrent = mark?.token === assignment.token || (traces.isMember && isCoordinator);
+  const isCurrent = installation?.token === assignment.token || (traces.isMember && isCoordinator);
   if (!isCurrent) return 'ask the coordinator to admit this node';
   // If this server was removed from etcd, its settings must be corrected before k3s starts. On startup, k3s moves the datastore aside and
   // joins whichever server is named in the settings.

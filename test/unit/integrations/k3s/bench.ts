@@ -192,14 +192,14 @@ export class K3sBench {
 
   /**
    * Starts a recovery of the datastore on `node`, as an operator would. Returns the ID of the operation.
-   * @param argument name of a snapshot; absent to keep the content of the datastore
+   * @param snapshot name of a snapshot; empty to keep the content of the datastore
    */
-  recover(node: Node, argument?: string): number {
+  recover(node: Node, snapshot = ''): number {
     const found = node.k3s.datastore?.recoverable(this.view(node), node.id) ?? assert.fail();
     const { service, role, token } = found.assignment;
     const command = { kind: 'open-operation', operation: 'recover', atMs: 0 } as const;
     const target = { service, role, node: node.id, token, steps: found.steps };
-    this.log = after(this.log, { ...command, ...target, ...(argument !== undefined && { argument }) });
+    this.log = after(this.log, { ...command, ...target, spec: { snapshot } });
     return this.log.index;
   }
 

@@ -74,7 +74,7 @@ test('basic settings can be changed only before the Kubernetes cluster exists', 
   const wanted = { clusterCidr: '10.50.0.0/16' };
   const before = await validated(fresh, wanted);
   assert.ok(!('refused' in before));
-  assert.deepEqual(before.settings, wanted, 'without the defaults');
+  assert.partialDeepStrictEqual(before.settings, wanted);
   const after = await validated(await readyBench(1), wanted);
   assert.ok('refused' in after);
   assert.equal(

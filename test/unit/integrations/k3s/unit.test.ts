@@ -108,14 +108,14 @@ test("containers end when a node loses its role, and commands that the agent's u
   const own = calls[1] ?? [];
   assert.ok(own.includes('kill --kill-who=all --signal=SIGKILL kubepods.slice'));
   assert.ok(
-    own.some(each => /^systemd-run .*--unit=clusteros-k3s-killall -- \S+k3s-killall\.sh$/.test(each)),
+    own.some(each => /^systemd-run .*--unit=clusteros-k3s-killall .*-- \S+k3s-killall\.sh$/.test(each)),
   );
   const id = bench.recover(nodes[0] ?? assert.fail());
   bench.remove(borea);
   await bench.untilDone(id);
   assert.ok(
     calls[0]?.some(each =>
-      /^systemd-run .*--unit=clusteros-k3s-reset -- \S+k3s server --cluster-reset$/.test(each),
+      /^systemd-run .*--unit=clusteros-k3s-reset .*-- \S+k3s server --cluster-reset$/.test(each),
     ),
   );
 });

@@ -1,22 +1,13 @@
-// Lists the settings of the services for docs/reference.md, from the zod shapes that validate them.
+// Lists the fields of the configuration for docs/reference.md, from the zod shapes that validate them.
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import { definitions } from '../../../src/agent/registry.ts';
-import { accessShape } from '../../../src/model/access.ts';
-import { backupSettingsShape } from '../../../src/model/backup.ts';
-import { firewallShape } from '../../../src/model/firewall.ts';
-import { homeShape } from '../../../src/model/home.ts';
-import { fixedKeys, k3sShape } from '../../../src/model/k3s.ts';
-import { notifyShape } from '../../../src/model/notify.ts';
-import { packagesShape } from '../../../src/model/packages.ts';
-import { sharesShape } from '../../../src/model/shares.ts';
-import { slurmShape } from '../../../src/model/slurm.ts';
-import { upgradeSettingsShape } from '../../../src/model/upgrade.ts';
-import { usersShape } from '../../../src/model/users.ts';
+import { configShape } from '../../../src/model/config.ts';
+import { fixedKeys } from '../../../src/model/k3s.ts';
 
 /** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
 function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
   if (type instanceof z.ZodArray) return unwrapped(type.element, `${lists}[]`);
+  if (type instanceof z.ZodRecord) return unwrapped(type.valueType, `${lists}.NAME`);
   if (type instanceof z.ZodPipe) return unwrapped(type.in, lists);
   if (type instanceof z.ZodDefault || type instanceof z.ZodPrefault || type instanceof z.ZodOptional)
     return unwrapped(type.unwrap(), lists);
@@ -26,6 +17,7 @@ function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
 function defaultOf(field: z.ZodType): string {
   const { success, data } = field.safeParse(undefined);
   if (!success) return 'required';
+  if (unwrapped(field)[0] instanceof z.ZodObject && unwrapped(field)[1] === '') return '';
   return data === undefined ? 'not set' : `\`${JSON.stringify(data)}\``;
 }
 
@@ -46,21 +38,7 @@ function rowsOf(type: unknown, fixed: readonly string[] = [], prefix = ''): (rea
   });
 }
 
-export const serviceSettings = [
-  ['slurm', rowsOf(slurmShape)],
-  ['k3s', rowsOf(k3sShape, fixedKeys)],
-  ['shares', rowsOf(sharesShape)],
-  ['users', rowsOf(usersShape)],
-  ['home', rowsOf(homeShape)],
-  ['backup', rowsOf(backupSettingsShape)],
-  ['notify', rowsOf(notifyShape)],
-  ['packages', rowsOf(packagesShape)],
-  ['upgrade', rowsOf(upgradeSettingsShape)],
-  ['firewall', rowsOf(firewallShape)],
-  ['access', rowsOf(accessShape)],
-] as const;
-assert.deepEqual(
-  serviceSettings.map(([name]) => name),
-  definitions.map(({ name }) => name).filter(name => !['health', 'console', 'logins'].includes(name)),
-  'add the settings of each integration to test/unit/tidy/service-settings.ts',
+export const configRows = rowsOf(
+  configShape,
+  fixedKeys.map(key => `k3s.${key}`),
 );
