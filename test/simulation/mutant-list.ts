@@ -329,8 +329,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'k3s: the marker file is written after k3s has started',
       caughtBy: 'S60d',
-      from: "await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered }); await restarts.launch(life, () => startK3s(host, 'server'));",
-      to: "await restarts.launch(life, () => startK3s(host, 'server')); await writeMark(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: mark?.recovered });",
+      from: "await writeInstallation(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: installation?.recovered }); await restarts.launch(life, () => startK3s(host, 'server'));",
+      to: "await restarts.launch(life, () => startK3s(host, 'server')); await writeInstallation(host, markFile, { clusterId: view.clusterId, kind: 'server', token: assignment.token, startedWith, recovered: installation?.recovered });",
     },
   ],
   'src/integrations/k3s/datastore/release-role.ts': [
@@ -345,8 +345,8 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
     {
       name: 'k3s: a role is revoked before Kubernetes has removed the node',
       caughtBy: 'S65',
-      from: 'const isForgotten = assignment === undefined || words.includes(evidence.gone(token));',
-      to: 'const isForgotten = assignment === undefined || words.includes(evidence.drained(token));',
+      from: 'const isForgotten = assignment === undefined || leave?.isGone === true;',
+      to: 'const isForgotten = assignment === undefined || leave?.isDrained === true;',
     },
     {
       name: 'k3s: the hash of the CA is stored before the CA exists',

@@ -161,7 +161,7 @@ export async function restoreState(
   );
   if (!dryRun && changes.length > 0)
     await commitPlan(admin, { command, changes: ['restored a backup', ...changes] });
-  return { changes: [...changes, ...(changes.length > 0 ? notes : []), ...skipped], skipped };
+  return { changes: [...changes, ...notes, ...skipped], skipped };
 }
 
 /** Returns a backup that includes every change committed before the call. */

@@ -1,6 +1,7 @@
 // The members controller: describes a change of the tags. The other controllers read them from the view.
 import type { Tags } from '../../model/members.ts';
 import { memberSettingsIn, membersShape } from '../../model/members.ts';
+import { firstIssue } from '../../model/schema.ts';
 import type { Controller } from '../../reconcile/controller.ts';
 
 const textOf = (tags: Tags = {}) =>
@@ -14,9 +15,9 @@ export const membersController = {
   settings: {
     async validate(_host, view, wanted) {
       const before = memberSettingsIn(view);
-      const entries = Object.entries(membersShape.parse(wanted)).filter(
-        ([, { tags }]) => Object.keys(tags).length > 0,
-      );
+      const { data, error } = membersShape.safeParse(wanted);
+      if (!data) return firstIssue(error, () => ['tags']);
+      const entries = Object.entries(data).filter(([, { tags }]) => Object.keys(tags).length > 0);
       const after = Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
       const changes = Object.keys({ ...before, ...after }).flatMap(name => {
         const [was, is] = [textOf(before[name]?.tags), textOf(after[name]?.tags)];

@@ -153,7 +153,7 @@ for (const [task, file] of [
 test('add a user, and share the home folders', async () => {
   await newKey('/root/ada');
   await newKey('/root/new');
-  assert.match(await follow('Add a user'), /user list\n.*\nada +20000/);
+  assert.match(await follow('Add a user'), /user list\n.*\nada +20001/);
   assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
   a.writeFile('/home/ada/notes', 'from the local disk\n');
   await follow('Run jobs');

@@ -66,6 +66,7 @@ const commands: readonly Command[] = [
   {
     kind: 'open-operation',
     operation: 'recover',
+    spec: { snapshot: '' },
     service: 'slurm',
     role: 'worker',
     node: id,

@@ -19,7 +19,7 @@ const machine: Machine = {
 const cluster: ClusterFacts = {
   id: 'c',
   name: 'lab',
-  version: 3,
+  version: 1,
   atMs: nowMs,
   slurm: '24.11',
   users: [['ada', 20_000]],

@@ -12,7 +12,7 @@ test('all invalid files are named without their content, and nothing is written'
   const folder = await temporaryFolder(t);
   writeFileSync(`${folder}/bad`, 'very secret');
   const { stderr } = await clusterctl(
-    `stick ${folder}/out --key ${folder}/bad --wifi ${folder}/bad --ssh-key ${folder}/bad`,
+    `invite stick ${folder}/out --key ${folder}/bad --wifi ${folder}/bad --ssh-key ${folder}/bad`,
   );
   assert.equal(stderr.match(/^problem: /gm)?.length, 3, stderr);
   assert.doesNotMatch(stderr, /very secret/);
@@ -32,7 +32,7 @@ testUnless(missing)('only a settings partition is written to', async t => {
   t.after(() => must('losetup', ['--detach', device]));
   const write = (label: string) => {
     must('mkfs.vfat', ['-n', label, device]);
-    return clusterctl(`stick ${device} --auth-key ${cwd}/key`);
+    return clusterctl(`invite stick ${device} --auth-key ${cwd}/key`);
   };
   assert.match((await write('PHOTOS')).stderr, /has no partition named CLUSTEROS/);
   assert.match((await write('CLUSTEROS')).stdout, /Wrote tailscale.env/);

@@ -7,7 +7,8 @@ import { fixedKeys } from '../../../src/model/k3s.ts';
 /** Removes the defaults, conversions and lists around a type. Also returns `[]` for each list. */
 function unwrapped(type: unknown, lists = ''): readonly [unknown, string] {
   if (type instanceof z.ZodArray) return unwrapped(type.element, `${lists}[]`);
-  if (type instanceof z.ZodRecord) return unwrapped(type.valueType, `${lists}.NAME`);
+  if (type instanceof z.ZodRecord && unwrapped(type.valueType)[0] instanceof z.ZodObject)
+    return unwrapped(type.valueType, `${lists}.NAME`);
   if (type instanceof z.ZodPipe) return unwrapped(type.in, lists);
   if (type instanceof z.ZodDefault || type instanceof z.ZodPrefault || type instanceof z.ZodOptional)
     return unwrapped(type.unwrap(), lists);

@@ -77,10 +77,10 @@ test('basic settings can be changed only before the Kubernetes cluster exists', 
   assert.partialDeepStrictEqual(before.settings, wanted);
   const after = await validated(await readyBench(1), wanted);
   assert.ok('refused' in after);
-  assert.equal(
-    after.refused,
-    'clusterCidr cannot be changed once the Kubernetes cluster exists (current value: 10.42.0.0/16)',
-  );
+  assert.deepEqual(after, {
+    path: ['clusterCidr'],
+    refused: 'cannot be changed once the Kubernetes cluster exists (current value: 10.42.0.0/16)',
+  });
   for (const fixed of [
     { serviceCidr: '10.9.0.0/16' },
     { clusterDns: '10.43.0.9' },
@@ -122,5 +122,5 @@ test('a minimum version that no member has is refused', async () => {
   const bench = await readyBench(1);
   for (const node of bench.nodes) node.capabilities = [...node.capabilities, 'k3s=v1.35.1'];
   const judgement = await validated(bench, { minimumVersion: 'v1.99.0' });
-  assert.deepEqual(judgement, { refused: 'minimumVersion: no member has k3s v1.99.0 or later' });
+  assert.deepEqual(judgement, { path: ['minimumVersion'], refused: 'no member has k3s v1.99.0 or later' });
 });
