@@ -27,7 +27,7 @@ shares:
   - { tags: { kind: workstation }, desktopCores: 4 }
 
 # home: { storage: replicated }
-# backup: { repository: "sftp:lab@nas:backup" }
+# backup: { repository: "sftp:lab@nas:backup" } # needs the package restic
 
 access:
   - { who: ada@example.com, role: administrator }

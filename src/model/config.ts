@@ -1,4 +1,4 @@
-// The configuration: one document with everything that a lab decides. It holds no secret, and nothing that ClusterOS keeps track of itself.
+// The configuration: one document with everything that a lab decides. It holds no secret.
 // The cluster state stores it in sections, so that each controller can follow the version of its own.
 import { z } from 'zod';
 import { accessShape } from './access.ts';
@@ -36,6 +36,7 @@ export const sections = Object.keys(sectionShapes) as Section[];
 export const configShape = z.strictObject({
   users: usersShape.shape.users,
   groups: usersShape.shape.groups,
+  lastId: usersShape.shape.lastId,
   packages: packagesShape.shape.packages,
   aptSources: packagesShape.shape.sources,
   gpuDrivers: packagesShape.shape.gpuDrivers,
@@ -69,6 +70,7 @@ export type ClusterConfig = z.output<typeof configShape>;
 const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> = {
   users: ['users', 'users'],
   groups: ['users', 'groups'],
+  lastId: ['users', 'lastId'],
   packages: ['packages', 'packages'],
   aptSources: ['packages', 'sources'],
   gpuDrivers: ['packages', 'gpuDrivers'],

@@ -74,16 +74,15 @@ const group = z.strictObject({
 });
 export const usersShape = z.strictObject({
   users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
-  groups: z
-    .array(group)
-    .max(groupsMax)
-    .default([])
-    .describe('Groups that exist on all members.') /** Highest ID that has ever been used. */,
+  groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
   lastId: z
     .int()
     .min(0)
     .max(userNumberMax)
-    .default(firstSharedId - 1),
+    .default(firstSharedId - 1)
+    .describe(
+      'The highest ID that has been given out. It never falls, so not even a new cluster gives out the ID of a removed user.',
+    ),
   /** The name that each ID was given to. IDs are never reused, because files keep their owner ID after the user is removed. */
   issued: z.record(z.string().regex(/^\d+$/), name).default({}),
 });
@@ -107,7 +106,7 @@ export function settingsFrom(
   value: unknown,
   before: UserSettings = noUsers,
   isSystemGroup: (name: string) => boolean = () => false,
-): UserSettings | { readonly refused: string } {
+): UserSettings | Refused {
   const { data, error } = usersShape.safeParse(value);
   if (!data) return refusalFrom(error);
   const given = [...data.users.map(({ uid = 0 }) => uid), ...data.groups.map(({ gid = 0 }) => gid)];
@@ -128,14 +127,19 @@ export function settingsFrom(
     name: each.name,
     gid: each.gid ?? before.groups.find(former => former.name === each.name)?.gid ?? nextId(),
   }));
-  const sharedName = duplicateIn([...users, ...groups].map(each => each.name));
-  if (sharedName !== undefined)
-    return { refused: `the name "${sharedName}" is used by more than one user or group` };
-  const sharedId = duplicateIn([...users.map(({ uid }) => uid), ...groups.map(({ gid }) => gid)]);
-  if (sharedId !== undefined) return { refused: `ID ${sharedId} is used by more than one user or group` };
+  const accounts = accountsIn({ users, groups });
+  const sharedName = duplicateIn(accounts, 'name');
+  if (sharedName)
+    return {
+      refused: `the name "${sharedName.name}" is used by more than one user or group`,
+      path: sharedName.path.slice(0, 2),
+    };
+  const sharedId = duplicateIn(accounts, 'id');
+  if (sharedId)
+    return { refused: `ID ${sharedId.id} is used by more than one user or group`, path: sharedId.path };
   // Validate again, because an invalid group or ID added above would make the settings unreadable on every member.
   const complete = usersShape.safeParse({ users, groups, lastId });
-  const owners = [...users.map(each => [each.uid, each.name]), ...groups.map(each => [each.gid, each.name])];
+  const owners = accounts.map(({ id, name }) => [id, name]);
   const issued = { ...before.issued, ...data.issued, ...Object.fromEntries(owners) };
   return complete.success ? { users, groups, lastId, issued } : refusalFrom(complete.error);
 }
@@ -145,14 +149,20 @@ function refusalFrom(error: z.ZodError): { readonly refused: string } {
   return { refused: settingsError(error, names) };
 }
 
-function duplicateIn(values: readonly (string | number)[]): string | number | undefined {
-  return values.find((each, at) => values.indexOf(each) !== at);
+/** The users and the groups, each with the path of its ID. */
+const accountsIn = ({ users, groups }: Pick<UserSettings, 'users' | 'groups'>) => [
+  ...users.map(({ name, uid }, at) => ({ name, id: uid, path: ['users', at, 'uid'] })),
+  ...groups.map(({ name, gid }, at) => ({ name, id: gid, path: ['groups', at, 'gid'] })),
+];
+
+function duplicateIn<Item>(items: readonly Item[], key: keyof Item): Item | undefined {
+  return items.find((each, at) => items.findIndex(other => other[key] === each[key]) !== at);
 }
 
 /** Parses the settings in the cluster state. Returns undefined if there are none or this version of ClusterOS cannot read them. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): UserSettings | undefined {
   // The stored settings already contain all IDs.
-  return decided && readable(settingsFrom(decided.settings, noUsers, () => true));
+  return decided && readable<UserSettings>(settingsFrom(decided.settings, noUsers, () => true));
 }
 
 /** Describes the changes for the operator; empty when nothing changes. */
@@ -194,12 +204,8 @@ export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'
 }
 
 /** Finds a user or group that would get the ID, and so the files, of somebody else. */
-export function reusedId({ issued }: UserSettings, { users, groups }: UserSettings): Refused | undefined {
-  const owners = [
-    ...users.map(({ name, uid }, at) => ({ name, id: uid, path: ['users', at, 'uid'] })),
-    ...groups.map(({ name, gid }, at) => ({ name, id: gid, path: ['groups', at, 'gid'] })),
-  ];
-  const found = owners.find(({ name, id }) => (issued[id] ?? name) !== name);
+export function reusedId({ issued }: UserSettings, after: UserSettings): Refused | undefined {
+  const found = accountsIn(after).find(({ name, id }) => (issued[id] ?? name) !== name);
   return (
     found && {
       refused: `ID ${found.id} was given to ${issued[found.id]}, whose files ${found.name} would get: leave the ID out, or choose another`,
@@ -207,3 +213,9 @@ export function reusedId({ issued }: UserSettings, { users, groups }: UserSettin
     }
   );
 }
+
+/** Describes each ID that changes its owner. Only the backup of another cluster can do that. */
+export const takenIds = ({ issued }: UserSettings, after: UserSettings): readonly string[] =>
+  accountsIn(after)
+    .filter(({ name, id }) => (issued[id] ?? name) !== name)
+    .map(({ name, id }) => `give ${name} the ID ${id}, and so the files of ${issued[id]}`);

@@ -24,7 +24,7 @@ export const moveDisk: Sequence<'move-disk'> = {
       name: 'move',
       limitMs: Number.POSITIVE_INFINITY,
       run: async (context, { node }) =>
-        progressOf(await context.ask(memberOf(context, node), 'home.moveStatus', null)),
+        progressOf(await context.poll(memberOf(context, node), 'home.moveStatus', null)),
     },
   ],
 };

@@ -21,12 +21,17 @@ export interface OperationContext {
     name: Name,
     request: RequestOf<Name>,
   ): Promise<AnswerTo<Name>>;
+  /** Like `ask`, for the status of work that goes on whatever the answer is. No error ends the operation. */
+  readonly poll: OperationContext['ask'];
   replaceClusterKey(): Promise<void>;
   /** Does nothing if the service has no key yet. */
   replaceServiceKey(service: string): Promise<void>;
   addPackage(name: string): Promise<void>;
-  /** Restores the state in the backup of a lost cluster. Resolves with a description of each section that it could not restore. */
-  restoreState(backup: string): Promise<readonly string[]>;
+  /**
+   * Restores the state in the backup of a lost cluster. Resolves with a description of each section that it could not restore.
+   * @param keepsAfter a log index. Sections that have changed after it stay as they are
+   */
+  restoreState(backup: string, keepsAfter?: number): Promise<readonly string[]>;
   /** Says who does not use a section of the configuration yet; undefined if all do. */
   pending(section: Section): string | undefined;
 }

@@ -5,14 +5,21 @@ import { backupMember } from './backup-member.ts';
 import type { OperationContext, Sequence } from './operation.ts';
 import { progressOf, StepFailure } from './operation.ts';
 
-async function restoreState(context: OperationContext, backup: string): Promise<readonly string[]> {
+async function restoreState(
+  context: OperationContext,
+  backup: string,
+  keepsAfter?: number,
+): Promise<readonly string[]> {
   const { runner, version } = backupMember(context);
-  return await context.restoreState(await context.ask(runner, 'backup.state', { version, backup }));
+  return await context.restoreState(
+    await context.ask(runner, 'backup.state', { version, backup }),
+    keepsAfter,
+  );
 }
 
 async function filesTask(context: OperationContext) {
   const { runner, version } = backupMember(context);
-  return await context.ask(runner, 'backup.restoreStatus', { version, credential: '' });
+  return await context.poll(runner, 'backup.restoreStatus', { version, credential: '' });
 }
 
 export const restoreCluster: Sequence<'restore'> = {
@@ -57,10 +64,11 @@ export const restoreCluster: Sequence<'restore'> = {
     },
     { name: 'packages', run: async ({ pending }) => pending('packages') },
     {
-      // Some settings, such as those of Kubernetes, need the packages that were just restored.
+      // Some settings, such as those of Kubernetes, need the packages that were just restored. The others may have been changed on purpose
+      // while the files were restored.
       name: 'other-settings',
-      async run(context, { spec }) {
-        const left = await restoreState(context, spec.backup);
+      async run(context, { id, spec }) {
+        const left = await restoreState(context, spec.backup, id);
         if (left.length > 0) throw new StepFailure('not-restored', left.join('; '));
       },
     },

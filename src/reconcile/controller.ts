@@ -53,6 +53,8 @@ export interface SettingsValidator {
     wanted: unknown,
     context?: ChangeContext,
   ): Promise<Validated | Refused>;
+  /** Returns the disruptions if the members get the tags that they have in `next`. Has no side effects. */
+  retagged?(host: Host, view: ClusterView, next: ClusterView): Promise<readonly string[]>;
 }
 
 export interface ChangeContext {
@@ -103,15 +105,15 @@ export interface Integration extends Controller {
   capabilities(host: Host): Promise<string[]>;
   decide(view: ClusterView): Decision[];
   withdraw(host: Host): Promise<string>;
-  /** The secrets in the log that can be replaced while the service runs. */
-  readonly keys: readonly SecretKey[];
+
   /** Absent unless a daemon must stop the moment the role lease expires. */
   readonly exclusiveRole?: ExclusiveRole;
   /** Absent unless the service keeps a datastore of its own. */
   readonly datastore?: Datastore;
 }
 
-export const isIntegration = (controller: Controller): controller is Integration => 'keys' in controller;
+export const isIntegration = (controller: Controller): controller is Integration =>
+  'exclusiveRole' in controller || 'datastore' in controller;
 
 export interface ExclusiveRole {
   /** Lets this node run the role of the assignment `token` for another `leftMs()` milliseconds. Called repeatedly while the lease is valid. */

@@ -3,7 +3,7 @@
 import type { Host } from '../host/host.ts';
 import type { ServiceRecord } from '../model/state/command.ts';
 import type { ClusterView } from '../model/view.ts';
-import type { Controller } from './controller.ts';
+import type { Controller, SecretKey } from './controller.ts';
 import type { Copies, FolderRules } from './copies.ts';
 import type { Counterparts } from './counterparts.ts';
 import type { Retry } from './reconciler.ts';
@@ -16,6 +16,8 @@ export interface Definition {
   readonly flags?: Readonly<Record<string, string>>;
   /** An exclusive role's state folder, which the standby nodes copy. `title` is the name used for the folder in log messages. */
   readonly copiedState?: { readonly role: string; readonly title: string; readonly rules: FolderRules };
+  /** The secret that `clusterctl service rotate-key` replaces. A leader on which the integration is disabled must know it too. */
+  readonly key?: SecretKey;
   /** Imports the controller's code lazily, because every `node-agent` command loads the definitions. */
   create(context: Context): Promise<Controller>;
 }

@@ -123,7 +123,6 @@ function exclusiveIntegration(
       return next ? [{ kind: 'move', service, role, node: next.id, from: assignment?.token ?? 0 }] : [];
     },
 
-    keys: [],
     settings: { validate: async () => ({ refused: 'this service has no settings' }) },
     requests: {},
     withdraw: async () => '',

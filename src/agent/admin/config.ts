@@ -11,15 +11,17 @@ import {
   sections,
   withDefaults,
 } from '../../model/config.ts';
+import { tagsIn } from '../../model/members.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
 import type { ClusterView } from '../../model/view.ts';
+import { firstBackup } from '../../operations/first-backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
 import type { Blame } from './config-file.ts';
 import { blameField, configFrom, configText, readConfig } from './config-file.ts';
-import { decide, refusalTexts } from './decide.ts';
+import { decide, openOperation, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
 import { Refusal, rejected } from './refusal.ts';
@@ -50,6 +52,22 @@ export interface Plan {
   readonly disruptions: readonly string[];
   /** The sections that are invalid, and missing from the command. */
   readonly refusals: readonly (Refused & { readonly section: Section })[];
+}
+
+/** Partitions and shares select members by their tags, so new tags can end work although these sections stay the same. */
+async function tagDisruptions(
+  { agent, host }: Pick<AdminContext, 'agent' | 'host'>,
+  view: ClusterView,
+  members: Validated['settings'],
+) {
+  const settings = { ...view.settings, members: { version: 0, settings: members } };
+  const next = {
+    ...view,
+    settings,
+    nodes: view.nodes.map(node => ({ ...node, tags: tagsIn({ settings }, node.name) })),
+  };
+  const found = agent.options.controllers.map(each => each.settings?.retagged?.(host, view, next) ?? []);
+  return (await Promise.all(found)).flat();
 }
 
 /** Lets each controller validate its section. Changes nothing. */
@@ -98,6 +116,8 @@ export async function planSections(
     plan.changes.push(...(changes.length > 0 ? changes : [`update the settings of ${section}`]));
     plan.disruptions.push(...disruptions);
   }
+  if (command.sections.members)
+    plan.disruptions.push(...(await tagDisruptions({ agent, host }, view, command.sections.members)));
   return plan;
 }
 
@@ -117,6 +137,8 @@ interface ChangeOptions {
   readonly blame?: Blame;
   /** Set to reply without waiting for the members. */
   readonly noWait?: true;
+  /** Runs right after the commit, with the configuration from before it. */
+  readonly onCommitted?: (before: ClusterConfig) => Promise<unknown>;
 }
 
 /** Returns the plan for a new document. @throws Refusal for its first mistake */
@@ -177,6 +199,7 @@ export async function changeConfig(
       if (hasLost && version === undefined && attempt < attemptsMax) continue;
       throw error;
     }
+    await options.onCommitted?.(presentConfig(view));
     const changed = Object.keys(command.sections);
     const leftMs = (admin.deadline?.leftMs() ?? Number.POSITIVE_INFINITY) - responseMarginMs;
     if (!options.noWait)
@@ -236,5 +259,9 @@ export const applyConfig: Handler<'ApplyConfig'> = async (
     ...options,
     blame,
     secrets: webhook === '' ? {} : { notify: { webhook } },
+    async onCommitted({ backup }) {
+      if (![backup.repository, ''].includes(config.backup.repository))
+        await openOperation(admin, firstBackup, admin.agent.options.id, undefined);
+    },
   });
 };

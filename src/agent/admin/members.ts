@@ -82,7 +82,8 @@ export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remo
     if (problem !== undefined) throw invalid('bad-tag', problem);
     return { ...config, members: { ...config.members, [name]: { tags } } };
   };
-  await changeConfig(admin, edit, { dryRun });
+  // Unlike a file, which drops a tag by leaving it out, this request names what it changes.
+  await changeConfig(admin, edit, { dryRun, force: true });
   return { tags };
 };
 
@@ -91,8 +92,17 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   const { agent } = admin;
   const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
+  // A machine that is offline may have been stolen.
+  const keys = { '': isEnded(state) ? ['cluster', 'slurm'] : [], none: [], all: ['cluster', 'slurm', 'k3s'] }[
+    rotate
+  ];
   const running = runningOperations(agent.state, 'remove').find(({ node }) => node === id);
-  if (running) return { id, name, operation: running.id };
+  if (running && rotate !== '' && keys.join() !== running.spec.rotate.join())
+    throw rejected(
+      'already-running',
+      `${name} is already being removed, with another choice of keys: wait for that, or cancel it with "clusterctl member resume ${name}"`,
+    );
+  if (running) return { id, name, operation: running.id, keys: running.spec.rotate };
   const isOn = isReachable(state);
   const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
@@ -105,11 +115,8 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
     );
   if (agent.isAdmitted(id) && Object.keys(agent.state.nodes).length === 1)
     throw rejected('last-node', refusalTexts['last-node']);
-  // A machine that is offline may have been stolen.
-  const keys = { '': isEnded(state) ? ['cluster', 'slurm'] : [], none: [], all: ['cluster', 'slurm', 'k3s'] }[
-    rotate
-  ];
   return {
+    keys,
     id,
     name,
     operation: await openOperation(admin, removal, id, { name, waits: isOn, rotate: keys }),

@@ -34,6 +34,7 @@ function contextOf(admin: AdminContext): OperationContext {
       askMember(admin, node, name, request).catch(error => {
         throw error.reason === 'member-failed' ? new StepFailure(error.reason, error.message) : error;
       }),
+    poll: (node, name, request) => askMember(admin, node, name, request),
     replaceClusterKey: async () => void (await rotateClusterKey(admin, { dryRun: false })),
     async replaceServiceKey(service) {
       const key = keyOf(agent, service);
@@ -41,8 +42,8 @@ function contextOf(admin: AdminContext): OperationContext {
       if (key) await replaceKey(admin, service, key, service !== 'k3s');
     },
     addPackage: async name => void (await addPackages(admin, { names: [name], tags: {}, dryRun: false })),
-    restoreState: text =>
-      restoreState(admin, text, { dryRun: false, isNewCluster: true }).then(
+    restoreState: (text, keepsAfter) =>
+      restoreState(admin, text, { dryRun: false, isNewCluster: true, keepsAfter }).then(
         ({ skipped }) => skipped,
         error => {
           throw error.reason === 'bad-backup' ? new StepFailure(error.reason, error.message) : error;

@@ -11,6 +11,7 @@ import type { Integration, SecretKey } from '../../reconcile/controller.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
+import { definitions } from '../registry.ts';
 import { isNewer } from '../replication/manifest.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
@@ -136,11 +137,10 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
 };
 
 /** The key of a service; undefined if it has none yet. */
-export const keyOf = ({ options, state }: Agent, service: string): SecretKey | undefined =>
-  options.controllers
-    .filter(isIntegration)
-    .find(({ name }) => name === service)
-    ?.keys.find(({ name }) => Object.hasOwn(state.secrets, name));
+export function keyOf({ state }: Agent, service: string): SecretKey | undefined {
+  const key = definitions.find(({ name }) => name === service)?.key;
+  return key && Object.hasOwn(state.secrets, key.name) ? key : undefined;
+}
 
 /** @param waits whether to wait until all reachable members use the new key */
 export async function replaceKey(

@@ -4,16 +4,17 @@ import { z } from 'zod';
 import { snapshotText } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
 import { storageFacts } from '../../integrations/gluster/facts.ts';
-import { sections } from '../../model/config.ts';
+import { configVersion, sections } from '../../model/config.ts';
 import { nestingMax } from '../../model/limits.ts';
 import { settingsIn as packagesIn } from '../../model/packages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { count, isTooDeep, settings, table, text } from '../../model/state/shapes.ts';
 import type { Sealer } from '../identity/sealing.ts';
 import { commitPlan, packagesForAll, planSections } from './config.ts';
+import { refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { untilCaughtUp } from './leader.ts';
-import { invalid, Refusal } from './refusal.ts';
+import { invalid, Refusal, rejected } from './refusal.ts';
 
 export interface StateBackup {
   /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */
@@ -107,7 +108,20 @@ export function votingChanges(
   ];
 }
 
-async function planRestore(admin: AdminContext, json: string, isNewCluster: boolean) {
+interface RestoreOptions {
+  readonly dryRun: boolean;
+  readonly isNewCluster: boolean;
+  /** A log index. Sections that have changed after it stay as they are. */
+  readonly keepsAfter?: number | undefined;
+  /** The version of the configuration that the operator's preview was made from. */
+  readonly version?: number | undefined;
+}
+
+async function planRestore(
+  admin: AdminContext,
+  json: string,
+  { isNewCluster, keepsAfter = Number.POSITIVE_INFINITY }: RestoreOptions,
+) {
   const { state, options } = admin.agent;
   const kept = backupFrom(json);
   const bound = options.controllers.flatMap(each => each.boundSecrets ?? []);
@@ -117,7 +131,12 @@ async function planRestore(admin: AdminContext, json: string, isNewCluster: bool
   const differing = sections.filter(
     each => JSON.stringify(kept.settings[each]?.settings) !== JSON.stringify(state.settings[each]?.settings),
   );
-  const restored = differing.filter(each => kept.settings[each] && !(isNewCluster && each === 'backup'));
+  const restored = differing.filter(
+    each =>
+      kept.settings[each] &&
+      !(isNewCluster && each === 'backup') &&
+      (state.settings[each]?.version ?? 0) <= keepsAfter,
+  );
   const wanted = Object.fromEntries(restored.map(each => [each, kept.settings[each]?.settings]));
   // The restore of a cluster installs the storage first.
   const packages = [
@@ -146,13 +165,13 @@ async function planRestore(admin: AdminContext, json: string, isNewCluster: bool
 }
 
 /** Restores the configuration through the same validation as any other change. Skips the sections that fail it. @throws Refusal */
-export async function restoreState(
-  admin: AdminContext,
-  json: string,
-  { dryRun, isNewCluster }: { readonly dryRun: boolean; readonly isNewCluster: boolean },
-) {
+export async function restoreState(admin: AdminContext, json: string, options: RestoreOptions) {
+  const { dryRun } = options;
   if (!dryRun) await untilCaughtUp(admin);
-  const { command, changes, notes, skipped } = await planRestore(admin, json, isNewCluster).catch(
+  const version = configVersion(admin.agent.state);
+  if (version !== (options.version ?? version))
+    throw rejected('settings-changed-meanwhile', refusalTexts['settings-changed-meanwhile']);
+  const { command, changes, notes, skipped } = await planRestore(admin, json, options).catch(
     (error: Error) => {
       throw error instanceof Refusal
         ? error
@@ -161,7 +180,7 @@ export async function restoreState(
   );
   if (!dryRun && changes.length > 0)
     await commitPlan(admin, { command, changes: ['restored a backup', ...changes] });
-  return { changes: [...changes, ...notes, ...skipped], skipped };
+  return { changes: [...changes, ...notes, ...skipped], skipped, version };
 }
 
 /** Returns a backup that includes every change committed before the call. */
@@ -174,5 +193,5 @@ export const backup: Handler<'ExportState'> = async admin => {
 };
 
 /** Restores a backup. With `dryRun`, returns the changes without applying them. */
-export const restore: Handler<'ImportState'> = (admin, { content, dryRun }) =>
-  restoreState(admin, content.toString('utf8'), { dryRun, isNewCluster: false });
+export const restore: Handler<'ImportState'> = (admin, { content, ...options }) =>
+  restoreState(admin, content.toString('utf8'), { ...options, isNewCluster: false });

@@ -138,7 +138,7 @@ async function restoreCluster(
 async function importState(session: Session, { dryRun, yes }: Flags, file: string): Promise<void> {
   const { client, shell } = session;
   const content = await readInput(file);
-  const { changes } = await withProgress(
+  const { changes, version } = await withProgress(
     session,
     client.importState({ content, dryRun: true }),
     async () => 'checking the changes',
@@ -148,6 +148,6 @@ async function importState(session: Session, { dryRun, yes }: Flags, file: strin
     return note(shell, 'The cluster already matches the backup. Nothing was changed.');
   if (dryRun) return note(shell, 'Nothing was changed.');
   await confirm(shell, 'This will change the running cluster as shown above.', 'restore', yes);
-  await client.importState({ content });
+  await client.importState({ content, version });
   note(shell, 'Restored the backup.');
 }

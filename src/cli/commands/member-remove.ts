@@ -69,7 +69,7 @@ async function remove(
   }
   await confirm(shell, what, name, yes);
   const own = await client.getStatus();
-  const { operation } = await client.removeMember({
+  const { operation, keys } = await client.removeMember({
     member: id,
     force,
     rotate: rotate === undefined ? '' : rotate ? 'all' : 'none',
@@ -84,20 +84,21 @@ async function remove(
     );
   note(shell, `${goesOn}.`);
   await followOperation(session, operation, { timeoutMs: session.timeoutMs });
+  const isRotated = keys.length > 0;
   await print(
     session,
     { id, name, operation },
-    `Removed ${name} (${id}).\n${rotates ? 'Replaced the keys.\n' : ''}`,
+    `Removed ${name} (${id}).\n${isRotated ? 'Replaced the keys.\n' : ''}`,
   );
-  if (rotates) hint(shell, newKeyHint);
+  if (isRotated) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
   const commands = [
-    !rotates && '"clusterctl key rotate", then "clusterctl service rotate-key slurm"',
-    rotate !== true && runsK3s && '"clusterctl service rotate-key k3s"',
+    !isRotated && '"clusterctl key rotate", then "clusterctl service rotate-key slurm"',
+    !keys.includes('k3s') && runsK3s && '"clusterctl service rotate-key k3s"',
   ].filter(Boolean);
   if (commands.length > 0)
     hint(
       shell,
-      `${name} still has ${rotates ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(', then ')}`,
+      `${name} still has ${isRotated ? 'the k3s server token' : "the cluster's keys"}. If you do not trust this machine, run ${commands.join(', then ')}`,
     );
 }

@@ -140,7 +140,7 @@ export function backupsController(parts: Parts) {
       credential === ''
         ? administrator
         : await signatures.run(() => signerOf(host, view, credential, signedText(what)));
-    if (waiting.has(who.uid))
+    if (who.uid !== administrator.uid && waiting.has(who.uid))
       throw new Error('another request of yours is still running: try again in a moment');
     waiting.add(who.uid);
     return await answer(view, who).finally(() => waiting.delete(who.uid));
@@ -185,9 +185,18 @@ export const settingsValidator: SettingsValidator = {
         refused: `${member} has no copy of the home folders: choose ${able.join(' or ')}`,
         path: ['member'],
       };
+    const isNew = repository !== '' && repository !== before.repository && !context?.isRestored;
+    const hasRestic = view.nodes.some(({ capabilities }) => capabilities.includes('restic'));
+    if (isNew && !hasRestic && !context?.packages.includes('restic'))
+      return { refused: 'no member has restic: add it to "packages"', path: ['repository'] };
     const password = secretOf(view, 'password');
-    if (repository !== '' && password === '' && !context?.isRestored)
-      after.password ??= randomBytes(24).toString('base64url');
+    const createsPassword =
+      repository !== '' && password === '' && !context?.isRestored && after.password === undefined;
+    if (createsPassword) after.password = randomBytes(24).toString('base64url');
+    const storing = (key: string) =>
+      key === 'password' && createsPassword
+        ? 'create a password: run "clusterctl backup password", and keep a copy outside the cluster'
+        : `store the ${key}`;
     const isMoved = repository !== before.repository || member !== before.member;
     const given = secretKeys.filter(key => after[key] !== undefined && after[key] !== secretOf(view, key));
     const place =
@@ -197,7 +206,7 @@ export const settingsValidator: SettingsValidator = {
     return {
       settings: { repository, member, at, sinceMs: isMoved ? Math.round(view.wallMs) : before.sinceMs },
       secrets: Object.fromEntries(given.map(key => [`${service}/${key}`, after[key] ?? ''])),
-      changes: [...(isMoved || at !== before.at ? [place] : []), ...given.map(key => `store the ${key}`)],
+      changes: [...(isMoved || at !== before.at ? [place] : []), ...given.map(storing)],
       disruptions: [
         ...(repository === '' && before.repository !== '' ? ['make no more backups'] : []),
         ...(password !== '' && given.includes('password')

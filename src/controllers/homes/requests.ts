@@ -3,6 +3,7 @@
 import { CostlyAnswers } from '../../host/costly-answers.ts';
 import { spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
+import { waitUntil } from '../../host/wait-until.ts';
 import {
   checkDisk,
   homeDisruptions,
@@ -13,6 +14,7 @@ import {
 import { storageFacts } from '../../integrations/gluster/facts.ts';
 import type { HomeUsage } from '../../model/home.ts';
 import { storageMembers } from '../../model/home.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 
@@ -21,6 +23,8 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
   /** The last operation for which a move was started. A new leader may ask again. */
   let moved = 0;
   const check = async (host: Host, path: string, measures: boolean) => {
+    const isKnown = ({ nodes, self }: ClusterView) => nodes.some(each => each.id === self.id);
+    await waitUntil(host, { timeoutMs: 30_000, pollMs: 200 }, async () => isKnown(await currentView()));
     const view = await currentView();
     const own = view.nodes.find(each => each.id === view.self.id);
     if (!own) throw new Error('the agent has just started: try again in a moment');

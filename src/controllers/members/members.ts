@@ -1,6 +1,6 @@
 // The members controller: describes a change of the tags. The other controllers read them from the view.
 import type { Tags } from '../../model/members.ts';
-import { memberSettingsIn, membersShape } from '../../model/members.ts';
+import { memberSettingsIn, membersShape, tagsIn } from '../../model/members.ts';
 import { firstIssue } from '../../model/schema.ts';
 import type { Controller } from '../../reconcile/controller.ts';
 
@@ -13,6 +13,14 @@ const textOf = (tags: Tags = {}) =>
 export const membersController = {
   name: 'members',
   settings: {
+    // A file that was written before the machine joined does not have its kind.
+    retagged: async (_host, view, next) =>
+      view.nodes
+        .filter(
+          ({ name, tags }) =>
+            (tags.kind === 'laptop' || tags.kind === 'workstation') && tagsIn(next, name).kind === undefined,
+        )
+        .map(({ name, tags }) => `treat ${name} as a server, and no longer as a ${tags.kind}`),
     async validate(_host, view, wanted) {
       const before = memberSettingsIn(view);
       const { data, error } = membersShape.safeParse(wanted);

@@ -31,6 +31,15 @@ const ruleText = ({ tags, ...values }: Rule) =>
     .map(pair => pair.join('='))
     .join(', ')}`;
 
+function endedPods(view: ClusterView, next: ClusterView): readonly string[] {
+  return view.nodes.flatMap((node, at) => {
+    const [before, now] = [sharesOf(view, node), sharesOf(next, next.nodes[at] ?? node)];
+    return before && now && !fitsIn(before.pods, now.pods)
+      ? `terminate the pods on ${node.name} that no longer fit`
+      : [];
+  });
+}
+
 const settings: SettingsValidator = {
   async validate(_host, view, wanted) {
     const after = settingsFrom(wanted);
@@ -53,14 +62,9 @@ const settings: SettingsValidator = {
       ...is.filter(each => !was.includes(each)).map(each => `add a rule for ${each}`),
       ...effects,
     ];
-    const disruptions = view.nodes.flatMap(node => {
-      const [before, now] = [sharesOf(view, node), sharesOf(next, node)];
-      return before && now && !fitsIn(before.pods, now.pods)
-        ? `terminate the pods on ${node.name} that no longer fit`
-        : [];
-    });
-    return { settings: after, changes, disruptions };
+    return { settings: after, changes, disruptions: endedPods(view, { ...view, ...next }) };
   },
+  retagged: async (_host, view, next) => endedPods(view, next),
 };
 
 export const sharesController = {

@@ -16,6 +16,7 @@ import {
   settingsFrom,
   settingsIn,
   settingsOf,
+  takenIds,
   type User,
 } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -75,7 +76,11 @@ const settings: SettingsValidator = {
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
     if (changes.some(each => each.includes('group sudo')) && !(await host.which('sudo')))
       changes.push('sudo is not installed: run "clusterctl package add sudo"');
-    return { settings: { ...after }, changes, disruptions: removalsIn(before, after) };
+    return {
+      settings: { ...after },
+      changes,
+      disruptions: [...removalsIn(before, after), ...takenIds(before, after)],
+    };
   },
 };
 

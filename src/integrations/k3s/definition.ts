@@ -5,11 +5,12 @@ import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { service } from '../../model/k3s.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { Definition, Warning } from '../../reconcile/definition.ts';
-import { folders, isImageArchive } from './names.ts';
+import { folders, isImageArchive, serverToken } from './names.ts';
 import { imageSyncWarnings } from './node/power-cut.ts';
 
 export const k3s: Definition = {
   name: service,
+  key: serverToken,
   software: {
     aboutEnabled: '`auto` uses k3s if it is installed.',
     notInstalled: 'no usable k3s binary was found. Run "apt-get install clusteros-k3s"',

@@ -46,7 +46,7 @@ export function k3sIntegration(
   );
   return {
     name: service,
-    keys: [serverToken],
+
     // These secrets are tied to the running cluster. A datastore can be decrypted only with the token that encrypted it, and every server
     // would stop if the certificate authority changed.
     boundSecrets: [serverToken.name, caSecret],

@@ -1,10 +1,11 @@
 // Declares the SLURM integration to the agent.
 import type { Definition } from '../../reconcile/definition.ts';
 import { slurmVersion } from './capabilities.ts';
-import { service } from './names.ts';
+import { mungeKey, service } from './names.ts';
 
 export const slurm: Definition = {
   name: service,
+  key: mungeKey,
   software: {
     aboutEnabled: '`auto` uses SLURM if it is installed.',
     notInstalled: 'slurmctld and slurmd are not installed. Run "apt-get install slurm-wlm munge"',

@@ -105,7 +105,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
   const { lease, lender, queueUsers } = parts;
   return {
     name: service,
-    keys: [mungeKey],
+
     settings: settingsValidator,
     capabilities: slurmCapabilities,
     decide: view => [

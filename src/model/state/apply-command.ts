@@ -2,7 +2,7 @@
 // or software version.
 
 import { endedOperationsMax, nodeNameLengthMax, runsMax, serviceRecordsMax } from '../limits.ts';
-import { memberSettingsIn } from '../members.ts';
+import { memberSettingsIn, tagProblem, tagsIn } from '../members.ts';
 import type { Operation } from '../operations.ts';
 import { stepIndexOf } from '../operations.ts';
 import { approveNode, createTicket, replaceClusterKey, useTicket } from './admission.ts';
@@ -129,9 +129,12 @@ function admitNode(
   const name = freeName(others, nodeNameFrom(wanted));
   const approval = { ...state.approval, nodes: state.approval.nodes.filter(each => each !== id) };
   const members = memberSettingsIn(state);
-  const takesTags = Object.keys(tags).length > 0 && !Object.hasOwn(members, name);
+  const decided = tagsIn(state, name);
+  const merged = { ...tags, ...decided };
+  const takesTags =
+    Object.keys(merged).length > Object.keys(decided).length && tagProblem(merged) === undefined;
   const settings = takesTags
-    ? withSections(state, { members: { ...members, [name]: { tags } } }, index)
+    ? withSections(state, { members: { ...members, [name]: { tags: merged } } }, index)
     : state.settings;
   return { ...change, approval, settings, nodes: { ...others, [id]: { id, name, admittedAt: index } } };
 }

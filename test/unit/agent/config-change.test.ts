@@ -43,7 +43,7 @@ async function newCluster() {
   };
   const agent = {
     state: emptyState,
-    options: { controllers, sealer },
+    options: { id: 'a', controllers, sealer },
     leadership: { leader: 'a' },
     consensus: { logIndexes: { applied: 0 } },
     nowMs: 0,
@@ -53,7 +53,7 @@ async function newCluster() {
     until: async () => {},
     view: (): ClusterView => {
       const { settings, secrets } = agent.state;
-      const self = viewNode({ id: 'a', name: 'atlas' });
+      const self = viewNode({ id: 'a', name: 'atlas', tags: tagsIn(agent.state, 'atlas') });
       return clusterView({ self, nodes: [self], settings, secret: name => sealer.open(secrets[name] ?? '') });
     },
   };
@@ -90,7 +90,7 @@ const example = readFileSync(new URL('../../../examples/cluster.yaml', import.me
 const everything = `${example
   .replace(/^# (home|backup):/gm, '$1:')
   .replace('# accounting', 'accounting')
-  .replace('  - htop', '  - slurmdbd\n  - mariadb-server\n  - glusterfs-server')}
+  .replace('  - htop', '  - slurmdbd\n  - mariadb-server\n  - glusterfs-server\n  - restic')}
 k3s: { servers: 3, serviceCidr: 10.96.0.0/16, roles: { borea: none } }
 notify: { format: slack }
 firewall: { trustedNetworks: [192.168.1.0/24] }
@@ -100,19 +100,20 @@ test('the document of one cluster gives the same document in a new one, and appl
   for (const file of [example, everything]) {
     const [first, second] = [await newCluster(), await newCluster()];
     await first.apply(file, { force: true });
-    assert.equal(first.log.length, 2, 'one entry commits all sections');
+    const commits = ({ log }: typeof first) => log.filter(({ kind }) => kind === 'configure').length;
+    assert.equal(commits(first), 1, 'one entry commits all sections');
     const document = await first.show();
     assert.match(document, /name: bob\n +uid: 20001/);
     await second.apply(document, { force: true });
     assert.equal(await second.show(), document);
     for (const again of [file, document]) assert.deepEqual((await second.apply(again)).changes, []);
-    assert.equal(second.log.length, 2);
+    assert.equal(commits(second), 1);
   }
 });
 
 test('the document contains no secret', async () => {
   const cluster = await newCluster();
-  await cluster.apply('backup: { repository: "sftp:nas:backup" }', {
+  await cluster.apply('packages: [restic]\nbackup: { repository: "sftp:nas:backup" }', {
     webhook: 'https://ntfy.example/canary',
   });
   const password = secretText(cluster.agent.view(), 'backup/password');
@@ -139,6 +140,12 @@ test('a file with one mistake changes nothing, and the error names its line', as
       /^lab.yaml:7: slurm.extra: .*managed by ClusterOS/,
     ],
     ['\nhome: { storage: replicated }\n', /^lab.yaml:5: home: no member can store/],
+    ['backup:\n  repository: /mnt/backup\n', /^lab.yaml:5: backup.repository: no member has restic/],
+    [
+      'groups:\n  - { name: a, gid: 3000 }\n  - { name: b, gid: 3000 }\n',
+      /^lab.yaml:6: groups.1.gid: ID 3000 is used by more/,
+    ],
+    ['groups:\n  - name: lab\n  - name: ada\n', /^lab.yaml:6: groups.1: the name "ada"/],
     ['users: []\n', /^lab.yaml:4: invalid YAML: Map keys must be unique/],
   ] as const)
     await assert.rejects(cluster.apply(good + rest, { force: true }), { message: error });
@@ -235,8 +242,8 @@ test('a restore brings back the tags, keeps settings that cannot change now, and
 test('a machine brings its tags along once, a reinstalled one gets them back, and a removal deletes them', async () => {
   const { agent, commit } = await newCluster();
   commit({ kind: 'admit', node: 'b', name: 'borea', tags: { site: 'north' } });
-  commit({ kind: 'admit', node: 'c', name: 'borea', replaces: 'b', tags: { site: 'south' } });
-  assert.deepEqual(tagsIn(agent.state, 'borea'), { site: 'north' });
+  commit({ kind: 'admit', node: 'c', name: 'borea', replaces: 'b', tags: { site: 'south', kind: 'laptop' } });
+  assert.deepEqual(tagsIn(agent.state, 'borea'), { site: 'north', kind: 'laptop' });
   commit({ kind: 'remove', node: 'c', atMs: 0 });
   assert.deepEqual(presentConfig(agent.state).members, {});
 });
@@ -258,4 +265,45 @@ test('a configuration that a newer version has written cannot be edited', async 
     sections: { users: { users: [], fromTheFuture: true } },
   });
   await assert.rejects(cluster.add('ada'), /newer version of ClusterOS/);
+});
+
+test('the document keeps a new cluster from giving out the UID of a removed user', async () => {
+  const [old, cluster] = [await newCluster(), await newCluster()];
+  await old.add('ada');
+  await removeUser(old.admin, { name: 'ada', dryRun: false, force: true });
+  await cluster.apply(await old.show());
+  assert.deepEqual((await cluster.apply('users: []')).changes, []);
+  await cluster.add('eve');
+  assert.equal(cluster.uidOf('eve'), 20_001);
+});
+
+test('the backup of another cluster says whose files its users would get, and undoes no change that came after its preview', async () => {
+  const [other, cluster] = [await newCluster(), await newCluster()];
+  await other.add('bob');
+  await cluster.add('eve');
+  const restore = (options: object) =>
+    restoreState(cluster.admin, other.backup(), { dryRun: false, isNewCluster: false, ...options });
+  const { changes, version } = await restore({ dryRun: true });
+  assert.ok(changes.includes('this will give bob the ID 20000, and so the files of eve'), changes.join());
+  await cluster.add('gil');
+  await assert.rejects(restore({ version }), { reason: 'settings-changed-meanwhile' });
+  await restore({ isNewCluster: true, keepsAfter: version });
+  assert.deepEqual(['gil', 'bob'].map(cluster.uidOf), [20_001, undefined]);
+});
+
+test('a file that drops the kind of a laptop needs a confirmation', async () => {
+  const cluster = await newCluster();
+  await cluster.apply('members: { atlas: { tags: { kind: laptop } } }', { force: true });
+  await assert.rejects(cluster.apply('users: []'), /would treat atlas as a server/);
+});
+
+test('a new repository in a file starts the first backup, once', async () => {
+  const cluster = await newCluster();
+  const file = 'packages: [restic]\nbackup: { repository: "sftp:nas:backup" }';
+  assert.match((await cluster.apply(file)).changes?.join() ?? '', /create a password/);
+  await cluster.apply(`${file}\nupgrade: { hours: 2 }`);
+  assert.deepEqual(
+    cluster.agent.state.operations.map(({ kind }) => kind),
+    ['first-backup'],
+  );
 });

@@ -10,7 +10,7 @@ test('an agent stops its services and leaves, even if a pass never ends', async 
   const calls: string[] = [];
   const stuck: Integration = {
     name: 'stuck',
-    keys: [],
+
     settings: { validate: async () => ({ refused: 'this service has no settings' }) },
     requests: {},
     capabilities: async () => [],

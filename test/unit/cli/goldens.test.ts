@@ -151,7 +151,11 @@ const hostileMember = {
 };
 
 const removalThat = (outcome: 'done' | 'failed') => ({
-  removeMember: { operation: 7 },
+  removeMember: ({ rotate, force }: { rotate: string; force: boolean }) => ({
+    operation: 7,
+    keys:
+      rotate === 'all' ? ['cluster', 'slurm', 'k3s'] : rotate === 'none' || force ? [] : ['cluster', 'slurm'],
+  }),
   listOperations: {
     operations: [
       {

@@ -4,6 +4,7 @@ import type { Host } from '../../../host/host.ts';
 import { counted } from '../../../model/counted.ts';
 import type { Refused } from '../../../model/schema.ts';
 import { changesBetween, defaultSettings, type SlurmSettings, settingsFrom } from '../../../model/slurm.ts';
+import { hasTags } from '../../../model/tags.ts';
 import type { ClusterView, Decision } from '../../../model/view.ts';
 import type { SettingsValidator } from '../../../reconcile/controller.ts';
 import { squeue } from '../commands.ts';
@@ -20,13 +21,20 @@ export const settingsValidator: SettingsValidator = {
     const refusal = await refusalOf(host, view, settings, context?.packages ?? []);
     if (refusal) return refusal;
     const before = settingsIn(view);
+    const kept = new Map(settings.partitions.map(each => [each.name, JSON.stringify(each.tags)]));
+    const touched = before.partitions.filter(({ name, tags }) => kept.get(name) !== JSON.stringify(tags));
     return {
       settings,
       changes: changesBetween(before, settings),
-      disruptions: (await endedJobs(host, view, { before, after: settings })).map(
-        jobs => `terminate ${jobs}`,
-      ),
+      disruptions: await endedJobs(host, view, touched, settings),
     };
+  },
+  retagged(host, view, next) {
+    const settings = settingsIn(view);
+    const shrinking = settings.partitions.filter(({ tags }) =>
+      view.nodes.some((node, at) => hasTags(node, tags) && !hasTags(next.nodes[at] ?? node, tags)),
+    );
+    return endedJobs(host, view, shrinking, settings);
   },
 };
 
@@ -81,20 +89,21 @@ export function accountingFromStart(view: ClusterView): Decision[] {
 async function endedJobs(
   host: Host,
   view: ClusterView,
-  { before, after }: { readonly before: SlurmSettings; readonly after: SlurmSettings },
+  touched: SlurmSettings['partitions'],
+  after: SlurmSettings,
 ): Promise<readonly string[]> {
-  const kept = new Map(after.partitions.map(each => [each.name, JSON.stringify(each.tags)]));
-  const touched = before.partitions.filter(({ name, tags }) => kept.get(name) !== JSON.stringify(tags));
   if (touched.length === 0 || !controllerAssignment(view)) return [];
   const queue = await squeue(host, '--all', '--format', '%P').catch(() => undefined);
   if (queue === undefined)
     return [
-      'an unknown number of jobs, because the queue cannot be read (run the command on a node where "squeue" works)',
+      'terminate an unknown number of jobs, because the queue cannot be read (run the command on a node where "squeue" works)',
     ];
   const queued = queue.split(/[\s,]+/);
   return touched.flatMap(({ name }) => {
     const count = queued.filter(each => each === name).length;
-    const what = kept.has(name) ? 'whose set of machines will change' : 'which is being removed';
-    return count === 0 ? [] : [`${counted(count, 'job')} in partition ${name}, ${what}`];
+    const what = after.partitions.some(each => each.name === name)
+      ? 'whose set of machines will change'
+      : 'which is being removed';
+    return count === 0 ? [] : [`terminate ${counted(count, 'job')} in partition ${name}, ${what}`];
   });
 }

@@ -6,10 +6,12 @@ export interface RemoveMemberResponse {
   'id'?: (string);
   'name'?: (string);
   'operation'?: (number | string | Long);
+  'keys'?: readonly (string)[];
 }
 
 export interface RemoveMemberResponse__Output {
   'id': (string);
   'name': (string);
   'operation': (number);
+  'keys': (string)[];
 }
