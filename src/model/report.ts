@@ -55,6 +55,8 @@ export type Condition = (typeof conditions)[number];
 /** What a role has observed. Each role fills in only its own fields. */
 const status = z
   .object({
+    /** The version of the settings that the role has given up on. Nobody needs to wait for it. */
+    rejectedVersion: count,
     /** The health checks that fail, and their effect. */
     failedChecks: list(z.object({ name: safeText, effect: safeText })),
     /** The reason with which somebody other than ClusterOS has drained the node in SLURM. */

@@ -204,11 +204,20 @@ export async function changeConfig(
     const leftMs = (admin.deadline?.leftMs() ?? Number.POSITIVE_INFINITY) - responseMarginMs;
     if (!options.noWait)
       await agent.until(
-        () => pendingOf(agent, changed).length === 0,
+        () => pendingOf(agent, changed).every(({ section }) => isRejected(agent, section)),
         Math.min(leftMs, settingsFollowedMsMax),
       );
     return { changes, disruptions, version: configVersion(agent.state), pending: pendingOf(agent, changed) };
   }
+}
+
+function isRejected(agent: Agent, section: string): boolean {
+  const { version = 0 } = agent.state.settings[section] ?? {};
+  return agent
+    .records()
+    .some(({ services }) =>
+      services.some(({ service, status }) => service === section && status?.rejectedVersion === version),
+    );
 }
 
 /**

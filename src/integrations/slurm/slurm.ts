@@ -378,9 +378,10 @@ async function absence(host: Host, view: ClusterView): Promise<readonly ServiceR
 
 /** Adds to the report either the settings version that slurmctld is using, or the reason why slurmctld rejected the latest settings. */
 function withSettings(view: ClusterView, { text, why }: ConfRefusal, report: ServiceReport): ServiceReport {
-  if (text === '') return { ...report, settingsVersion: view.settings[service]?.version ?? 0 };
+  const version = view.settings[service]?.version ?? 0;
+  if (text === '') return { ...report, settingsVersion: version };
   const detail = `slurmctld rejected the latest settings (${why}): correct them with "clusterctl config edit"`;
-  return { ...report, detail };
+  return { ...report, detail, status: { ...report.status, rejectedVersion: version } };
 }
 
 /** Adds the munge key's ID to a ready role's report. Uses the key that was current when the pass began. */
