@@ -42,6 +42,20 @@ export function presentConfig(view: Pick<ClusterView, 'settings'>): ClusterConfi
   );
 }
 
+/** A machine that has only just started its agent is admitted within this time. */
+const admissionMs = 8000;
+
+/** A machine that is not a member has no configuration, and its defaults must not be taken for one. @throws Refusal */
+async function untilMember(agent: Agent): Promise<void> {
+  const isMember = () => agent.isAdmitted(agent.options.id);
+  await agent.until(isMember, admissionMs);
+  if (!isMember())
+    throw rejected(
+      'not-member',
+      'this machine is not a member yet: run the command on a member, or run "clusterctl doctor" to see why',
+    );
+}
+
 const isSame = (a: unknown, b: unknown) =>
   isDeepStrictEqual(JSON.parse(JSON.stringify(a)), JSON.parse(JSON.stringify(b)));
 
@@ -173,6 +187,7 @@ export async function changeConfig(
 ): Promise<Required<ConfigChange>> {
   const { agent } = admin;
   const { dryRun, force, version } = options;
+  await untilMember(agent);
   const stale = () => rejected('settings-changed-meanwhile', refusalTexts['settings-changed-meanwhile']);
   for (let attempt = 1; ; attempt++) {
     // A preview also works without a leader.
@@ -250,6 +265,7 @@ export function pendingOf(agent: Agent, names: readonly string[]): { section: st
 }
 
 export const getConfig: Handler<'GetConfig'> = async ({ agent }) => {
+  await untilMember(agent);
   const config = presentConfig(agent.state);
   return {
     document: configText(config),

@@ -51,6 +51,7 @@ async function newCluster() {
     record: () => undefined,
     records: () => [],
     until: async () => {},
+    isAdmitted: (id: string): boolean => Object.hasOwn(agent.state.nodes, id),
     view: (): ClusterView => {
       const { settings, secrets } = agent.state;
       const self = viewNode({ id: 'a', name: 'atlas', tags: tagsIn(agent.state, 'atlas') });
@@ -306,4 +307,11 @@ test('a new repository in a file starts the first backup, once', async () => {
     cluster.agent.state.operations.map(({ kind }) => kind),
     ['first-backup'],
   );
+});
+
+test('a machine that is not a member neither shows nor changes a configuration', async () => {
+  const cluster = await newCluster();
+  cluster.agent.state = emptyState;
+  await assert.rejects(cluster.show(), { reason: 'not-member' });
+  await assert.rejects(cluster.apply('packages: [htop]'), { reason: 'not-member' });
 });
