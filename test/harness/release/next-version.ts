@@ -30,7 +30,8 @@ const edits: readonly Edit[] = [
 
 /** Every member of the later version reports a role in this new state. */
 export const newReportState: readonly Edit[] = [
-  ['membership/claim-codec.ts', 'const reportStates = [', "'warming',"],
+  ['model/report.ts', 'const reportStates = [', "'warming',"],
+  ['../proto/clusteros/v1/types.proto', 'REPORT_STATE_UNSPECIFIED = 0;', 'REPORT_STATE_WARMING = 99;'],
   [
     'agent/loops/service-reconciler.ts',
     'this.#reports.set(group, reports);',
