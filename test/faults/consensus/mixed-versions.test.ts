@@ -53,7 +53,13 @@ testUnless(missingForSlurm())('jobs keep running while each of two versions lead
     (await membersOn(host)).flatMap(({ services }) => services).find(({ service }) => service === 'oven')
       ?.state;
   assert.equal(await waitFor(() => ovenFrom(a), { what: 'the new report', timeoutMs }), 'starting');
-  assert.equal(await ovenFrom(c), 'warming');
+  const env = { CLUSTERCTL_ENDPOINT: `unix:${c.paths.socket}` };
+  assert.match(
+    (await c.run([`${folder}/bin/clusterctl`, 'members', '-o', 'json'], { env })).stdout,
+    /"state": "warming"/,
+  );
+  // The older clusterctl gets only the number of the new state.
+  assert.match(await clusterctlText(c, ['members', '-o', 'wide']), /oven/);
   for (const [leader, other] of [
     [c, a],
     [a, c],
