@@ -17,6 +17,7 @@ import { decide, memberNamed, openOperation, refusalTexts } from './decide.ts';
 import type { Handler } from './handler.ts';
 import { invalid, rejected } from './refusal.ts';
 import { memberOf } from './replies.ts';
+import { keyOf } from './services.ts';
 
 /**
  * Returns a member and its links to the peers that monitor it. Queries the member and its peers in parallel, waiting at most
@@ -96,13 +97,15 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   const keys = { '': isEnded(state) ? ['cluster', 'slurm'] : [], none: [], all: ['cluster', 'slurm', 'k3s'] }[
     rotate
   ];
+  const existing = (owners: readonly string[]) =>
+    owners.filter(each => each === 'cluster' || keyOf(agent, each));
   const running = runningOperations(agent.state, 'remove').find(({ node }) => node === id);
   if (running && rotate !== '' && keys.join() !== running.spec.rotate.join())
     throw rejected(
       'already-running',
       `${name} is already being removed, with another choice of keys: wait for that, or cancel it with "clusterctl member resume ${name}"`,
     );
-  if (running) return { id, name, operation: running.id, keys: running.spec.rotate };
+  if (running) return { id, name, operation: running.id, keys: existing(running.spec.rotate) };
   const isOn = isReachable(state);
   const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
@@ -116,7 +119,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
   if (agent.isAdmitted(id) && Object.keys(agent.state.nodes).length === 1)
     throw rejected('last-node', refusalTexts['last-node']);
   return {
-    keys,
+    keys: existing(keys),
     id,
     name,
     operation: await openOperation(admin, removal, id, { name, waits: isOn, rotate: keys }),

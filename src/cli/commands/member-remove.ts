@@ -88,7 +88,7 @@ async function remove(
   await print(
     session,
     { id, name, operation },
-    `Removed ${name} (${id}).\n${isRotated ? 'Replaced the keys.\n' : ''}`,
+    `Removed ${name} (${id}).\n${keys.map(each => `Replaced the ${each} key.\n`).join('')}`,
   );
   if (isRotated) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
