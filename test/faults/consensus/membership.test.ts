@@ -136,7 +136,7 @@ test('an agent that restarts with a new address is still the same member', async
 test('if a running agent is cloned, both agents report the duplicate identity, the original stops, and no member is marked dead', async () => {
   const original = cluster.lab.host('node-b');
   const { dataDir } = original.paths;
-  const copy = `mkdir ${dataDir}/clone && cd ${dataDir} && cp -r node.key epoch log log.begun members clone`;
+  const copy = `mkdir ${dataDir}/clone && cd ${dataDir} && cp -r format node.key epoch log log.begun members clone`;
   const moved = await original.run(['sh', '-c', copy], { timeoutMs: 10_000 });
   assert.equal(moved.exitCode, 0, moved.stderr);
   const argv = [nodeAgent, 'start', '--config', original.paths.config, '--data-dir', `${dataDir}/clone`];
