@@ -1,4 +1,5 @@
 // The packages that only a release has: k3s, and the apt sources with their keys.
+import { readFileSync } from 'node:fs';
 import { releaseSourceFile } from '../../src/agent/admin/invite.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Package } from '../package/deb.ts';
@@ -10,6 +11,8 @@ export const k3sReleaseUrl = `https://github.com/k3s-io/k3s/releases/download/${
 const fields = { Maintainer: maintainer, Section: 'admin', Priority: 'optional' };
 
 export function k3sPackage(program: string, architecture: string, version = k3sVersion): Package {
+  const script = (name: string) =>
+    readFileSync(new URL(`../package/files/clusteros-k3s.${name}`, import.meta.url), 'utf8');
   const copyright = `k3s ${version}, unchanged, from https://github.com/k3s-io/k3s\nLicense: Apache-2.0 (/usr/share/common-licenses/Apache-2.0)\n`;
   return {
     name: 'clusteros-k3s',
@@ -22,11 +25,7 @@ export function k3sPackage(program: string, architecture: string, version = k3sV
       { path: '/usr/bin/k3s', copy: program, mode: 0o755 },
       { path: '/usr/share/doc/clusteros-k3s/copyright', text: copyright },
     ],
-    // Unlike a link in the package, an alternative does not conflict with another kubectl.
-    scripts: {
-      postinst: '#!/bin/sh\nset -e\nupdate-alternatives --install /usr/bin/kubectl kubectl /usr/bin/k3s 10\n',
-      prerm: '#!/bin/sh\nset -e\n[ "$1" != remove ] || update-alternatives --remove kubectl /usr/bin/k3s\n',
-    },
+    scripts: { postinst: script('postinst'), prerm: script('prerm') },
   };
 }
 

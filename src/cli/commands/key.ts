@@ -1,4 +1,4 @@
-// `clusterctl key`, `clusterctl ticket` and `clusterctl service rotate-key`: create and replace keys. `key create` never prints the key.
+// `clusterctl key` and `clusterctl service rotate-key`: create and replace keys. `key create` never prints the key.
 // That command also never overwrites a file, because accidentally replacing an existing key would split the cluster.
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
