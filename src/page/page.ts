@@ -27,7 +27,12 @@ let past: GetUsageResponse__Output = { people: [], finished: [], problems: [] };
 let isMineOnly = false;
 let heardAtMs = Date.now();
 
-const verdicts = { healthy: 'Healthy', settling: 'Settling', degraded: 'Needs attention' } as const;
+const verdicts = {
+  '': 'Unknown',
+  healthy: 'Healthy',
+  settling: 'Settling',
+  degraded: 'Needs attention',
+} as const;
 
 const healthView = ({ verdict, summary, fix, others }: Overview) => html`
   <section class="health ${toneOf(verdict)}" id="health" aria-label="Health">
