@@ -93,6 +93,9 @@ export function environmentOf(
   };
 }
 
+/** These methods return no promise, and change nothing. */
+const synchronous: ReadonlySet<PropertyKey> = new Set<keyof Host>(['interfaceWith', 'addresses']);
+
 /** Wraps the host for one agent process. Once the process is dead, calls do nothing and never return. */
 function whileAlive(host: Host, isAlive: () => boolean): Host {
   const never = new Promise<never>(() => {});
@@ -100,6 +103,7 @@ function whileAlive(host: Host, isAlive: () => boolean): Host {
     get(target, property) {
       const value: unknown = Reflect.get(target, property, target);
       if (typeof value !== 'function') return value;
+      if (synchronous.has(property)) return value.bind(target);
       return async (...args: unknown[]) => {
         if (!isAlive()) return never;
         const result: unknown = await Reflect.apply(value, target, args);
