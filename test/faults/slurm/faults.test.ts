@@ -408,7 +408,7 @@ test('if a node is cloned to another machine, only one of the two agents continu
   // If the original acknowledged a log entry that the clone lacks, the clone would stop as well. So the original stays frozen until the
   // clone has replaced it.
   cluster.agentOn(name).kill('SIGSTOP');
-  for (const file of ['node.key', 'epoch', 'log', 'log.begun', 'members'])
+  for (const file of ['node.key', 'epoch', 'format', 'log', 'log.begun', 'members'])
     cpSync(
       original.outside(`${original.paths.dataDir}/${file}`),
       bystander.outside(`${bystander.paths.dataDir}/${file}`),

@@ -66,7 +66,7 @@ export class SystemdCluster {
   /** Starts submitting jobs, and recording which hosts accept connections to slurmctld. */
   async beginLoad(): Promise<void> {
     for (const each of this.#members) await done(each, ['install', '-m', '666', '/dev/null', files.ran]);
-    await trust(this.#first, this.#bystander, 'clusterctl');
+    await trust(this.#first, this.#bystander, `PATH=$PATH:${programsPath}/bin clusterctl`);
     const ips = this.#members.map(({ ip }) => ip).join(' ');
     const asker = `${programsPath}/node_modules/.bin/node ${programsPath}/test/harness/fixtures/port-asker.ts`;
     const watch = `exec ${asker} ${slurmctldPort} ${ips} > ${files.served}`;
