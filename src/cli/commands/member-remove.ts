@@ -90,6 +90,11 @@ async function remove(
     { id, name, operation },
     `Removed ${name} (${id}).\n${keys.map(each => `Replaced the ${each} key.\n`).join('')}`,
   );
+  if (keys.includes('k3s'))
+    hint(
+      shell,
+      'the k3s servers switch to the new key one at a time: run "clusterctl service show k3s" to see the progress',
+    );
   if (isRotated) hint(shell, newKeyHint);
   const runsK3s = members.some(each => each.services.some(({ service }) => service === 'k3s'));
   const commands = [
