@@ -98,7 +98,7 @@ export const connectionIdleMs = 1.5 * peerCallIdleMs;
 export const handOverSeenMs = 1000;
 /** How long an operator's leadership transfer is retried while the cluster has a leader. Each attempt interrupts writes. */
 export const handOverTimeoutMs = 5000;
-/** Maximum time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
+/** Default time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
 export const serviceMovedMs = 25_000;
 /** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
 export const notifyTimeoutMs = 10_000;
@@ -122,11 +122,11 @@ export const whoisCacheMs = 2000;
 export const whoisRememberedMax = 4096;
 /** Retry interval when the agent cannot listen on the machine's new tailnet address. */
 export const moveRetryMs = 2000;
-/** Time reserved for sending the response. When only this much time remains before the client's deadline, the agent stops waiting for a service to apply new settings. */
+/** Time reserved for sending the response. When only this much time remains before the client's deadline, the agent stops waiting for a change to take effect. */
 export const responseMarginMs = 3000;
-/** Maximum time to wait for a service to apply new settings if the client has not set a timeout. */
-export const settingsFollowedMsMax = 600_000;
-/** Maximum time to wait for all reachable members to switch to a new key. Some members must first restart the service that uses the key. */
+/** Maximum time that one request waits for its change to take effect. */
+export const changeFollowedMsMax = 600_000;
+/** Default time to wait for all reachable members to switch to a new key. Some members must first restart the service that uses the key. */
 export const keySwitchTimeoutMs = 25_000;
 /** The agent stops waiting for a leader this long before the operator's timeout, so that the reason still arrives. */
 export const refusalMarginMs = 700;

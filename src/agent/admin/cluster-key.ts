@@ -13,6 +13,7 @@ import { formerKeysMax, keyPollMs, keySwitchTimeoutMs } from '../limits.ts';
 import { type KeyCheck, KeyRefusal } from '../peers/key-exchange.ts';
 import { decide, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
+import { waitLimitMs } from './handler.ts';
 import { invalid, Refusal, unavailable } from './refusal.ts';
 
 /** Replaces the cluster key, and waits until all reachable members use the new key. */
@@ -52,7 +53,7 @@ export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dry
     having: ids,
   });
 
-  const untilMs = agent.nowMs + keySwitchTimeoutMs;
+  const untilMs = agent.nowMs + waitLimitMs(admin, keySwitchTimeoutMs);
   for (;;) {
     const used = await ask(new Uint8Array());
     const using = present.filter((_member, at) => used[at]?.using === agent.state.clusterKey?.id);

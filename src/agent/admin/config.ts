@@ -18,11 +18,12 @@ import type { ClusterView } from '../../model/view.ts';
 import { firstBackup } from '../../operations/first-backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
-import { historyMessageMax, responseMarginMs, settingsFollowedMsMax } from '../limits.ts';
+import { changeFollowedMsMax, historyMessageMax } from '../limits.ts';
 import type { Blame } from './config-file.ts';
 import { blameField, configFrom, configText, readConfig } from './config-file.ts';
 import { decide, openOperation, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
+import { waitLimitMs } from './handler.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
 import { Refusal, rejected } from './refusal.ts';
 import { exclusiveOf } from './services.ts';
@@ -216,11 +217,10 @@ export async function changeConfig(
     }
     await options.onCommitted?.(presentConfig(view));
     const changed = Object.keys(command.sections);
-    const leftMs = (admin.deadline?.leftMs() ?? Number.POSITIVE_INFINITY) - responseMarginMs;
     if (!options.noWait)
       await agent.until(
         () => pendingOf(agent, changed).every(({ section }) => isRejected(agent, section)),
-        Math.min(leftMs, settingsFollowedMsMax),
+        waitLimitMs(admin, changeFollowedMsMax),
       );
     return { changes, disruptions, version: configVersion(agent.state), pending: pendingOf(agent, changed) };
   }

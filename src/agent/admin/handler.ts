@@ -6,6 +6,7 @@ import type { Host } from '../../host/host.ts';
 import type { Agent } from '../agent.ts';
 import type { Finding } from '../doctor/finding.ts';
 import type { ClusterKeys } from '../identity/cluster-keys.ts';
+import { changeFollowedMsMax, responseMarginMs } from '../limits.ts';
 import type { PeerCalls } from '../peers/calls.ts';
 import type { StateCopies } from '../replication/state-copies.ts';
 import type { Caller } from './caller.ts';
@@ -34,6 +35,13 @@ export interface Deadline {
   /** Tells the sender why the reply is late. Only the first call has an effect. */
   explain(text: string): void;
 }
+
+/**
+ * How long a handler may wait for its change to take effect, so that the sender still learns what is missing.
+ * @param defaultMs applies if the sender has no timeout
+ */
+export const waitLimitMs = ({ deadline }: Pick<AdminContext, 'deadline'>, defaultMs: number): number =>
+  deadline ? Math.min(Math.max(0, deadline.leftMs() - responseMarginMs), changeFollowedMsMax) : defaultMs;
 
 /** Admin API method names, excluding the index signature that gRPC adds. */
 export type AdminMethod = keyof {

@@ -17,6 +17,7 @@ import type { DatedCopy } from '../replication/state-copies.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
 import { decide, memberNamed } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
+import { waitLimitMs } from './handler.ts';
 import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
@@ -127,7 +128,7 @@ export const moveService: Handler<'MoveService'> = async (admin, { service, memb
     const present = exclusiveOf(agent, service);
     return present?.node === target ? reportOf(agent, present) : undefined;
   };
-  await agent.until(() => report()?.state === 'ready', serviceMovedMs);
+  await agent.until(() => report()?.state === 'ready', waitLimitMs(admin, serviceMovedMs));
   if (report()?.state === 'ready') return showService(admin, { service });
   const detail = report()?.detail;
   throw unavailable(
@@ -151,7 +152,11 @@ export async function replaceKey(
 ): Promise<void> {
   const { agent } = admin;
   await decide(admin, { kind: 'replace-secret', name: key.name, sealed: agent.newSecret(key.bytes) });
-  if (waits) await agent.until(() => usersOf(agent, service, key).awaited.length === 0, keySwitchTimeoutMs);
+  if (waits)
+    await agent.until(
+      () => usersOf(agent, service, key).awaited.length === 0,
+      waitLimitMs(admin, keySwitchTimeoutMs),
+    );
 }
 
 export const rotateKey: Handler<'RotateServiceKey'> = async (admin, { service, dryRun }) => {
