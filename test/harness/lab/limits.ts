@@ -37,8 +37,8 @@ export const waitTimeoutMs = 20_000;
 /** Interval between checks in `waitFor`. Some checks run clusterctl, so the interval should not be much shorter. */
 export const waitPollMs = 50;
 
-/** Timeout for the start of an agent. It writes its first log line after about 0.3 s. */
-export const agentReadyTimeoutMs = 20_000;
+/** Timeout for the start of an agent. It writes its first log line after about 0.3 s, but has needed over 20 s beside starting k3s servers. */
+export const agentReadyTimeoutMs = 60_000;
 /** Timeout of a clusterctl command that sends a single request to the local agent. */
 export const clusterctlTimeoutMs = 15_000;
 /** Time that an agent has after SIGTERM to notify its peers and save its data, before it is killed, as in its systemd unit. */
