@@ -19,6 +19,8 @@ export interface ChangeFlags {
   readonly expected?: string;
   /** The caller shows the result of each member. */
   readonly showsResults?: boolean;
+  /** The command goes on to change something else, so it must not say that nothing was changed. */
+  readonly continues?: boolean;
 }
 
 /** A request that has lost against this many others gives up. */
@@ -40,7 +42,7 @@ const pendingText = ({ pending }: Pick<ConfigChange__Output, 'pending'>) =>
  */
 export async function applyChange(
   session: Session,
-  { dryRun, yes = false, expected = 'apply', showsResults }: ChangeFlags,
+  { dryRun, yes = false, expected = 'apply', showsResults, continues }: ChangeFlags,
   send: (options: { dryRun: boolean; force: boolean }, previewed?: number) => Promise<ConfigChange__Output>,
 ): Promise<number> {
   const { client, shell } = session;
@@ -49,6 +51,7 @@ export async function applyChange(
     send({ dryRun: true, force: false }),
     async () => 'checking the changes',
   );
+  if (continues && !dryRun && plan.changes.length === 0) return exitCode.done;
   if (dryRun || plan.changes.length === 0) {
     if (plan.changes.length > 0) note(shell, 'Planned changes:');
     await printChange(session, plan, true);

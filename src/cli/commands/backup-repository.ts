@@ -55,7 +55,8 @@ export async function setRepository(
     ...Object.fromEntries(Object.entries(given).filter(([, each]) => each !== undefined)),
   };
   let operation = 0;
-  const code = await applyChange(session, { ...flags, showsResults: true }, async options => {
+  const changeFlags = { ...flags, showsResults: true, continues: forRestore };
+  const code = await applyChange(session, changeFlags, async options => {
     const reply = await session.client.setRepository({ ...request, ...options });
     ({ operation } = reply);
     return reply.change as ConfigChange__Output;

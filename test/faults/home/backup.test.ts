@@ -125,7 +125,9 @@ test('after the loss of all disks, a new cluster restores the users, the setting
   for (const host of lab.hosts) await shell(host, 'systemctl start --no-block node-agent');
   await untilHealthy(first);
   must('cp', ['-a', join(kept, 'backup'), join(kept, 'password'), first.outside('/mnt')]);
-  t.diagnostic(await guide.follow('Restore a lost cluster', shellOn(first, '/mnt')));
+  const output = await guide.follow('Restore a lost cluster', shellOn(first, '/mnt'));
+  t.diagnostic(output);
+  assert.doesNotMatch(output, /Nothing was changed/);
   assert.equal(await state(second), before);
   await untilSettled(lab);
   await runJobOn(second);
