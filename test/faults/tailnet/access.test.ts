@@ -103,7 +103,7 @@ testUnless(missing, buildTimeoutMs)('without settings, nobody can connect over t
 });
 
 test('a person without a role sees nothing', async () => {
-  await onMember('access', 'grant', 'tag:other', 'viewer');
+  await onMember('user', 'access', 'grant', 'tag:other', 'viewer');
   await waitFor(async () => (await pageStatus()) === '403', { what: 'the page to refuse the laptop' });
   const refused = await fromLaptop('cluster', 'add', 'lab', memberIp);
   assert.equal(refused.exitCode, 4, refused.stderr);
@@ -114,7 +114,7 @@ test('a person without a role sees nothing', async () => {
 });
 
 test('a viewer can look, but not drain a member', async () => {
-  await onMember('access', 'grant', login, 'viewer');
+  await onMember('user', 'access', 'grant', login, 'viewer');
   const added = await fromLaptop('cluster', 'add', 'lab', memberIp);
   assert.equal(added.exitCode, 0, added.stderr);
   assert.match((await fromLaptop('members', '-o', 'name')).stdout, /^node-a\nnode-b\n$/);
@@ -130,7 +130,7 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
   'a viewer can cancel their own job on the web page, but no other job',
   async () => {
     const [first] = world().members as [TailnetHost];
-    await onMember('access', 'grant', login, 'viewer', '--account', jobUser);
+    await onMember('user', 'access', 'grant', login, 'viewer', '--account', jobUser);
     const own = await submit(first.host, 'sleep 300', '--mem=10');
     const other = await first.host.run([
       'sbatch',
@@ -171,7 +171,7 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
 );
 
 test('an operator can drain a member, and is named in the history on every member', async () => {
-  await onMember('access', 'grant', login, 'operator');
+  await onMember('user', 'access', 'grant', login, 'operator');
   const drained = await fromLaptop('member', 'drain', 'node-b', '--reason', 'new disk');
   assert.equal(drained.exitCode, 0, drained.stderr);
   for (const { host } of world().members)
