@@ -41,7 +41,8 @@ test('k3s creates the StorageClass home, and deletes it again', async () => {
   await untilNodes(server, 1);
   const machine = new MemoryHost();
   machine.put('/proc/self/mounts', 'node-a:/home /home fuse.glusterfs rw 0 0\n');
-  machine.programs.set('mkdir', () => ({}));
+  // The unit home.mount is active.
+  machine.programs.set('systemctl', () => ({}));
   machine.programs.set('stat', () => ({ stdout: 'directory nobody\n' }));
   const readManifest = async () => (await server.run(['cat', files.localStorage])).stdout || undefined;
   const what = 'k3s to write the manifest of its own provisioner';
