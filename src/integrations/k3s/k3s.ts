@@ -39,7 +39,7 @@ export function k3sIntegration(
   const fence = fenceIn(`${dataDir}/fencing-k3s.json`);
   const coordinator = new Coordinator(kube, fence, wallMs);
   const nodeRoles = new NodeRoles(
-    { counterparts, markFile, restarts: new Restarts(), podShare: new PodShare(dataDir) },
+    { counterparts, markFile, restarts: new Restarts(), podShare: new PodShare(dataDir, markFile) },
     kube,
     fence,
     retry,

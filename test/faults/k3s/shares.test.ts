@@ -94,8 +94,28 @@ test('a larger share reaches the pods only after the job has ended', async () =>
   guide.assertFinished();
 });
 
+/** Keeps the old size of the node in the API, as on a busy machine, where kubelet admits its pods before it has posted the new size. */
+const frozenSize = `apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: frozen-size }
+spec:
+  matchConstraints:
+    resourceRules: [{ apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: [nodes/status] }]
+  validations: [{ expression: object.status.allocatable.memory == oldObject.status.allocatable.memory }]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: frozen-size }
+spec: { policyName: frozen-size, validationActions: [Deny] }
+`;
+
 test('the share returns to the jobs, and the offers never added up to more than the machine has', async t => {
+  cluster.first.writeFile('/run/frozen-size.yaml', frozenSize);
+  await kubectl(cluster.first, ['apply', '-f', '/run/frozen-size.yaml']);
   await done(cluster.first, ['member', 'share', 'reset', '--tag', 'use=serving', '--yes']);
+  for (const line of ['frozen-size.*denied', 'AddContainer.*default/big'])
+    await untilOutput(cluster.first, `grep -c '${line}' /var/log/clusteros/k3s-server.log`, /^[1-9]/);
+  await untilKube('delete -f /run/frozen-size.yaml', /deleted/);
   await untilOffers(1024);
   await untilKube('get pod big', /OutOfmemory/);
   await untilKube('get pods -n kube-system -l app=clusteros-nvidia-device-plugin', /No resources/);

@@ -1,4 +1,4 @@
-// Keeps pods within their share of this machine (../../shares/README.md).
+// Keeps pods within their share of this machine (src/controllers/shares/README.md).
 
 import { textOf, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
@@ -12,8 +12,11 @@ import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { Ledger } from '../../../reconcile/ledger.ts';
 import { ownBooking } from '../api/member-requests.ts';
+import { settleMs } from '../limits.ts';
 import { files, podGpusComment } from '../names.ts';
 import { nodeOf } from '../view.ts';
+import { shareLineOf } from './config-file.ts';
+import { readInstallation, writeInstallation } from './installation-record.ts';
 
 /** kubelet limits the memory of its slice, but gives it all processors whenever it starts. */
 async function confineCores(host: Host, { cores }: Share): Promise<void> {
@@ -29,12 +32,16 @@ async function confineCores(host: Host, { cores }: Share): Promise<void> {
 
 export class PodShare {
   readonly #ledger: Ledger;
+  readonly #installationFile: string;
   /** What pods may have now; undefined if the machine does not report its size. */
   #granted: Share | undefined;
   /** The share that Kubernetes was last seen to keep to. */
   #confirmed = '';
+  /** Set while pods exceed the share that k3s was started with. `line` is that share in the settings of k3s. */
+  #excess: { readonly line: string; readonly sinceMs: number; isRestarted: boolean } | undefined;
 
-  constructor(dataDir: string) {
+  constructor(dataDir: string, installationFile: string) {
+    this.#installationFile = installationFile;
     this.#ledger = new Ledger(dataDir, 'pods');
   }
 
@@ -53,6 +60,22 @@ export class PodShare {
   release(host: Host): Promise<void> {
     this.#confirmed = '';
     return this.#ledger.hold(host, noShare);
+  }
+
+  /**
+   * A starting kubelet ends the pods that do not fit. But it takes the node's size from the API, which may still have the size before the
+   * restart (kubernetes, pkg/kubelet, GetCachedNode). So if the pods stay, this asks for one more restart, by recording that k3s does not
+   * use the share yet. Servers then restart one at a time, as for any new share.
+   */
+  async #restartOnce(host: Host, nowMs: number): Promise<void> {
+    const installation = await readInstallation(host, this.#installationFile);
+    const line = shareLineOf(await textOrEmpty(host, files.config));
+    if (!installation || !line || shareLineOf(installation.startedWith) !== line) return;
+    if (this.#excess?.line !== line) this.#excess = { line, sinceMs: nowMs, isRestarted: false };
+    if (this.#excess.isRestarted || Math.abs(nowMs - this.#excess.sinceMs) < settleMs) return;
+    const startedWith = installation.startedWith.replace(line, '');
+    await writeInstallation(host, this.#installationFile, { ...installation, startedWith });
+    this.#excess.isRestarted = true;
   }
 
   /** Releases what Kubernetes no longer offers or uses. Returns the report of the ready role, with what is left to say about the share. */
@@ -74,6 +97,9 @@ export class PodShare {
     if (booked) {
       await this.#ledger.hold(host, unionOf(granted, booked));
       this.#confirmed = fitsIn(booked, granted) ? JSON.stringify(granted) : '';
+      // A restart does not end the pods that use a GPU.
+      if (fitsIn({ ...booked, gpus: false }, granted)) this.#excess = undefined;
+      else await this.#restartOnce(host, view.wallMs);
       if (this.#confirmed === '')
         return warning(
           'share-exceeded',

@@ -39,6 +39,8 @@ export interface PodObject {
 }
 
 export class MemoryKube {
+  /** The memory that pods request on each node. */
+  bookedMib = 0;
   readonly nodes = new Map<string, NodeObject>();
   /** Node name → node password. */
   readonly passwords = new Map<string, string>();
@@ -126,8 +128,8 @@ export function clientOn(world: MemoryK3s, machine: MemoryMachine): Kube {
     return { pressures: [], ...node, ready, why: ready ? '' : why, leaseAgeMs: nowMs - node.leaseAtMs };
   };
   return {
-    // The fake has no resources. faults/k3s/shares.test.ts uses the real scheduler.
-    bookingOn: async () => ({ cores: 0, memoryMib: 0, gpus: false }),
+    // The fake has no scheduler. faults/k3s/shares.test.ts uses the real one.
+    bookingOn: async () => ({ cores: 0, memoryMib: kube.bookedMib, gpus: false }),
     async readyz() {
       api();
       return '';

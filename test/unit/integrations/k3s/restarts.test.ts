@@ -218,3 +218,17 @@ test('after k3s has exited, the report names the step that failed', async () => 
     assert.equal(bench.report(node, role)?.step, 'start');
   }
 });
+
+for (const [what, bookedMib, restarts] of [
+  ['pods that fit cost one restart', 512, 1],
+  ['pods that outlive the restart cost exactly one more', 6144, 2],
+] as const)
+  test(`after a new share, ${what}`, async () => {
+    const bench = await readyBench(4);
+    const expected = starts(bench).map(count => count + restarts);
+    bench.k3s.kube.bookedMib = bookedMib;
+    for (const node of bench.nodes)
+      node.capabilities = [...node.capabilities, 'slurmd', 'cores=4', 'memory-mib=4096'];
+    await bench.rounds(500);
+    assert.deepEqual(starts(bench), expected);
+  });
