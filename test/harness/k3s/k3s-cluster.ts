@@ -110,7 +110,7 @@ export async function configure(host: Host, settings: object): Promise<void> {
   host.writeFile('/etc/clusteros/wanted.yaml', JSON.stringify({ ...present, k3s: settings }));
   const { exitCode, stderr } = await ctl(
     host,
-    ['config', 'apply', '-f', '/etc/clusteros/wanted.yaml', '--yes'],
+    ['config', 'apply', '-f', '/etc/clusteros/wanted.yaml', '--yes', '--timeout', '30s'],
     60_000,
   );
   // Exit code 6 means that not all servers are using the new settings yet.
