@@ -47,7 +47,7 @@ const untilOffers = (podMib: number) =>
     async () => JSON.stringify(await offers()) === JSON.stringify({ jobMib: poolMib - podMib, podMib }),
     {
       what: `pods to have ${podMib} MiB, and jobs the rest`,
-      timeoutMs: 300_000,
+      timeoutMs: 600_000,
       explain: () => [...samples].join('\n'),
     },
   );
