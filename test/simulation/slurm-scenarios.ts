@@ -1,6 +1,7 @@
 // Scenarios in which the machines run SLURM.
 import assert from 'node:assert/strict';
 import { settleMs } from '../../src/agent/limits.ts';
+import { slowSaveMemoryMs } from '../../src/election/limits.ts';
 import { slurmIntegration } from '../../src/integrations/slurm/slurm.ts';
 import type { MemberRecord } from '../../src/membership/member.ts';
 import { CopyWorld, MemoryCopies } from '../unit/integrations/memory-copies.ts';
@@ -200,6 +201,7 @@ withSlurm(
       world.runUntil(() => world.machines.every(isReady), 60_000, 'all roles are ready');
     await untilReady();
     const first = serving();
+    let slowAtMs = Number.NEGATIVE_INFINITY;
     for (let round = 0; round < 12; round++) {
       const hit = world.random() < 0.2 ? world.machines : [world.machine(Math.floor(world.random() * 3))];
       const links = hit.flatMap(one => world.others(one).map(other => [one.id, other.id] as const));
@@ -212,6 +214,7 @@ withSlurm(
       if (kind === 4) for (const machine of hit) machine.crash();
       void world.leader()?.agent?.consensus.decide({ kind: 'want-voters', count: 3 });
       await world.run(durationMs);
+      if (kind === 3) slowAtMs = world.timeline.nowMs;
       world.network.healAll();
       for (const machine of hit) {
         machine.disk.slowMs = 0;
@@ -225,6 +228,9 @@ withSlurm(
     assert.ok(holder);
     holder.crash();
     reboot(holder);
+    // Slow writes extend the election timeouts for a while, and an absence only counts while there is a leader (agent/loops/absences.ts).
+    if (world.timeline.nowMs - slowAtMs < slowSaveMemoryMs)
+      await world.runUntil(() => world.leader() !== undefined, 20_000, 'there is a leader');
     await world.runUntil(() => serving().length === 1, 45_000, 'another machine takes over');
   },
 );
