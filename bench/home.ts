@@ -30,7 +30,7 @@ tar -C /opt/files -cf /opt/files.tar .; chown ada /var/tmp/ada`);
   const asAda = (folder: string, script: string) =>
     run(`cd ${folder}; runuser -u ada -- bash -ec '${script}'`);
   const table: Record<string, Record<string, string>> = {};
-  const folders = { 'local disk': '/var/tmp/ada', 'home folder': '/home/ada' };
+  const folders = { 'local disk': '/var/tmp/ada', 'home folder': '/cluster/home/ada' };
   for (const folder of Object.values(folders))
     await asAda(
       folder,

@@ -7,7 +7,7 @@ import type { ImageSettings } from './settings.ts';
 const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'noble']);
 
 /** What researchers need on their first day. The build adds uv. */
-const researchTools = ['git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
+const researchTools = ['acl', 'git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
 
 export function imagePackages({
   hasFirmware,

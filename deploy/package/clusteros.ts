@@ -69,7 +69,8 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       // Libraries that the executable needs (libatomic1 is not an essential package), then programs that the agent runs.
       Depends:
         'libatomic1, libc6 (>= 2.28), libgcc-s1 (>= 4.2), libstdc++6 (>= 5.2), init-system-helpers (>= 1.54), iproute2, nftables, passwd, procps, systemd (>= 247)',
-      Recommends: 'munge, slurm-wlm, libpam-systemd, libpmix-dev, logrotate, mtools, chrony | time-daemon',
+      Recommends:
+        'munge, slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, chrony | time-daemon',
       Suggests:
         'clusteros-machine, crun, glusterfs-server, iw, mariadb-server, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
     },

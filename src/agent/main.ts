@@ -111,6 +111,13 @@ withSettings(program.command('wifi'))
   });
 
 program
+  .command('task', { hidden: true })
+  .description("Work on people's files for the agent")
+  .argument('<KIND>')
+  .argument('<FOLDER>')
+  .action(async (kind, folder) => (await import('../tasks/main.ts')).runTask(kind, folder));
+
+program
   .command('version')
   .description('Print the version')
   .option('-o, --output <FORMAT>', 'output format: table or json', formatFrom, 'table')

@@ -14,7 +14,11 @@ export function operationText(operation: Operation__Output): string {
     reboot: `the reboot of ${member}`,
     remove: `the removal of ${member}`,
     'move-disk': `the move of the home folders on ${member}`,
-    'first-backup': 'the first backup',
+    'move-storage': 'the move to another storage',
+    repair: 'the repair of the shared folders',
+    backup: 'the backup',
+    'check-backup': 'the check of the backups',
+    'restore-files': 'the restore',
     restore: 'the restore of the cluster',
     upgrade: 'the upgrade',
   };
@@ -52,12 +56,21 @@ const detailOf = ({ steps }: Operation__Output) => steps.find(({ state }) => sta
 /** Failure reasons that need no attention: for example, the role moved to another member, or the recovery was superseded. */
 const noProblem: ReadonlySet<string> = new Set(['role-moved', 'superseded', 'is-coordinator', 'forgotten']);
 
+/** These operations are part of a healthy cluster's day, and users can start one. */
+const routine: readonly string[] = ['backup', 'check-backup', 'restore-files'];
+
+/** Whether the cluster is not settled yet because of this operation. */
+export const isUnsettling = ({ kind, outcome }: Pick<Operation__Output, 'kind' | 'outcome'>): boolean =>
+  outcome === 'running' && !routine.includes(kind);
+
 /** These operations change nothing when they fail, or another check shows whether the problem lasts. */
 const leaveNoFault: ReadonlySet<string> = new Set([
   'reboot',
   'remove',
   'move-disk',
-  'first-backup',
+  'move-storage',
+  'repair',
+  ...routine,
   'upgrade',
 ]);
 

@@ -52,6 +52,8 @@ export function listed(names: readonly string[]): string {
   return parts.join(', ').replace(/, ([^,]*)$/, ' and $1');
 }
 
-/** Formats a size: `1.5 MiB`, `20.0 GiB`. */
-export const sizeText = (bytes: number) =>
-  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+/** Formats a size: `812 B`, `1.5 MiB`, `20.0 GiB`. */
+export function sizeText(bytes: number): string {
+  if (bytes < 100_000) return `${bytes} B`;
+  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+}

@@ -1,7 +1,6 @@
 // Shows the progress of work that continues without this command.
 
 import { AdminError } from '../api/admin-client.ts';
-import type { Task__Output } from '../api/gen/clusteros/v1/Task.ts';
 import { operationText } from '../api/operations.ts';
 import { spanText } from '../api/text.ts';
 import { CliError, exitCode } from './exit.ts';
@@ -55,20 +54,4 @@ export async function followOperation(
       `timed out after ${spanText(timeoutMs)}: ${state}`,
       'it continues without this command: run "clusterctl operations -w"',
     );
-}
-
-/** Waits until a task on a member has ended. @throws CliError if it fails */
-export async function followTask(
-  session: Session,
-  what: string,
-  look: () => Promise<Task__Output>,
-): Promise<Task__Output> {
-  let task: Task__Output | undefined;
-  await patiently(session, Number.POSITIVE_INFINITY, async () => {
-    task = await look();
-    return task.state === 'running' ? task.text : undefined;
-  });
-  if (task?.state !== 'done')
-    throw new CliError(exitCode.failed, `${what} failed: ${task?.text || 'it was interrupted'}`);
-  return task;
 }

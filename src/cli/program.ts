@@ -16,6 +16,7 @@ import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
 import { addOperations } from './commands/operations.ts';
 import { addPackage } from './commands/package.ts';
+import { addProject } from './commands/project.ts';
 import { addRun } from './commands/run.ts';
 import { addService } from './commands/service.ts';
 import { addSetup } from './commands/setup.ts';
@@ -54,7 +55,7 @@ const groups = {
     addCluster,
     addWait,
   ],
-  'User commands:': [addUser, addHome, addWorkspace],
+  'User commands:': [addUser, addProject, addHome, addWorkspace],
   'Software commands:': [addPackage, addUpgrade, addRun, addService, addK3s, addGpu],
   'Key and backup commands:': [addKey, addBackup],
   'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],

@@ -1,27 +1,29 @@
-// Observes the file system that is mounted at /home.
+// Observes the file system that is mounted at /cluster.
 
-import { homeFolder } from '../model/home.ts';
+import { sharedFolder, storageInUse } from '../model/home.ts';
 import { ServiceError } from '../model/service-error.ts';
+import type { Shared } from '../model/tasks.ts';
+import type { ClusterView } from '../model/view.ts';
 import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
 import { isActive } from './systemd.ts';
 
-export const homeUnit = 'home.mount';
+export const homeUnit = 'cluster.mount';
 
-/** True if /home is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
+/** True if /cluster is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
   return (type.startsWith('fuse.') && (await isActive(host, homeUnit))) || /^nfs4?$/.test(type);
 }
 
 /**
- * The file system that is mounted at /home, if any. Reads only the kernel's mount table, because accessing the folder can hang.
+ * The file system that is mounted at /cluster, if any. Reads only the kernel's mount table, because accessing the folder can hang.
  */
 export async function presentMount(host: Host): Promise<Present | undefined> {
   const lines = (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' '));
   // If several file systems are mounted there, only the last one is visible.
-  const [source = '', , type = ''] = lines.findLast(([, folder]) => folder === homeFolder) ?? [];
+  const [source = '', , type = ''] = lines.findLast(([, folder]) => folder === sharedFolder) ?? [];
   return type === '' ? undefined : { source, type };
 }
 
@@ -35,18 +37,24 @@ export interface Space {
 
 /** Queries the mounted file system. @throws ServiceError if the storage is not responding */
 export async function spaceInHome(host: Host): Promise<Space> {
-  const args = ['--file-system', '--format', '%a %f %b %S', homeFolder];
+  const args = ['--file-system', '--format', '%a %f %b %S', sharedFolder];
   const { exitCode, stdout } = await host.run('stat', args, { timeoutMs: homeAnswerTimeoutMs });
   if (exitCode !== 0)
     throw new ServiceError(
       'home-unavailable',
       false,
-      `${homeFolder} is not responding, so programs that use it will hang: check the machines that store the home folders`,
+      `${sharedFolder} is not responding, so programs that use it will hang: check the machines that store the shared folders`,
     );
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
 }
 
 export const homeMountUnit = `/etc/systemd/system/${homeUnit}`;
-/** Exists while the agent mounts /home. The kernel lists a mount before its client has reached any server. */
+/** Exists while the agent mounts /cluster. The kernel lists a mount before its client has reached any server. */
 export const mountingFile = '/run/clusteros/mounting-home';
+
+/** Tells a task where the shared folders are. */
+export const sharedIn = (view: ClusterView): Shared => ({
+  folder: sharedFolder,
+  isMount: storageInUse(view) !== 'none',
+});

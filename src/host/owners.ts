@@ -8,6 +8,7 @@ export interface Entry {
   readonly uid: number;
   /** Permission bits. */
   readonly mode: number;
+  readonly gid: number;
   readonly isLink: boolean;
 }
 
@@ -18,15 +19,22 @@ export interface Entry {
 export async function entriesAt(host: Host, paths: readonly string[]): Promise<ReadonlyMap<string, Entry>> {
   if (paths.length === 0) return new Map();
   const options = { timeoutMs: homeAnswerTimeoutMs, env: { LC_ALL: 'C' } };
-  const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%u %f %n', '--', ...paths], options);
+  const { exitCode, stdout, stderr } = await host.run(
+    'stat',
+    ['--format=%u %g %f %n', '--', ...paths],
+    options,
+  );
   const problem = stderr.split('\n').find(line => line !== '' && !line.endsWith('No such file or directory'));
   if (exitCode !== 0 && problem !== undefined)
     throw new ServiceError('home-unavailable', false, `cannot read the home folders: ${problem}`);
   return new Map(
-    [...stdout.matchAll(/^(\d+) ([0-9a-f]+) (.*)$/gm)].map(([, uid, hex = '', path = '']) => {
+    [...stdout.matchAll(/^(\d+) (\d+) ([0-9a-f]+) (.*)$/gm)].map(([, uid, gid, hex = '', path = '']) => {
       const bits = Number.parseInt(hex, 16);
       // See inode(7), "The file type and mode".
-      return [path, { uid: Number(uid), mode: bits & 0o7777, isLink: (bits & 0o170_000) === 0o120_000 }];
+      return [
+        path,
+        { uid: Number(uid), gid: Number(gid), mode: bits & 0o7777, isLink: (bits & 0o170_000) === 0o120_000 },
+      ];
     }),
   );
 }

@@ -1,8 +1,9 @@
 // Settings for the `backup` service, and who makes the backup when. Pure.
 import { z } from 'zod';
 import { isHere } from './drains.ts';
-import { storageMembers } from './home.ts';
+import { storageInUse, storageMembers } from './home.ts';
 import { settingsError } from './schema.ts';
+import { isLaptop } from './tags.ts';
 import { type ClusterView, secretText, type ViewNode } from './view.ts';
 
 export const service = 'backup';
@@ -22,7 +23,7 @@ export const backupSettingsShape = z.strictObject({
       'must not contain a password: put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into --env-file',
     )
     .refine(
-      text => !/^\/+(home|scratch|tmp|run|dev|var\/tmp|srv\/clusteros)(\/|$)/.test(text),
+      text => !/^\/+(cluster|home|scratch|tmp|run|dev|var\/tmp|srv\/clusteros)(\/|$)/.test(text),
       'must be on a disk of its own, where users cannot change it',
     )
     .default('')
@@ -30,13 +31,17 @@ export const backupSettingsShape = z.strictObject({
   member: z
     .string()
     .default('')
-    .describe('The storage member that makes the backups. If empty, any of them does.'),
+    .describe('The member that makes the backups. If empty, any storage member does.'),
   at: z
     .string()
     .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'must be a time such as 02:00')
     .default('02:00')
     .describe("When to start, in that member's time zone."),
   sinceMs: z.int().default(0).describe('When the repository was chosen. ClusterOS sets this value.'),
+  restoredFrom: z
+    .array(z.string())
+    .default([])
+    .describe('The IDs of the lost clusters whose backups belong to this one. ClusterOS sets this value.'),
   password: secret('The password of the repository.'),
   environment: secret('Lines of NAME=VALUE for restic, such as AWS_ACCESS_KEY_ID.'),
   sshKey: secret('The private key for an sftp repository.'),
@@ -52,35 +57,35 @@ export function settingsFrom(value: unknown): BackupSettings | { readonly refuse
   return data ?? { refused: settingsError(error, Object.keys(backupSettingsShape.shape)) };
 }
 
-export const settingsIn = ({ settings }: ClusterView): BackupSettings =>
+export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): BackupSettings =>
   backupSettingsShape.loose().safeParse(settings[service]?.settings ?? {}).data ??
   backupSettingsShape.parse({});
 
-export const candidatesIn = (view: ClusterView) =>
-  storageMembers(view).length > 0 ? storageMembers(view) : view.nodes;
+/** The members that can make a backup, best first. */
+export const candidatesIn = (view: ClusterView): readonly ViewNode[] =>
+  storageInUse(view) === 'replicated' && storageMembers(view).length > 0
+    ? storageMembers(view)
+    : view.nodes.toSorted((a, b) => Number(isLaptop(a)) - Number(isLaptop(b)));
+
+/** The IDs of the clusters whose backups the users of this one may restore from. */
+export const ownClusters = (view: ClusterView): readonly string[] => [
+  view.clusterId,
+  ...view.formerClusters,
+  ...settingsIn(view).restoredFrom,
+];
+
+/** How long the member that makes the backups may be unreachable. A network gap must not start a second backup on another member. */
+export const runnerAwayMs = 120_000;
 
 /** The member that makes the backups now; undefined if it is offline. */
 export function runnerIn(view: ClusterView): ViewNode | undefined {
   const { member } = settingsIn(view);
-  // A network gap must not start a second backup on another member.
   return candidatesIn(view).find(
-    each => (isHere(each) || each.awayMs < 120_000) && ['', each.name].includes(member),
+    each => (isHere(each) || each.awayMs < runnerAwayMs) && ['', each.name].includes(member),
   );
 }
 
-const hourMs = 3_600_000;
-
-/** Describes the age of the last backup in a text that changes once an hour. */
-export function ageReport(doneAtMs: number | undefined, sinceMs: number, nowMs: number) {
-  const hours = Math.floor((nowMs - (doneAtMs ?? sinceMs)) / hourMs);
-  const age = hours < 1 ? 'less than an hour' : hours < 72 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
-  return {
-    reason: hours < 36 ? '' : 'backup-old',
-    detail: doneAtMs ? `the last backup is ${age} old` : 'there is no backup yet',
-  };
-}
-
-/** `cluster` is the ID of the cluster that has made the backup. `isOwn` is false if that is another one. */
+/** `cluster` is the ID of the cluster that has made the backup. `isOwn` is false if that is another one. A partial backup lacks files. */
 export const backupShape = z.object({
   id: z.string(),
   atMs: z.number(),
@@ -88,28 +93,74 @@ export const backupShape = z.object({
   cluster: z.string(),
   hasHomes: z.boolean(),
   isOwn: z.boolean(),
+  isPartial: z.boolean(),
 });
 export type Backup = z.infer<typeof backupShape>;
 
-/** An empty `backup` means the newest that has the path. */
-export const restoreRequest = z.object({
-  path: z.string().regex(/^\/[^\0]*$/),
+/** One state of a file, with the newest backup that has it. */
+export const versionShape = z.object({
   backup: z.string(),
+  atMs: z.number(),
+  type: z.string(),
+  bytes: z.number(),
+  modifiedAtMs: z.number(),
+});
+export type Version = z.infer<typeof versionShape>;
+
+const path = z
+  .string()
+  .max(4096)
+  .regex(/^(\/[^\0]*)?$/);
+
+/** An empty `backup` means the newest complete one that has the path. `to` is the folder to restore into; empty for the original place. */
+export const restoreRequest = z.object({
+  path,
+  to: path,
+  backup: z.string().max(64),
   overwrite: z.boolean(),
   dryRun: z.boolean(),
 });
-export type ImportStateRequest = z.infer<typeof restoreRequest>;
+export type RestoreRequest = z.infer<typeof restoreRequest>;
 
-/** `text` is the progress, the summary or the error. */
+export const restoreResult = z.object({
+  backup: z.string(),
+  atMs: z.number(),
+  /** Whether an interrupted restore had chosen the backup. */
+  isResumed: z.boolean(),
+  /** The files and folders that were restored, and their size. */
+  files: z.number(),
+  bytes: z.number(),
+  /** The number of files that exist, and were left as they are. */
+  kept: z.number(),
+  /** The first few folders that were not restored, because something else now has their name. */
+  blocked: z.array(z.string()),
+  /** The number of files and folders that the user may not read or put back. */
+  denied: z.number(),
+});
+export type RestoreResult = z.infer<typeof restoreResult>;
+
+/** `text` is the progress or the error. */
 export const taskStatus = z.object({
   state: z.enum(['none', 'running', 'done', 'failed']),
   text: z.string(),
-  answer: z.string(),
 });
 export type TaskStatus = z.infer<typeof taskStatus>;
 
-/** The latest success or failure with the present repository. */
-export const recordOf = (view: ClusterView, key: 'done' | 'failed') =>
-  view.serviceRecords.find(
+/** The places of the cluster's own files in a backup. */
+export const stateInBackup = '/cluster.json';
+export const accountsInBackup = '/accounting/accounting.sql.gz';
+
+export type RecordKey = 'done' | 'failed' | 'checked' | 'check-failed';
+
+/** The latest success or failure, of a backup or of a check, with the present repository. */
+export const recordOf = (view: ClusterView, key: RecordKey) =>
+  view.serviceRecords.findLast(
     each => each.service === service && each.key === key && each.fields.sinceMs === settingsIn(view).sinceMs,
   );
+
+/** Returns the failure if it came after the success. The order in the log decides, because a clock may have been wrong. */
+export function standingFailure(view: ClusterView, failure: RecordKey, success: RecordKey) {
+  const [failed, done] = [recordOf(view, failure), recordOf(view, success)];
+  const indexOf = (record: typeof failed) => (record ? view.serviceRecords.indexOf(record) : -1);
+  return indexOf(failed) > indexOf(done) ? failed : undefined;
+}

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { accessShape } from './access.ts';
 import { backupSettingsShape } from './backup.ts';
 import { firewallShape } from './firewall.ts';
-import { homeShape } from './home.ts';
+import { homeShape, storedHomeShape } from './home.ts';
 import { k3sFields, k3sShape } from './k3s.ts';
 import { membersShape } from './members.ts';
 import { notifyShape } from './notify.ts';
@@ -23,7 +23,7 @@ const sectionShapes = {
   slurm: slurmShape,
   k3s: k3sFields,
   shares: sharesShape,
-  home: homeShape,
+  home: storedHomeShape,
   backup: backupSettingsShape,
   access: accessShape,
   upgrade: upgradeSettingsShape,
@@ -36,6 +36,7 @@ export const sections = Object.keys(sectionShapes) as Section[];
 export const configShape = z.strictObject({
   users: usersShape.shape.users,
   groups: usersShape.shape.groups,
+  projects: usersShape.shape.projects,
   lastId: usersShape.shape.lastId,
   packages: packagesShape.shape.packages,
   aptSources: packagesShape.shape.sources,
@@ -50,7 +51,7 @@ export const configShape = z.strictObject({
     .prefault({})
     .describe('Settings of Kubernetes.'),
   shares: sharesShape.shape.rules,
-  home: homeShape.prefault({}).describe('The home folders.'),
+  home: homeShape.prefault({}).describe('The storage of the home folders and the projects.'),
   backup: backupSettingsShape
     .pick({ repository: true, member: true, at: true })
     .prefault({})
@@ -70,6 +71,7 @@ export type ClusterConfig = z.output<typeof configShape>;
 const fields: Partial<Record<keyof ClusterConfig, readonly [Section, string]>> = {
   users: ['users', 'users'],
   groups: ['users', 'groups'],
+  projects: ['users', 'projects'],
   lastId: ['users', 'lastId'],
   packages: ['packages', 'packages'],
   aptSources: ['packages', 'sources'],
@@ -105,9 +107,11 @@ export function configIn({ settings }: Pick<ClusterView, 'settings'>): ClusterCo
       fields[key] ? stored.get(fields[key][0])?.[fields[key][1]] : stored.get(key as Section),
     ]),
   );
-  const { sinceMs: _status, ...backup } = stored.get('backup') ?? {};
-  return configShape.safeParse({ ...document, backup, notify: { format: 'off', ...stored.get('notify') } })
-    .data;
+  // ClusterOS keeps these values for itself.
+  const { sinceMs: _since, restoredFrom: _clusters, ...backup } = stored.get('backup') ?? {};
+  const { move: _move, ...home } = stored.get('home') ?? {};
+  const notify = { format: 'off', ...stored.get('notify') };
+  return configShape.safeParse({ ...document, home, backup, notify }).data;
 }
 
 /** The log index of the last change of the configuration; 0 if it has never been changed. */

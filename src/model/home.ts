@@ -1,4 +1,4 @@
-// Settings for the `home` service: where the members' home folders are stored. Pure.
+// Settings for the `home` service: where the shared folders are stored. Pure.
 import { z } from 'zod';
 import type { Condition, ServiceReport } from './report.ts';
 import { hasCondition } from './report.ts';
@@ -6,47 +6,85 @@ import { readable, settingsError, withoutUnknown } from './schema.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'home';
-/** The mount point for the home folders on every member. */
-export const homeFolder = '/home';
+/** The mount point of the shared storage on every member. Without shared storage, it is a folder of each member. */
+export const sharedFolder = '/cluster';
+export const homesFolder = `${sharedFolder}/home`;
+export const projectsFolder = `${sharedFolder}/projects`;
+/** The folder for Kubernetes volumes. */
+export const volumesFolder = `${sharedFolder}/.kubernetes`;
+/** The folder in which each member tests that it can write. */
+export const probeFolder = `${sharedFolder}/.health`;
+/** New files are written here, where only root can reach them, and then renamed. */
+export const stagingFolder = `${sharedFolder}/.staging`;
+/** Keeps what a member had in its own /cluster before the shared storage was mounted there. */
+export const formerFolder = `${sharedFolder}.old`;
+
+export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);
+
+const storage = z
+  .string()
+  .max(400)
+  .regex(
+    // The path is written to a systemd unit, so it must not contain white space, or a % that systemd would expand.
+    /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*)$/,
+    'must be none, replicated, or an NFS server such as fs1:/export/lab',
+  );
 
 export const homeShape = z.strictObject({
-  storage: z
-    .string()
-    .max(1000)
-    .regex(
-      // The path is written to a systemd unit, so it must not contain white space, or a % that systemd would expand.
-      /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*)$/,
-      'must be none, replicated, or an NFS server such as fs1:/export/home',
-    )
+  storage: storage
     .default('none')
     .describe(
-      'Where the home folders are stored: `none` (each member has its own, as in a new cluster), `replicated` (on three members) or `SERVER:/PATH` (on an existing NFS server).',
+      'Where `/cluster` is stored: `none` (each member has its own, as in a new cluster), `replicated` (on three members) or `SERVER:/PATH` (on an existing NFS server).',
+    ),
+  moveFiles: z
+    .boolean()
+    .default(true)
+    .describe(
+      'Whether the files move along when the storage changes. Turn it off if the old storage is lost.',
     ),
 });
-export type HomeSettings = z.infer<typeof homeShape>;
 
-export const noStorage: HomeSettings = { storage: 'none' };
+/** A change of the storage that is in progress (src/operations/move-storage.ts). `by` is the ID of the member that copies the files. */
+const storageMove = z.object({
+  from: storage,
+  stage: z.enum(['preparing', 'draining', 'copying']),
+  by: z.string(),
+});
+export type StorageMove = z.infer<typeof storageMove>;
+
+export const storedHomeShape = homeShape.extend({ move: storageMove.optional() });
+export type HomeSettings = z.infer<typeof storedHomeShape>;
+
+export const noStorage: HomeSettings = { storage: 'none', moveFiles: true };
 
 /** The settings in `value`, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): HomeSettings | { readonly refused: string } {
-  const { data, error } = homeShape.safeParse(value);
-  return data ?? { refused: settingsError(error, ['storage']) };
+  const { data, error } = storedHomeShape.safeParse(value);
+  return data ?? { refused: settingsError(error, Object.keys(homeShape.shape)) };
 }
 
 /** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): HomeSettings | undefined {
   const decided = settings[service];
   if (!decided) return noStorage;
-  return readable(settingsFrom(withoutUnknown(homeShape, decided.settings)));
+  return readable(settingsFrom(withoutUnknown(storedHomeShape, decided.settings)));
+}
+
+/** The storage that the members mount now. During a move, that is the old one until no job runs any more. */
+export function storageInUse(view: Pick<ClusterView, 'settings'>): string | undefined {
+  const { storage, move } = settingsIn(view) ?? {};
+  return move && move.stage !== 'copying' ? move.from : storage;
+}
+
+/** Whether the replicated storage has the files, or is about to get them. */
+export function usesReplicas(view: Pick<ClusterView, 'settings'>): boolean {
+  const { storage, move } = settingsIn(view) ?? {};
+  return storage === 'replicated' || move?.from === 'replicated';
 }
 
 export const foreignHomeText = (home: string, owner: number): string =>
-  `${home} belongs to somebody else (UID ${owner}): move the folder away (see "Repair a home folder" in files.md)`;
+  `${home} belongs to somebody else (UID ${owner}): as root, move the folder away`;
 
-/** The folder for Kubernetes volumes, within the shared home folders. */
-export const volumesFolder = '/home/.kubernetes';
-/** The folder in which each member tests that it can write. */
-export const probeFolder = '/home/.health';
 /** The user and group `nobody`, to which root squash maps root. It owns the folders of services. */
 export const nobodyId = 65_534;
 

@@ -1,6 +1,7 @@
 // An operation is a sequence with an end. The leader records its progress in the log, so that the next leader can continue it.
 import { z } from 'zod';
-import { count, text } from './state/shapes.ts';
+import { restoreRequest } from './backup.ts';
+import { count, text, texts } from './state/shapes.ts';
 
 /** What each kind of operation is asked to do. */
 const specs = {
@@ -16,10 +17,18 @@ const specs = {
   remove: z.object({ name: text, waits: z.boolean(), rotate: z.array(text).readonly() }),
   /** Moves the node's copy of the home folders to the disk `path`. */
   'move-disk': z.object({ path: text, force: z.boolean() }),
-  /** Starts the first backup into a new repository. */
-  'first-backup': z.undefined().optional(),
+  /** Moves everybody's files from one storage to another. */
+  'move-storage': z.object({ from: text, to: text }),
+  /** Repairs these paths, whose copies contradict each other. */
+  repair: z.object({ paths: texts }),
+  /** Makes a backup. `creates`: also the repository, if there is none. */
+  backup: z.object({ creates: z.boolean() }),
+  /** Reads the backups back. `readsAll`: the whole repository, instead of a part. */
+  'check-backup': z.object({ readsAll: z.boolean() }),
+  /** Restores files for the user whose UID is the operation's token; 0 for an administrator. */
+  'restore-files': restoreRequest,
   /** Restores a lost cluster from this backup. */
-  restore: z.object({ backup: text, hasHomes: z.boolean() }),
+  restore: z.object({ backup: text, cluster: text, hasHomes: z.boolean() }),
 };
 
 export type OperationKind = keyof typeof specs;

@@ -28,6 +28,8 @@ const conditions = [
   'incomplete',
   /** The copies contradicted each other when they were last compared. */
   'split-brain',
+  /** The copy has never had all files yet. */
+  'rebuilding',
   /** The copy has just started, so some members may not have connected to it yet. */
   'young',
   /** The copy has a disk of its own. */
@@ -65,8 +67,16 @@ const status = z
     addresses: list(safeText),
     /** The size of the system disk, if the copy of the home folders is on it. */
     sharedDiskMib: count,
-    /** Home folders that belong to another account of the member, with the UID of that account. */
-    takenHomes: list(z.object({ home: safeText, uid: count })),
+    /** The ID by which the replicated storage knows the member. */
+    storageId: safeText,
+    /** The same IDs of all copies, as far as the member knows. */
+    copyIds: list(safeText),
+    /** The storage that the member has at /cluster. */
+    storage: safeText,
+    /** The version of the settings for which the member could switch to the next storage. */
+    readyVersion: count,
+    /** The version of the settings for which the member has moved the files of the old storage. */
+    movedVersion: count,
     updates: z.object({ securityUpdates: count, needsReboot: z.boolean(), updatesUnknown: z.boolean() }),
     /** Hash of the certificate authority on a k3s server. */
     caHash: safeText,

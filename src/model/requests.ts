@@ -1,10 +1,11 @@
 // The requests that one member sends to another, for data that only one node needs, or that is too large for gossip or the log.
 import { z } from 'zod';
-import { backupShape, restoreRequest, taskStatus } from './backup.ts';
+import { backupShape, restoreRequest, restoreResult, taskStatus, versionShape } from './backup.ts';
 import { shareShape } from './division.ts';
 import { homeUsage } from './home.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
+import { rawPath } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { finishedShape, hoursShape, workloadShape } from './workload.ts';
 
@@ -24,6 +25,10 @@ export const takeover = z.object({
   firstUnknown: z.int(),
   known: z.array(z.int()),
 });
+
+/** A piece of a file that is too large for one message. `hash` is the SHA-256 of the whole file. */
+const piece = z.object({ content: z.base64(), isLast: z.boolean(), hash: text });
+export type Piece = z.infer<typeof piece>;
 
 const slurm = {
   /** A munge credential, with which the asker compares its key and its clock. */
@@ -54,6 +59,10 @@ const slurm = {
     }),
     none,
   ),
+  /** The dump of the accounting database. The offset 0 makes a new one. */
+  'slurm.accounts': request(z.object({ offset: count }), piece),
+  /** Replaces the accounting database with the dump that the member `from` has taken out of a backup. */
+  'slurm.restoreAccounts': request(z.object({ from: z.object({ id: text, address: text }) }), none),
   'slurm.hours': request(z.object({ seconds: count }), hoursShape),
   'slurm.finished': request(none, finishedShape),
   /** If `account` is not empty, the job must belong to that account. */
@@ -98,8 +107,10 @@ const k3s = {
 
 /** The member waits until it has the backup settings of this `version`, because the request may follow them at once. */
 const versioned = z.object({ version: count });
-/** `credential` is from munge(1), and says which user asks. It is empty for an administrator. */
-const signed = versioned.extend({ credential: text });
+/** A request for a step of an operation. The member starts the work at the first request, and answers each with its status. */
+const forStep = versioned.extend({ operation: count });
+/** `uid` is the user who asks; 0 for an administrator. */
+const forUser = versioned.extend({ uid: count });
 const files = {
   /** A recent answer may come from a cache, and has no free space. */
   'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
@@ -108,20 +119,40 @@ const files = {
     z.object({ disk: text, hasCopy: z.boolean(), disruption: text }),
   ),
   'home.moveDisk': request(z.object({ path: text, force: z.boolean(), operation: count }), none),
-  'home.moveStatus': request(none, taskStatus.omit({ answer: true })),
-  'backup.start': request(versioned.extend({ creates: z.boolean() }), none),
+  'home.moveStatus': request(none, taskStatus),
+  /** Fails unless the member can mount this NFS export, and write to it. */
+  'home.tryMount': request(z.object({ storage: text }), none),
+  /** The paths on which programs of the member have got I/O errors. */
+  'home.suspects': request(none, list(rawPath)),
+  'home.findDamage': request(z.object({ suspects: list(rawPath) }), list(rawPath)),
+  'home.takeOut': request(z.object({ operation: count, paths: list(rawPath) }), taskStatus),
+  'home.hasFilesToMove': request(none, z.boolean()),
+  'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),
+  /** With `ifDue`, does nothing if the last check was good and is less than a week old. */
+  'backup.check': request(forStep.extend({ ifDue: z.boolean(), readsAll: z.boolean() }), taskStatus),
+  'backup.prune': request(forStep, taskStatus),
+  /** The progress of the backup or check, or else a summary of the latest results. */
   'backup.status': request(versioned, taskStatus),
   /** The cluster state in a backup. */
   'backup.state': request(versioned.extend({ backup: text }), text),
-  'backup.list': request(signed, list(backupShape)),
-  /** Starts a restore, and answers with the backups in which it looks for the path. */
-  'backup.restore': request(signed.extend(restoreRequest.shape), list(backupShape)),
-  'backup.restoreStatus': request(signed, taskStatus),
+  /** Takes the accounting dump out of a backup. Answers with false if it has none. */
+  'backup.extractAccounts': request(versioned.extend({ backup: text }), z.boolean()),
+  'backup.accounts': request(z.object({ offset: count }), piece),
+  'backup.list': request(forUser, list(backupShape)),
+  'backup.versions': request(forUser.extend({ path: restoreRequest.shape.path }), list(versionShape)),
+  'backup.restore': request(
+    forStep.extend({ ...restoreRequest.shape, uid: count, isNewCluster: z.boolean() }),
+    taskStatus,
+  ),
+  /** The user's latest restore. */
+  'backup.restoreStatus': request(forUser, taskStatus.extend({ result: restoreResult.optional() })),
 };
 
 const machine = {
   /** An operator has resumed the member, so the controller `owner` must give up its reason for a drain. */
   'member.resume': request(z.object({ owner: text }), none),
+  /** The member's wall clock, in milliseconds since the Unix epoch. */
+  'member.clock': request(none, z.number()),
   'health.acceptGpus': request(none, none),
   'notify.test': request(none, none),
   /** Answers with null if the packages can be installed. */

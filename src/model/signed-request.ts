@@ -1,9 +1,11 @@
-// The text that a user signs with munge(1) to list backups or restore files. A credential is good only for the request that it contains.
-import type { ImportStateRequest } from './backup.ts';
+// The text that a user signs with munge(1) to look at backups or restore files. A credential is good only for the request that it contains.
+import type { RestoreRequest } from './backup.ts';
 
-export const signedText = (request: 'list' | 'status' | ImportStateRequest): string =>
-  JSON.stringify(
-    typeof request === 'string'
-      ? [request]
-      : ['restore', request.path, request.backup, request.overwrite, request.dryRun],
-  );
+export type SignedRequest = 'list' | 'status' | { readonly versionsOf: string } | RestoreRequest;
+
+export function signedText(request: SignedRequest): string {
+  if (typeof request === 'string') return JSON.stringify([request]);
+  if ('versionsOf' in request) return JSON.stringify(['versions', request.versionsOf]);
+  const { path, to, backup, overwrite, dryRun } = request;
+  return JSON.stringify(['restore', path, to, backup, overwrite, dryRun]);
+}

@@ -16,6 +16,7 @@ import {
   partitionsMax,
 } from './limits.ts';
 import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
+import type { ClusterView, ViewNode } from './view.ts';
 
 /** In slurm.conf, quotation marks end a value, and # begins a comment. */
 const optionValue = textual.pipe(
@@ -187,4 +188,12 @@ function partitionText({ tags, maxTime, options, default: isDefault }: Partition
     ...(isDefault ? ['the default'] : []),
     ...(further ?? []),
   ].join(', ');
+}
+
+/** The member that has the accounting database; undefined if the accounting is off. */
+export function accountingMemberIn({ settings, assignments, nodes }: ClusterView): ViewNode | undefined {
+  const controller = assignments.find(({ service, role }) => service === 'slurm' && role === 'controller');
+  return settingsOf(settings.slurm).accounting.enabled
+    ? nodes.find(({ id }) => id === controller?.node)
+    : undefined;
 }

@@ -1,6 +1,7 @@
 // Settings for the `users` service: the accounts that exist on all members. Pure.
 
 import { z } from 'zod';
+import { homesFolder } from './home.ts';
 import {
   firstSharedId,
   groupsMax,
@@ -25,7 +26,7 @@ const name = z.string().regex(/^[a-z_][a-z0-9_.-]{0,31}$/, {
   error: ({ input }) =>
     `invalid name "${input}": use 1 to 32 lowercase letters, digits, ".", _ or -, starting with a letter or _`,
 });
-const absolutePath = z.string().regex(/^(\/[\w.@-]+)+$/, 'must be a path such as /home/ada');
+const absolutePath = z.string().regex(/^(\/[\w.@-]+)+$/, 'must be a path such as /cluster/home/ada');
 const sshKey = z
   .string()
   .max(sshKeyLengthMax)
@@ -42,7 +43,7 @@ const user = z
       .describe(
         'User ID. Defaults to the next free ID. Each user also gets a group with the same name and ID.',
       ),
-    home: absolutePath.optional().describe('Home folder. Defaults to `/home/NAME`.'),
+    home: absolutePath.optional().describe('Home folder. Defaults to `/cluster/home/NAME`.'),
     shell: absolutePath.default('/bin/bash').describe('Login shell.'),
     groups: z
       .array(name)
@@ -63,7 +64,7 @@ const user = z
     maxCores: limit.optional().describe('Most cores that all running jobs have together.'),
     maxGpus: limit.optional().describe('Most GPUs that all running jobs have together.'),
   })
-  .transform(each => ({ ...each, home: each.home ?? `/home/${each.name}` }));
+  .transform(each => ({ ...each, home: each.home ?? `${homesFolder}/${each.name}` }));
 const group = z.strictObject({
   name: name.describe('Name of the group.'),
   gid: id
@@ -72,9 +73,19 @@ const group = z.strictObject({
       'Group ID. Defaults to the next free ID. It is used only on members that do not have this group yet.',
     ),
 });
+const project = z.strictObject({
+  name: name.describe('Name of the project, of its group, and of its folder in `/cluster/projects`.'),
+  members: z
+    .array(name)
+    .max(usersMax)
+    .default([])
+    .transform(names => [...new Set(names)])
+    .describe("The users who can change the project's files."),
+});
 export const usersShape = z.strictObject({
   users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
   groups: z.array(group).max(groupsMax).default([]).describe('Groups that exist on all members.'),
+  projects: z.array(project).max(groupsMax).default([]).describe('Folders that several users share.'),
   lastId: z
     .int()
     .min(0)
@@ -95,7 +106,22 @@ export type UserSettings = Omit<z.infer<typeof usersShape>, 'users' | 'groups'> 
   readonly groups: readonly Group[];
 };
 
-export const noUsers: UserSettings = { users: [], groups: [], lastId: firstSharedId - 1, issued: {} };
+export type Project = z.infer<typeof project>;
+
+export const noUsers: UserSettings = {
+  users: [],
+  groups: [],
+  projects: [],
+  lastId: firstSharedId - 1,
+  issued: {},
+};
+
+/** Returns the users with all their groups, including those of their projects. */
+export const withProjectGroups = ({ users, projects }: UserSettings): readonly User[] =>
+  users.map(user => {
+    const own = projects.filter(({ members }) => members.includes(user.name)).map(({ name }) => name);
+    return { ...user, groups: [...new Set([...user.groups, ...own])] };
+  });
 
 /**
  * Parses `value` and fills in missing IDs and groups, or returns the reason why the settings are invalid. A user or group with no ID in
@@ -109,6 +135,9 @@ export function settingsFrom(
 ): UserSettings | Refused {
   const { data, error } = usersShape.safeParse(value);
   if (!data) return refusalFrom(error);
+  const { projects } = data;
+  const mistake = projectMistake(data, isSystemGroup);
+  if (mistake) return mistake;
   const given = [...data.users.map(({ uid = 0 }) => uid), ...data.groups.map(({ gid = 0 }) => gid)];
   let lastId = Math.max(before.lastId, data.lastId, ...given);
   const nextId = () => {
@@ -120,7 +149,7 @@ export function settingsFrom(
     ...each,
     uid: each.uid ?? before.users.find(former => former.name === each.name)?.uid ?? nextId(),
   }));
-  const named = new Set(users.flatMap(each => each.groups));
+  const named = new Set([...users.flatMap(each => each.groups), ...projects.map(each => each.name)]);
   const listed = data.groups.map(each => each.name);
   const added = [...named].filter(each => !listed.includes(each) && !isSystemGroup(each));
   const groups = [...data.groups, ...added.map(each => ({ name: each, gid: undefined }))].map(each => ({
@@ -141,11 +170,28 @@ export function settingsFrom(
   const complete = usersShape.safeParse({ users, groups, lastId });
   const owners = accounts.map(({ id, name }) => [id, name]);
   const issued = { ...before.issued, ...data.issued, ...Object.fromEntries(owners) };
-  return complete.success ? { users, groups, lastId, issued } : refusalFrom(complete.error);
+  return complete.success ? { users, groups, projects, lastId, issued } : refusalFrom(complete.error);
+}
+
+function projectMistake(
+  { users, groups, projects }: z.infer<typeof usersShape>,
+  isSystemGroup: (name: string) => boolean,
+): Refused | undefined {
+  for (const [at, { name, members }] of projects.entries()) {
+    const refusal = (refused: string, field: string) => ({ refused, path: ['projects', at, field] });
+    const stranger = members.find(each => !users.some(user => user.name === each));
+    if (stranger !== undefined)
+      return refusal(`${stranger} is not a user: run "clusterctl user list"`, 'members');
+    if (projects.findIndex(each => each.name === name) !== at)
+      return refusal(`the project ${name} is listed twice`, 'name');
+    if (isSystemGroup(name) && !groups.some(each => each.name === name))
+      return refusal(`the name ${name} belongs to the system: choose another name`, 'name');
+  }
+  return undefined;
 }
 
 function refusalFrom(error: z.ZodError): { readonly refused: string } {
-  const names = [usersShape, user.in, group].flatMap(each => Object.keys(each.shape));
+  const names = [usersShape, user.in, group, project].flatMap(each => Object.keys(each.shape));
   return { refused: settingsError(error, names) };
 }
 
@@ -177,7 +223,7 @@ export function changesBetween(before: UserSettings, after: UserSettings): reado
 }
 
 /** Returns a human-readable description of each user and group. */
-function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
+function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string, string> {
   const userText = ({ uid, home, shell, groups: its, sshKeys, name: _name, ...limits }: User) => {
     const keys = sshKeys.map(each => {
       const [type, text = '', comment = ''] = each.split(' ');
@@ -195,6 +241,7 @@ function textsOf({ users, groups }: UserSettings): ReadonlyMap<string, string> {
   return new Map([
     ...users.map(each => [`user ${each.name}`, userText(each)] as const),
     ...groups.map(each => [`group ${each.name}`, `GID ${each.gid}`] as const),
+    ...projects.map(each => [`project ${each.name}`, each.members.join(', ') || 'no members'] as const),
   ]);
 }
 

@@ -1,11 +1,27 @@
 // Finds the member that works with the repository of the backups.
 
-import { runnerIn } from '../model/backup.ts';
-import type { OperationContext } from './operation.ts';
+import { runnerAwayMs, runnerIn } from '../model/backup.ts';
+import { isHere } from '../model/drains.ts';
+import type { OperationView } from '../model/operations.ts';
+import { type OperationContext, StepFailure } from './operation.ts';
 
 /** Resolves with the member, and with the version of the settings that it must have. @throws Error while it is offline */
 export function backupMember({ view }: OperationContext) {
   const runner = runnerIn(view());
   if (!runner) throw new Error('the member that makes the backups is offline');
   return { runner, version: view().settings.backup?.version ?? 0 };
+}
+
+/**
+ * Like {@link backupMember}, for an operation that must stay on the member on which it began.
+ * @throws StepFailure once that member is lost, so that another one can take over
+ */
+export function memberOf({ view }: OperationContext, { id, node }: OperationView) {
+  const runner = view().nodes.find(each => each.id === node);
+  if (!runner || (!isHere(runner) && runner.awayMs >= runnerAwayMs))
+    throw new StepFailure(
+      'member-offline',
+      `${runner?.name ?? 'the member'} went offline: run the command again`,
+    );
+  return { runner, step: { version: view().settings.backup?.version ?? 0, operation: id } };
 }

@@ -3,6 +3,8 @@
 import type { Services } from '../model/availability.ts';
 import type { TaskStatus } from '../model/backup.ts';
 import type { Section } from '../model/config.ts';
+import { isHere } from '../model/drains.ts';
+import { mountReport } from '../model/home.ts';
 import type { Operation, OperationKind, OperationOf, SpecOf } from '../model/operations.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../model/requests.ts';
 import type { CommandOf, OperatorCommand } from '../model/state/command.ts';
@@ -32,6 +34,8 @@ export interface OperationContext {
    * @param keepsAfter a log index. Sections that have changed after it stay as they are
    */
   restoreState(backup: string, keepsAfter?: number): Promise<readonly string[]>;
+  /** Lets the users restore from the backups of a lost cluster, and of those that it was restored from. */
+  inheritBackups(cluster: string, backup: string): Promise<void>;
   /** Says who does not use a section of the configuration yet; undefined if all do. */
   pending(section: Section): string | undefined;
 }
@@ -94,5 +98,12 @@ export function opening<Kind extends OperationKind>(
 export function progressOf({ state, text }: Pick<TaskStatus, 'state' | 'text'>): string | undefined {
   if (state === 'running') return text;
   if (state !== 'done') throw new StepFailure('task-failed', text || 'it was interrupted');
+  return undefined;
+}
+
+/** Describes the first member that has yet to move its own files into the shared folders; undefined if there is none. */
+export async function whoHasFilesToMove({ view, poll }: OperationContext): Promise<string | undefined> {
+  for (const node of view().nodes.filter(isHere))
+    if (await poll(node, 'home.hasFilesToMove', null)) return `${node.name}: ${mountReport(node)?.detail}`;
   return undefined;
 }

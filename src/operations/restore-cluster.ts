@@ -1,25 +1,15 @@
-// Restores the users, the settings and the home folders of a lost cluster in a new one.
+// Restores the users, the settings, the files and the accounting history of a lost cluster in a new one.
 
 import { storageFacts } from '../integrations/gluster/facts.ts';
+import { sharedFolder, storageInUse } from '../model/home.ts';
+import { accountingMemberIn } from '../model/slurm.ts';
 import { backupMember } from './backup-member.ts';
 import type { OperationContext, Sequence } from './operation.ts';
 import { progressOf, StepFailure } from './operation.ts';
 
-async function restoreState(
-  context: OperationContext,
-  backup: string,
-  keepsAfter?: number,
-): Promise<readonly string[]> {
+function stateIn(context: OperationContext, backup: string): Promise<string> {
   const { runner, version } = backupMember(context);
-  return await context.restoreState(
-    await context.ask(runner, 'backup.state', { version, backup }),
-    keepsAfter,
-  );
-}
-
-async function filesTask(context: OperationContext) {
-  const { runner, version } = backupMember(context);
-  return await context.poll(runner, 'backup.restoreStatus', { version, credential: '' });
+  return context.ask(runner, 'backup.state', { version, backup });
 }
 
 export const restoreCluster: Sequence<'restore'> = {
@@ -29,7 +19,8 @@ export const restoreCluster: Sequence<'restore'> = {
     {
       name: 'storage',
       async run({ view, addPackage, pending }, { spec }) {
-        if (spec.hasHomes && !view().nodes.some(({ capabilities }) => capabilities.includes('home-storage')))
+        const canStore = view().nodes.some(({ capabilities }) => capabilities.includes('home-storage'));
+        if (spec.hasHomes && !canStore && storageInUse(view()) === 'none')
           await addPackage(storageFacts.serverPackage);
         return pending('packages');
       },
@@ -37,40 +28,58 @@ export const restoreCluster: Sequence<'restore'> = {
     {
       name: 'settings',
       async run(context, { spec }) {
-        await restoreState(context, spec.backup);
+        await context.restoreState(await stateIn(context, spec.backup));
       },
     },
-    { name: 'accounts', run: async ({ pending }) => pending('home') ?? pending('users') },
+    { name: 'mount', run: async ({ pending }) => pending('home') },
     {
-      name: 'start-files',
-      async run(context, { spec: { backup, hasHomes } }) {
-        if (!hasHomes || (await filesTask(context)).state === 'running') return;
-        const { runner, version } = backupMember(context);
-        // The new home folders already contain the files of /etc/skel.
-        await context.ask(runner, 'backup.restore', {
-          version,
-          credential: '',
-          path: '/home',
-          backup,
-          overwrite: true,
-          dryRun: false,
-        });
-      },
-    },
-    {
+      // The members create no home folder before this step has ended (controllers/homes/entries.ts).
       name: 'files',
       limitMs: Number.POSITIVE_INFINITY,
-      run: async (context, { spec }) => (spec.hasHomes ? progressOf(await filesTask(context)) : undefined),
+      async run(context, { id, spec: { backup, hasHomes } }) {
+        if (!hasHomes) return undefined;
+        if (storageInUse(context.view()) === 'none')
+          throw new StepFailure(
+            'not-restored',
+            'the files need a shared storage: run "clusterctl home set", and repeat the restore',
+          );
+        const { runner, version } = backupMember(context);
+        const what = { path: sharedFolder, to: '', backup, overwrite: false, dryRun: false };
+        const request = { ...what, version, operation: id, uid: 0, isNewCluster: true };
+        return progressOf(await context.poll(runner, 'backup.restore', request));
+      },
     },
+    { name: 'accounts', run: async ({ pending }) => pending('users') },
     { name: 'packages', run: async ({ pending }) => pending('packages') },
     {
       // Some settings, such as those of Kubernetes, need the packages that were just restored. The others may have been changed on purpose
       // while the files were restored.
       name: 'other-settings',
       async run(context, { id, spec }) {
-        const left = await restoreState(context, spec.backup, id);
+        const left = await context.restoreState(await stateIn(context, spec.backup), id);
         if (left.length > 0) throw new StepFailure('not-restored', left.join('; '));
       },
+    },
+    {
+      name: 'accounting',
+      async run(context, { spec: { backup } }) {
+        const holder = accountingMemberIn(context.view());
+        if (!holder) return undefined;
+        const isReady = holder.reports.some(({ role, state }) => role === 'accounting' && state === 'ready');
+        if (!isReady) return `waiting for the accounting on ${holder.name}`;
+        const { runner, version } = backupMember(context);
+        if (await context.ask(runner, 'backup.extractAccounts', { version, backup }))
+          await context.poll(holder, 'slurm.restoreAccounts', {
+            from: { id: runner.id, address: runner.address },
+          });
+        return undefined;
+      },
+    },
+    {
+      // This comes last, because a backup that is the cluster's own no longer restores the settings.
+      name: 'old-backups',
+      run: async (context, { spec }) =>
+        context.inheritBackups(spec.cluster, await stateIn(context, spec.backup)),
     },
   ],
 };

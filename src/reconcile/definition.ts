@@ -59,6 +59,8 @@ export interface Context {
   readonly flag: (name: string) => boolean;
   readonly retry: Retry;
   readonly wallMs: () => number;
+  /** Resolves with the wall-clock time if it is safe to delete by (clock-check.ts), and with undefined otherwise. */
+  readonly trustedMs: (host: Host) => Promise<number | undefined>;
   /** Available only to the integration that declares `copiedState`. */
   readonly copies: Copies;
   /** Sends requests to this controller on any node, including this one. */
@@ -74,6 +76,8 @@ export interface Context {
   readonly health: () => Promise<readonly HealthResult[]>;
   /** Resolves with the text that `clusterctl backup export` writes. */
   readonly stateBackup: () => Promise<string>;
+  /** Opens the operation for a backup. Does nothing if the cluster cannot do that now. */
+  readonly startBackup: () => Promise<void>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
 }

@@ -25,7 +25,7 @@ let load: { readonly end: AbortController; readonly done: Promise<void> } | unde
 after(() => load?.end.abort());
 
 async function submit(name: string, options = '', work = ''): Promise<boolean> {
-  const script = `set -e; ${work} echo ${name} $(hostname) | ${append(`/home/ada/runs/${name}`)}`;
+  const script = `set -e; ${work} echo ${name} $(hostname) | ${append(`/cluster/home/ada/runs/${name}`)}`;
   const sbatch = `sbatch --parsable --mem=10 -o /dev/null -J ${name} ${options} --wrap '${script}'`;
   const { exitCode, stdout } = await login.run(asUser(sbatch), { timeoutMs: 600_000 });
   if (exitCode === 0) acknowledged.set(name, stdout.trim());
@@ -66,7 +66,7 @@ step('three machines run jobs, and get through a network gap', async () => {
   controller = await controllerOf(lab);
   [leader, login] = lab.hosts.filter(each => each !== controller) as [Host, Host];
   await atHome(login, 'mkdir runs');
-  const long = `until [ -e /tmp/end ]; do n=$((n + 1)); echo $n | ${append('/home/ada/progress')}; sleep 1; done;`;
+  const long = `until [ -e /tmp/end ]; do n=$((n + 1)); echo $n | ${append('/cluster/home/ada/progress')}; sleep 1; done;`;
   assert.ok(await submit('long', `--no-requeue -w ${login.name}`, long));
   startLoad('early');
   await networkGap(controller);

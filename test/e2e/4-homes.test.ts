@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { atHome } from '../harness/cluster/cluster.ts';
-import { attempt, untilOutput } from '../harness/cluster/observe.ts';
+import { attempt } from '../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../harness/cluster/people.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
@@ -42,7 +42,10 @@ step('a file is on all members at once, and other accounts cannot read it', asyn
   for (const host of lab.hosts) host.writeFile('/opt/writer.py', writer);
   await atHome(b, 'echo hello >note');
   assert.equal(await atHome(a, 'cat note; stat -c %U note'), 'hello\nada\n');
-  assert.match((await attempt(c, 'runuser -u nobody -- cat /home/ada/note')).text, /Permission denied/);
+  assert.match(
+    (await attempt(c, 'runuser -u nobody -- cat /cluster/home/ada/note')).text,
+    /Permission denied/,
+  );
 });
 
 step('every member sees the writes of the others', async t => {
@@ -73,8 +76,10 @@ step('every member sees the writes of the others', async t => {
 
 step('the coordinator is lost, and a new member gets its copy', async () => {
   const spare = lab.host('node-d');
+  await asRoot(spare, 'useradd --create-home owner; echo mine >~owner/file');
   await joinCluster(spare, a);
   await waitForHealthy(spare);
+  assert.equal(await asRoot(spare, 'ls /home; cat ~owner/file'), 'owner\nmine\n');
   const before = await homeListing(spare);
   // This is the hardest member to lose: it has created the volume, and the others first knew it by name.
   const [lost = '', ...more] = await holders(a, 'coordinator');
@@ -88,27 +93,45 @@ step('the coordinator is lost, and a new member gets its copy', async () => {
   await waitForHealthy(spare);
   assert.deepEqual(await holders(spare, 'storage'), [a.name, b.name, c.name]);
   assert.equal(await homeListing(spare), before);
-  // GlusterFS fills the new copy in the background.
+  // The cluster is not healthy before the new copy is complete.
   const sum = 'find . -type f -exec sha256sum {} + | sort | md5sum';
-  await untilOutput(spare, `cd /srv/clusteros/home/ada && ${sum}`, new RegExp(await atHome(a, sum)));
+  assert.equal(await asRoot(spare, `cd /srv/clusteros/home/home/ada && ${sum}`), await atHome(a, sum));
   await asRoot(a, 'clusterctl user add bob; clusterctl wait --for healthy');
-  assert.equal(await asRoot(spare, 'stat -c %U /home/bob'), 'bob\n');
+  assert.equal(await asRoot(spare, 'stat -c %U /cluster/home/bob'), 'bob\n');
 });
 
-step('a user restores a deleted file from the backup, and keeps her newer work', async () => {
-  await asRoot(a, 'clusterctl user set ada --group vision');
-  await atHome(b, fillHome);
+const project = '/cluster/projects/vision';
+const asBob = (script: string) => asRoot(c, `runuser -u bob -- sh -ec 'cd ${project}; ${script}'`);
+
+step("the members of a project change each other's files", async () => {
+  await guide.follow('Share a folder in a project', shellOn(a, '/root'));
+  await atHome(b, `cd ${project}; umask 077; mkdir data; echo ada >data/list`);
+  assert.equal(await asBob('echo bob >>data/list; touch data/new; cat data/list'), 'ada\nbob\n');
+  assert.match((await attempt(c, `runuser -u nobody -- ls ${project}`)).text, /Permission denied/);
+});
+
+step('users restore deleted files from the backup, and keep their newer work', async () => {
+  await atHome(b, `${fillHome}; mkdir -p p/{a,b,c}; touch p/{a,b,c}/file`);
   await guide.follow('Back up the home folders', shellOn(a, '/root'));
   await waitForHealthy(c);
-  assert.match(await asRoot(c, 'clusterctl status'), /backup +ok +the last backup is less than an hour old/);
-  await atHome(b, 'chmod o+x data');
+  assert.match(
+    await asRoot(c, 'clusterctl status'),
+    /backup +ok +the last backup is less than an hour old; read back/,
+  );
+  await atHome(
+    b,
+    'chmod o+x data; chmod 700 p/a; rm -r p/b; echo new >p/b; mv p/c p/d; ln -s d p/c; echo new >notes',
+  );
   const before = await homeListing(b);
-  await atHome(b, "rm -f data/a*; clusterctl backup restore 'data/a [1] $x*'");
-  assert.equal(await homeListing(b), before);
-  await atHome(b, 'rm -r thesis.tex data/planted; echo new >notes');
+  await atHome(b, 'rm -f thesis.tex data/* p/a/file');
   await guide.follow('Restore files', shellOn(c, '/root'));
-  assert.equal(await atHome(b, 'cat thesis.tex data/planted notes'), 'thesis\ncode\nnew\n');
-  await atHome(b, 'clusterctl backup restore notes --overwrite --yes; chmod o+x data');
+  assert.equal(await atHome(b, 'cat old/thesis.tex; rm -r old'), 'thesis\n');
   assert.equal(await homeListing(c), before);
+  assert.equal(
+    await atHome(b, 'clusterctl backup restore notes --overwrite --yes >/dev/null; cat notes'),
+    'old\n',
+  );
+  await asBob('rm -r data; clusterctl backup restore data');
+  assert.equal(await atHome(b, `cd ${project}; echo again >>data/list; cat data/list`), 'ada\nbob\nagain\n');
   guide.assertFinished();
 });

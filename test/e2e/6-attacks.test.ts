@@ -15,7 +15,6 @@ import {
 } from '../harness/cluster/documented-ports.ts';
 import { control } from '../harness/cluster/systemd-cluster.ts';
 import { configureLine } from '../harness/configure.ts';
-import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
 import type { Host } from '../harness/lab/host.ts';
 import type { Lab } from '../harness/lab/lab.ts';
@@ -120,7 +119,7 @@ step('a user cannot make GlusterFS write outside the home folders through a link
   const output = await login(
     'eve',
     a,
-    `mkdir -p p/x; cd p/x; copy=/srv/clusteros/home/eve/p
+    `mkdir -p p/x; cd p/x; copy=/srv/clusteros/home/home/eve/p
 mv $copy/x $copy/y && ln -s /usr/local/sbin $copy/x; echo x > planted`,
   );
   assert.equal(await exists(a, '/usr/local/sbin/planted'), false);
@@ -128,8 +127,16 @@ mv $copy/x $copy/y && ln -s /usr/local/sbin $copy/x; echo x > planted`,
 });
 
 step('a user cannot create the home folder of somebody else', async () => {
-  const output = await login('eve', a, 'mkdir /home/cem; ln -s /home/eve /home/dov; touch /home/x');
+  const output = await login(
+    'eve',
+    a,
+    'mkdir /cluster/home/cem; ln -s /cluster/home/eve /cluster/home/dov; touch /cluster/home/x',
+  );
   assert.equal(output.match(/Permission denied/g)?.length, 3, output);
+  assert.match(
+    await login('eve', a, 'ls /cluster/.staging /cluster/.meta'),
+    /No such file.*Permission denied/s,
+  );
 });
 
 step('a user cannot become root through a container', async () => {
@@ -333,29 +340,27 @@ step("a user who takes the agent's port while two agents restart does not keep t
   for (const each of restarted) await each.run(['pkill', '--uid', 'eve']);
 });
 
-step('the agents close folders that somebody has opened, and root can repair the homes', async () => {
-  const b = lab.host('node-b');
-  await shell(b, 'useradd --uid 1500 --no-create-home admin');
-  for (const each of members) await shell(each, 'systemctl stop node-agent');
-  await shell(
-    a,
-    'systemctl start srv-clusteros-repair.mount; chmod 1777 /srv/clusteros/repair; systemctl stop srv-clusteros-repair.mount',
-  );
-  await shell(a, 'chmod 755 /srv/clusteros');
-  const plant = 'for name in admin bea; do mkdir /home/$name && echo id > /home/$name/.profile; done';
-  await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
-  for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
-  await waitForHealthy(a);
-  assert.equal(await exists(b, '/home/admin'), false);
-  assert.equal(await done(a, ['stat', '--format=%a', '/home', '/srv/clusteros']), '755\n700\n');
-  const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
-  assert.match(refusal.stderr, /\/home\/bea belongs to somebody else/);
-  const guide = new Guide('e2e/6-attacks.test.ts');
-  assert.match(await guide.follow('Repair a home folder', shellOn(a, '/root')), /\.profile/);
-  guide.assertFinished();
-  await control(a, 'user', 'add', 'bea', '--ssh-key', '/root/key.pub');
-  assert.equal(await login('bea', b, 'stat --format="%U %a" . .profile'), 'bea 710\nbea 600\n');
-});
+step(
+  'the agents close folders that somebody has opened, and nobody gets a home that another user has filled',
+  async () => {
+    const b = lab.host('node-b');
+    await shell(b, 'useradd --uid 1500 --create-home admin');
+    for (const each of members) await shell(each, 'systemctl stop node-agent');
+    await shell(a, 'chmod 1777 /cluster/home; chmod 755 /srv/clusteros');
+    const plant =
+      'for name in admin bea; do mkdir /cluster/home/$name && echo id > /cluster/home/$name/.profile; done';
+    await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
+    for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
+    await waitForHealthy(a);
+    assert.equal(await shell(b, 'stat --format=%U ~admin ~admin/.profile'), 'admin\nadmin\n');
+    assert.equal(await done(a, ['stat', '--format=%a', '/cluster/home', '/srv/clusteros']), '755\n700\n');
+    const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
+    assert.match(refusal.stderr, /\/cluster\/home\/bea belongs to somebody else/);
+    await shell(a, 'mv /cluster/home/bea /cluster/home/bea.old');
+    await control(a, 'user', 'add', 'bea', '--ssh-key', '/root/key.pub');
+    assert.equal(await login('bea', b, 'stat --format="%U %a" . .profile'), 'bea 710\nbea 600\n');
+  },
+);
 
 const tablesOn = (host: Host) => done(host, ['nft', 'list', 'tables']);
 

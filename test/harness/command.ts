@@ -6,6 +6,7 @@ export interface CommandOptions {
   readonly cwd?: string;
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
+  readonly input?: string;
   /** Default: no timeout. */
   readonly timeoutMs?: number;
 }
@@ -14,11 +15,12 @@ export interface CommandOptions {
 export function must(
   program: string,
   argv: readonly string[],
-  { cwd, env = {}, timeoutMs }: CommandOptions = {},
+  { cwd, env = {}, input, timeoutMs }: CommandOptions = {},
 ): string {
   const { status, stdout, stderr, error } = spawnSync(program, argv, {
     cwd,
     env: { ...process.env, ...env },
+    input,
     encoding: 'utf8',
     timeout: timeoutMs,
     maxBuffer: 2 ** 28,

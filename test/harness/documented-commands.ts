@@ -55,7 +55,8 @@ export function exampleOf(task: string): string {
  * that do not have their own entry here or in `notRun`.
  */
 export const runBy = {
-  'e2e/6-attacks.test.ts': ['Repair a home folder'],
+  'faults/home/copies.test.ts': ['Repair the shared folders'],
+  'faults/home/storage.test.ts': ['clusterctl user add cem --home /home/cem'],
   'faults/operations/operations.test.ts': [
     'Check the cluster',
     'node-agent doctor',
@@ -75,8 +76,6 @@ export const runBy = {
     'Add a user',
     'Run jobs',
     'Share the home folders',
-    'mount --bind / /mnt',
-    'tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x',
     'Choose the voters',
     'Add a machine',
     'Rename a machine',
@@ -102,7 +101,7 @@ export const runBy = {
     'Add a workstation or a laptop',
     'Get notifications',
   ],
-  'e2e/4-homes.test.ts': ['Back up the home folders', 'Restore files'],
+  'e2e/4-homes.test.ts': ['Share a folder in a project', 'Back up the home folders', 'Restore files'],
   'faults/home/backup.test.ts': ['Restore a lost cluster'],
   'faults/gpu/drivers.test.ts': ['clusterctl gpu enable'],
   'faults/k3s/shares.test.ts': ['Divide machines between jobs and pods'],
@@ -154,7 +153,7 @@ export const runBy = {
     'clusterctl cluster use NAME',
   ],
   'faults/tailnet/agents.test.ts': ['clusterctl key tailnet create --ttl 15m'],
-  'vm/image/nfs.test.ts': ['clusterctl home set fs1:/export/home'],
+  'vm/image/nfs.test.ts': ['clusterctl home set fs1:/export/lab'],
   'vm/image/wifi.test.ts': [
     'node-agent wifi apply',
     'node-agent wifi set --file new.env --dry-run',

@@ -1,40 +1,61 @@
-// Forwards the requests about the nightly backups to the member that makes them.
+// Chooses the repository, and starts backups and checks.
 import { recordOf, runnerIn, secretOf, settingsIn } from '../../model/backup.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { runningOperations } from '../../model/operations.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
-import { firstBackup } from '../../operations/first-backup.ts';
-import { restoreCluster as restoreSequence } from '../../operations/restore-cluster.ts';
+import type { ViewNode } from '../../model/view.ts';
+import { backup, checkBackup as checkSequence } from '../../operations/backup.ts';
 import { askMember } from './ask.ts';
-import { authorise } from './caller.ts';
 import { changeConfig } from './config.ts';
-import { memberNamed, openOperation, refusalTexts } from './decide.ts';
+import { memberNamed, openOperation } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { withPackages } from './packages.ts';
-import { notFound, rejected, unavailable } from './refusal.ts';
-import { restoreState } from './state-backup.ts';
+import { rejected, unavailable } from './refusal.ts';
 
-type BackupRequest = Extract<RequestName, `backup.${string}`>;
+/** The member that reaches the repository. @throws Refusal */
+export function runnerOf({ agent }: AdminContext): ViewNode {
+  const view = agent.view();
+  if (settingsIn(view).repository === '')
+    throw rejected('no-role', 'there are no backups: run "clusterctl backup set" as root');
+  const runner = runnerIn(view);
+  if (runner) return runner;
+  throw unavailable(
+    'nobody-answers',
+    'the member that makes the backups is offline: run "clusterctl service show backup"',
+  );
+}
 
 /** @throws Refusal */
-async function ask<Name extends BackupRequest>(
+export function askRunner<Name extends Extract<RequestName, `backup.${string}`>>(
   admin: AdminContext,
   name: Name,
   request: Omit<RequestOf<Name>, 'version'>,
 ): Promise<AnswerTo<Name>> {
-  // Without a credential, the member takes the caller for an administrator.
-  if ('credential' in request && request.credential === '') authorise(admin.caller, 'administrator');
-  const view = admin.agent.view();
-  if (settingsIn(view).repository === '')
-    throw rejected('no-role', 'there are no backups: run "clusterctl backup set" as root');
-  const runner = runnerIn(view);
-  if (!runner)
-    throw unavailable(
-      'nobody-answers',
-      'the member that makes the backups is offline: run "clusterctl service show backup"',
+  const version = admin.agent.view().settings.backup?.version ?? 0;
+  return askMember(admin, runnerOf(admin), name, { ...request, version } as RequestOf<Name>);
+}
+
+/**
+ * Resolves with the ID of the backup that is running, or of a new one.
+ * @param creates only an operator creates a repository: at night, a missing one means that something is wrong
+ * @throws Refusal
+ */
+export async function openBackup(admin: AdminContext, creates: boolean): Promise<number> {
+  const [running] = runningOperations(admin.agent.state, 'backup');
+  if (running) return running.id;
+  refuseWhile(admin, 'check-backup', 'restore');
+  return await openOperation(admin, backup, runnerOf(admin).id, { creates });
+}
+
+function refuseWhile({ agent }: AdminContext, ...kinds: readonly string[]): void {
+  const other = agent.state.operations.find(
+    ({ kind, outcome }) => outcome === 'running' && kinds.includes(kind),
+  );
+  if (other)
+    throw rejected(
+      'already-running',
+      `operation ${other.id} is using the repository: run "clusterctl operations -w"`,
     );
-  const version = view.settings.backup?.version ?? 0;
-  return await askMember(admin, runner, name, { ...request, version } as RequestOf<Name>);
 }
 
 export const setRepository: Handler<'SetRepository'> = async (admin, request) => {
@@ -51,6 +72,8 @@ export const setRepository: Handler<'SetRepository'> = async (admin, request) =>
       at: at ?? config.backup.at,
     },
   });
+  if (!dryRun && repository !== settingsIn(agent.view()).repository)
+    refuseWhile(admin, 'backup', 'check-backup');
   const startsBackup = repository !== '' && !dryRun && !forRestore;
   const secrets = { backup: { password, environment, sshKey } };
   // The operation must start even if the caller hangs up while restic is being installed.
@@ -58,12 +81,13 @@ export const setRepository: Handler<'SetRepository'> = async (admin, request) =>
     dryRun,
     force,
     secrets,
+    isRestored: forRestore,
     ...(startsBackup && { noWait: true }),
   });
   if (!startsBackup) return { change };
   return {
     change: { ...change, pending: [] },
-    operation: await openOperation(admin, firstBackup, agent.options.id, undefined),
+    operation: await openBackup(admin, true),
   };
 };
 
@@ -71,38 +95,13 @@ export const getPassword: Handler<'GetPassword'> = async ({ agent }) => ({
   password: secretOf(agent.view(), 'password'),
 });
 
-export const startBackup: Handler<'StartBackup'> = async admin => {
-  await ask(admin, 'backup.start', { creates: !recordOf(admin.agent.view(), 'done') });
-  return {};
-};
-
-export const getBackupStatus: Handler<'GetBackupStatus'> = admin => ask(admin, 'backup.status', {});
-
-export const listBackups: Handler<'ListBackups'> = async (admin, request) => ({
-  backups: await ask(admin, 'backup.list', request),
+export const startBackup: Handler<'StartBackup'> = async admin => ({
+  operation: await openBackup(admin, !recordOf(admin.agent.view(), 'done')),
 });
 
-export const restoreFiles: Handler<'RestoreFiles'> = async (admin, request) => ({
-  backups: await ask(admin, 'backup.restore', request),
-});
-
-export const getRestoreStatus: Handler<'GetRestoreStatus'> = (admin, request) =>
-  ask(admin, 'backup.restoreStatus', request);
-
-export const restoreCluster: Handler<'RestoreCluster'> = async (admin, { backup, dryRun }) => {
-  const [running] = runningOperations(admin.agent.state, 'restore');
-  if (running?.spec.backup === backup && !dryRun) return { operation: running.id };
-  if (running && !dryRun) throw rejected('already-running', refusalTexts['already-running']);
-  const { hasHomes } =
-    (await ask(admin, 'backup.list', { credential: '' })).find(({ id }) => id === backup) ?? {};
-  if (hasHomes === undefined) throw notFound('no-such-backup', `backup ${backup} not found`);
-  const { changes } = await restoreState(admin, await ask(admin, 'backup.state', { backup }), {
-    dryRun: true,
-    isNewCluster: true,
-  });
-  if (dryRun) return { changes };
-  return {
-    changes,
-    operation: await openOperation(admin, restoreSequence, admin.agent.options.id, { backup, hasHomes }),
-  };
+export const checkBackup: Handler<'CheckBackup'> = async (admin, { readsAll }) => {
+  refuseWhile(admin, 'backup');
+  return { operation: await openOperation(admin, checkSequence, runnerOf(admin).id, { readsAll }) };
 };
+
+export const getBackupStatus: Handler<'GetBackupStatus'> = admin => askRunner(admin, 'backup.status', {});

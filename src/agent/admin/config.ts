@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigChange } from '../../api/gen/clusteros/v1/ConfigChange.ts';
 import { isReachable } from '../../membership/member.ts';
+import { runnerIn } from '../../model/backup.ts';
 import type { ClusterConfig, Section } from '../../model/config.ts';
 import {
   configIn,
@@ -15,7 +16,7 @@ import { tagsIn } from '../../model/members.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
 import type { ClusterView } from '../../model/view.ts';
-import { firstBackup } from '../../operations/first-backup.ts';
+import { backup as backupSequence } from '../../operations/backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { changeFollowedMsMax, historyMessageMax } from '../limits.ts';
@@ -150,6 +151,8 @@ interface ChangeOptions {
   /** Settings that are stored as secrets, and so are not in the document. */
   readonly secrets?: Sections;
   readonly blame?: Blame;
+  /** Set if the change prepares a restore. */
+  readonly isRestored?: boolean;
   /** Set to reply without waiting for the members. */
   readonly noWait?: true;
   /** Runs right after the commit, with the configuration from before it. */
@@ -172,7 +175,8 @@ async function planDocument(
     touched.map(each => [each, { ...sectionOf(after, each), ...secrets[each] }]),
   );
   const plan = await planSections(admin, view, wanted, {
-    isRestored: false,
+    isRestored: options.isRestored === true,
+    storage: after.home.storage,
     packages: packagesForAll(after),
   });
   const [mistake] = plan.refusals;
@@ -285,8 +289,9 @@ export const applyConfig: Handler<'ApplyConfig'> = async (
     blame,
     secrets: webhook === '' ? {} : { notify: { webhook } },
     async onCommitted({ backup }) {
-      if (![backup.repository, ''].includes(config.backup.repository))
-        await openOperation(admin, firstBackup, admin.agent.options.id, undefined);
+      const runner = runnerIn(admin.agent.view());
+      if (runner && ![backup.repository, ''].includes(config.backup.repository))
+        await openOperation(admin, backupSequence, runner.id, { creates: true });
     },
   });
 };

@@ -166,18 +166,25 @@ export function memberNamed({ agent }: Pick<AdminContext, 'agent'>, name: string
   throw notFound('no-such-member', `member ${name} not found`);
 }
 
-/** Starts an operation on `node`, and resolves with its ID. If it is running already, resolves with that one. @throws Refusal */
+/**
+ * Starts an operation on `node`, and resolves with its ID. If it is running already, resolves with that one.
+ * @param token tells operations apart that may run at the same time
+ * @throws Refusal
+ */
 export async function openOperation<Kind extends OperationKind>(
   admin: AdminContext,
   sequence: Sequence<Kind>,
   node: string,
   spec: SpecOf<Kind>,
+  token = 0,
 ): Promise<number> {
   const { agent } = admin;
   const latest = () =>
-    agent.state.operations.findLast(each => each.kind === sequence.kind && each.node === node);
+    agent.state.operations.findLast(
+      each => each.kind === sequence.kind && each.node === node && each.token === token,
+    );
   const isRepeated =
     latest()?.outcome === 'running' && JSON.stringify(latest()?.spec) === JSON.stringify(spec);
-  if (!isRepeated) await decide(admin, opening(sequence, node, spec, Math.round(agent.wallMs)));
+  if (!isRepeated) await decide(admin, { ...opening(sequence, node, spec, Math.round(agent.wallMs)), token });
   return latest()?.id ?? 0;
 }

@@ -8,7 +8,7 @@ import type { Operation__Output } from '../../api/gen/clusteros/v1/Operation.ts'
 import type { Check, Health } from '../../api/health.ts';
 import { activeReports, leaderFault, levelOf } from '../../api/health.ts';
 import { namesShownMax } from '../../api/limits.ts';
-import { operationText, standingFailures } from '../../api/operations.ts';
+import { isUnsettling, operationText, standingFailures } from '../../api/operations.ts';
 import { ageText, countText, listed, spanText } from '../../api/text.ts';
 
 /** The API methods that the checks use. */
@@ -159,9 +159,7 @@ function operationsCheck(status: ClusterStatus__Output, operations: readonly Ope
       'Run "clusterctl operations" to see what failed and why.',
     );
   }
-  const running = operations
-    .filter(({ kind, outcome }) => outcome === 'running' && kind !== 'upgrade')
-    .map(operationText);
+  const running = operations.filter(each => isUnsettling(each) && each.kind !== 'upgrade').map(operationText);
   if (operationsRunning > 0) return check('operations', 'running', someOf(running));
   if (decisionsDue > 0) return check('operations', 'starting', `${decisionsDue} about to start`);
   return check('operations', 'ok', 'none running');

@@ -1,13 +1,25 @@
-// Measures the replicated home folders, and moves a copy to another disk.
+// Measures and repairs the replicated shared folders, and moves a copy to another disk.
 
+import { normalize } from 'node:path';
+import { bytesOf, rawOf } from '../../host/raw-paths.ts';
 import { isHere } from '../../model/drains.ts';
 import type { HomeUsage } from '../../model/home.ts';
-import { copyHas, settingsIn, storageMembers } from '../../model/home.ts';
+import {
+  copyHas,
+  isShared,
+  settingsIn,
+  sharedFolder,
+  storageInUse,
+  storageMembers,
+  storageReport,
+} from '../../model/home.ts';
+import { runningOperations } from '../../model/operations.ts';
 import { moveDisk as sequence } from '../../operations/move-disk.ts';
+import { repair } from '../../operations/repair.ts';
 import { askFirst, askMember, onlineMember } from './ask.ts';
 import { openOperation } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
-import { rejected, unavailable } from './refusal.ts';
+import { invalid, rejected, unavailable } from './refusal.ts';
 
 /** @param isRecent whether an earlier measurement will do @throws Refusal */
 export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promise<HomeUsage> {
@@ -35,3 +47,31 @@ export const moveDisk: Handler<'MoveDisk'> = async (admin, { member, path, force
 
 export const getDiskMove: Handler<'GetDiskMove'> = async (admin, { member }) =>
   askMember(admin, onlineMember(admin, member), 'home.moveStatus', null);
+
+export const repairHome: Handler<'RepairHome'> = async (admin, { path, dryRun }) => {
+  const view = admin.agent.view();
+  const members = storageMembers(view);
+  const [first] = members;
+  if (!first || storageInUse(view) !== 'replicated')
+    throw rejected('no-role', 'only replicated shared folders have copies to repair');
+  if (path !== '' && !isShared(normalize(path)))
+    throw invalid('bad-path', `${path} is not in ${sharedFolder}`);
+  const shown = (paths: readonly string[]) => paths.map(each => sharedFolder + bytesOf(each).toString());
+  const [running] = runningOperations(view, 'repair');
+  if (running) return { paths: shown(running.spec.paths), operation: running.id };
+  // The version on a member that is away would come back as a new contradiction.
+  const absent = members.find(
+    each => !isHere(each) || storageReport(each)?.state !== 'ready' || copyHas(each, 'rebuilding'),
+  );
+  if (absent)
+    throw rejected('needed', `the copy on ${absent.name} is not ready: run "clusterctl service show home"`);
+  const reported = await Promise.all(
+    view.nodes.filter(isHere).map(each => askMember(admin, each, 'home.suspects', null)),
+  );
+  const given = path === '' ? [] : [rawOf(normalize(path).slice(sharedFolder.length))];
+  const paths = await askMember(admin, first, 'home.findDamage', {
+    suspects: [...new Set([...given, ...reported.flat()])],
+  });
+  if (dryRun || paths.length === 0) return { paths: shown(paths) };
+  return { paths: shown(paths), operation: await openOperation(admin, repair, first.id, { paths }) };
+};

@@ -3,12 +3,15 @@
 import type { OperationKind, OperationOf, OperationStep, OperationView } from '../../model/operations.ts';
 import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import { firstBackup } from '../../operations/first-backup.ts';
+import { backup, checkBackup } from '../../operations/backup.ts';
 import { moveDisk } from '../../operations/move-disk.ts';
+import { moveStorage } from '../../operations/move-storage.ts';
 import type { OperationContext, Sequence } from '../../operations/operation.ts';
 import { StepFailure } from '../../operations/operation.ts';
 import { removeMember } from '../../operations/remove-member.ts';
+import { repair } from '../../operations/repair.ts';
 import { restoreCluster } from '../../operations/restore-cluster.ts';
+import { restoreFiles } from '../../operations/restore-files.ts';
 import { askMember } from './ask.ts';
 import { rotateClusterKey } from './cluster-key.ts';
 import { pendingOf } from './config.ts';
@@ -16,9 +19,18 @@ import { decide } from './decide.ts';
 import type { AdminContext } from './handler.ts';
 import { addPackages } from './packages.ts';
 import { keyOf, replaceKey } from './services.ts';
-import { restoreState } from './state-backup.ts';
+import { inheritBackups, restoreState } from './state-backup.ts';
 
-const sequences = [removeMember, moveDisk, firstBackup, restoreCluster] as readonly Sequence[];
+const sequences = [
+  removeMember,
+  moveDisk,
+  moveStorage,
+  repair,
+  backup,
+  checkBackup,
+  restoreFiles,
+  restoreCluster,
+] as readonly Sequence[];
 const pollMs = 1000;
 const retryMsMax = 60_000;
 const stepLimitMs = 3_600_000;
@@ -49,6 +61,7 @@ function contextOf(admin: AdminContext): OperationContext {
           throw error.reason === 'bad-backup' ? new StepFailure(error.reason, error.message) : error;
         },
       ),
+    inheritBackups: (cluster, text) => inheritBackups(admin, cluster, text),
     pending: section => pendingOf(agent, [section])[0]?.detail,
   };
 }

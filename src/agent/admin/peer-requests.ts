@@ -14,6 +14,7 @@ export function peerHandlers({ agent, host, keys, copies }: AdminContext): PeerH
     {
       'member.resume': async (_host, { owner }) =>
         controllers.find(({ name }) => name === owner)?.resume?.(host),
+      'member.clock': async () => agent.wallMs,
     } satisfies RequestHandlers,
     ...controllers.map(({ requests }) => requests),
   );

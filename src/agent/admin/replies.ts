@@ -5,7 +5,7 @@ import type { Member } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MemberList } from '../../api/gen/clusteros/v1/MemberList.ts';
 import type { Operation as WireOperation } from '../../api/gen/clusteros/v1/Operation.ts';
 import type { OperationList } from '../../api/gen/clusteros/v1/OperationList.ts';
-import { standingFailures } from '../../api/operations.ts';
+import { isUnsettling, standingFailures } from '../../api/operations.ts';
 import { quorumOf } from '../../election/quorum.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { disruptions, workLeft } from '../../model/availability.ts';
@@ -47,7 +47,7 @@ export function statusOf(agent: Agent): ClusterStatus {
     logIndex: last,
     appliedIndex: applied,
     inputsDropped: agent.inputsDropped,
-    operationsRunning: state.operations.filter(({ outcome }) => outcome === 'running').length,
+    operationsRunning: state.operations.filter(isUnsettling).length,
     operationsFailed: standingFailures(state.operations, ({ node }) => node).length,
     decisionsDue: agent.decisionsDue(),
     upgrade: upgradeStatus(agent.view(), options.controllers) ?? null,

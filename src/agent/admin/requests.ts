@@ -14,16 +14,7 @@ import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { sendAll } from '../send-all.ts';
 import { askMember, onlineMember } from './ask.ts';
 import { drainMember, rebootMember, resumeMember } from './availability.ts';
-import {
-  getBackupStatus,
-  getPassword,
-  getRestoreStatus,
-  listBackups,
-  restoreCluster,
-  restoreFiles,
-  setRepository,
-  startBackup,
-} from './backups.ts';
+import { checkBackup, getBackupStatus, getPassword, setRepository, startBackup } from './backups.ts';
 import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
 import { applyConfig, getConfig } from './config.ts';
@@ -31,7 +22,7 @@ import { getRunResult, getSupportFiles, readLog, runCommand } from './console.ts
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { healthOf } from './health-checks.ts';
-import { checkDisk, getDiskMove, homeUsageOf, moveDisk } from './homes.ts';
+import { checkDisk, getDiskMove, homeUsageOf, moveDisk, repairHome } from './homes.ts';
 import { invite } from './invite.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
@@ -42,6 +33,7 @@ import { Ration } from './rations.ts';
 import { Refusal } from './refusal.ts';
 import { membersOf, operationsOf, statusOf } from './replies.ts';
 import { checkReports } from './reports.ts';
+import { getRestoreStatus, listBackups, listVersions, restoreCluster, restoreFiles } from './restores.ts';
 import { forgetService, moveService, recoverService, rotateKey, showService } from './services.ts';
 import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
 import { backup, restore } from './state-backup.ts';
@@ -83,7 +75,8 @@ export const requests: {
   ListRecoveredJobs: ['viewer', recoveredJobs],
   GetWorkload: ['viewer', ({ workload }) => workload()],
   GetUsage: ['viewer', forwards.calls(pastUse)],
-  // The member that makes the backups checks who is asking.
+  // These handlers check who is asking.
+  ListVersions: ['viewer', forwards.calls(listVersions)],
   ListBackups: ['viewer', forwards.calls(listBackups)],
   RestoreFiles: ['viewer', forwards.calls(restoreFiles)],
   GetRestoreStatus: ['viewer', forwards.calls(getRestoreStatus)],
@@ -115,6 +108,8 @@ export const requests: {
   SetRepository: ['administrator', setRepository],
   GetPassword: ['administrator', getPassword],
   StartBackup: ['administrator', startBackup],
+  CheckBackup: ['administrator', checkBackup],
+  RepairHome: ['administrator', repairHome],
   GetBackupStatus: ['administrator', getBackupStatus],
   RestoreCluster: ['administrator', restoreCluster],
   CheckDisk: ['administrator', checkDisk],

@@ -4,7 +4,9 @@ import { z } from 'zod';
 import { snapshotText } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
 import { storageFacts } from '../../integrations/gluster/facts.ts';
+import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
 import { configVersion, sections } from '../../model/config.ts';
+import { settingsIn as homeSettingsIn, homesFolder, sharedFolder, storageInUse } from '../../model/home.ts';
 import { nestingMax } from '../../model/limits.ts';
 import { settingsIn as packagesIn } from '../../model/packages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
@@ -31,7 +33,7 @@ export function backupText({ atMs, index, state }: StateBackup): string {
   const decided = snapshotText({ configuration: emptyConfiguration, state });
   const checksum = checksumOf(Buffer.from(decided));
   const { clusterId, clusterName } = state;
-  return `${JSON.stringify({ format, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
+  return `${JSON.stringify({ format, sharedFolder, clusterId, clusterName, index, atMs, checksum, decided: JSON.parse(decided) }, null, 2)}\n`;
 }
 
 /** A backup of this member's state, without the history, which no restore uses. Needs no quorum. */
@@ -52,7 +54,12 @@ const restorable = z.object({
 
 /** Decodes a backup. @throws Error with the reason if the backup is invalid */
 export function backupFrom(json: string): z.infer<typeof restorable> {
-  let value: { format?: unknown; checksum?: unknown; decided?: { state?: unknown } } | null;
+  let value: {
+    format?: unknown;
+    sharedFolder?: unknown;
+    checksum?: unknown;
+    decided?: { state?: unknown };
+  } | null;
   try {
     value = JSON.parse(json);
   } catch {
@@ -64,10 +71,41 @@ export function backupFrom(json: string): z.infer<typeof restorable> {
     throw new Error('its checksum does not match; the file has been modified or corrupted');
   const { data } = restorable.safeParse(value.decided?.state);
   if (!data) throw new Error('it is incomplete');
-  return data;
+  return value.sharedFolder === undefined ? withMovedHomes(data) : data;
 }
 
-type Restorable = ReturnType<typeof backupFrom>;
+/** Until 0.3.0, the shared storage was mounted at /home. Its homes are now below /cluster. */
+function withMovedHomes(backup: Restorable): Restorable {
+  const { storage = 'none' } = homeSettingsIn(backup) ?? {};
+  const { users: section } = backup.settings;
+  const { data: users } = z.array(z.looseObject({ home: text })).safeParse(section?.settings.users);
+  if (storage === 'none' || !section || !users) return backup;
+  // An NFS export keeps its homes at the top.
+  const folder = storage === 'replicated' ? homesFolder : sharedFolder;
+  const moved = users.map(user => ({ ...user, home: user.home.replace(/^\/home(?=\/)/, folder) }));
+  return {
+    ...backup,
+    settings: { ...backup.settings, users: { ...section, settings: { ...section.settings, users: moved } } },
+  };
+}
+
+/** Makes the backups of the lost `cluster`, whose state is `json`, this cluster's own. @throws Refusal */
+export async function inheritBackups(admin: AdminContext, cluster: string, json: string): Promise<void> {
+  const { state } = admin.agent;
+  const present = backupSettingsIn(state);
+  const all = [...present.restoredFrom, cluster, ...backupSettingsIn(backupFrom(json)).restoredFrom];
+  const command = {
+    kind: 'configure',
+    from: { backup: state.settings.backup?.version ?? 0 },
+    sections: { backup: { ...present, restoredFrom: [...new Set(all)] } },
+  } as const;
+  await commitPlan(admin, {
+    command,
+    changes: [`users can restore from the backups of cluster ${cluster.slice(0, 8)}`],
+  });
+}
+
+type Restorable = z.infer<typeof restorable>;
 
 /**
  * Returns the secrets that only the backup has, encrypted with the current cluster key. An existing secret is never overwritten, because
@@ -135,6 +173,8 @@ async function planRestore(
     each =>
       kept.settings[each] &&
       !(isNewCluster && each === 'backup') &&
+      // The old file server may be lost too, so a storage that the operator has already chosen stays.
+      !(isNewCluster && each === 'home' && storageInUse(state) !== 'none') &&
       (state.settings[each]?.version ?? 0) <= keepsAfter,
   );
   const wanted = Object.fromEntries(restored.map(each => [each, kept.settings[each]?.settings]));

@@ -22,7 +22,7 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
   const people = [...new Set([...users.map(({ name }) => name), ...hours.map(({ user }) => user)])].map(
     user => {
       const home = users.find(({ name }) => name === user)?.home;
-      const homeBytes = homes?.folders.find(({ name }) => `/home/${name}` === home)?.bytes ?? -1;
+      const homeBytes = homes?.folders.find(({ name }) => name === home)?.bytes ?? -1;
       return { user, coreHours: 0, gpuHours: 0, homeBytes, ...hours.find(each => each.user === user) };
     },
   );

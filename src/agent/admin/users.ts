@@ -30,7 +30,11 @@ export const removeUser: Handler<'RemoveUser'> = (admin, { name, ...options }) =
   const edit = (config: ClusterConfig) => {
     if (!config.users.some(each => each.name === name))
       throw notFound('no-such-user', `user ${name} not found`);
-    return { ...config, users: config.users.filter(each => each.name !== name) };
+    const projects = config.projects.map(each => ({
+      ...each,
+      members: each.members.filter(member => member !== name),
+    }));
+    return { ...config, projects, users: config.users.filter(each => each.name !== name) };
   };
   return changeConfig(admin, edit, options);
 };

@@ -5,13 +5,17 @@ import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { remotePort } from '../../api/limits.ts';
 import { realHost } from '../../host/host.ts';
+import { ClockCheck } from '../../reconcile/clock-check.ts';
 import type { Controller } from '../../reconcile/controller.ts';
+import type { Counterparts } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { retryWithBackoff } from '../../reconcile/reconciler.ts';
+import { openBackup } from '../admin/backups.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { healthOf } from '../admin/health-checks.ts';
 import { catchUp } from '../admin/leader.ts';
 import { localAdmin } from '../admin/local-admin.ts';
+import { Refusal } from '../admin/refusal.ts';
 import { saveRecords } from '../admin/services.ts';
 import { settingsBackup } from '../admin/state-backup.ts';
 import type { Config } from '../config.ts';
@@ -30,7 +34,13 @@ interface AgentParts {
   readonly admin: Promise<AdminContext>;
 }
 
-function contextOf(service: string, { values }: Config, { copies, wallMs, admin }: AgentParts): Context {
+const counterpartsOf = ({ admin }: AgentParts): Counterparts => ({
+  ask: async (peer, name, request, timeoutMs) =>
+    (await admin).peers.ask(peer, name, request, timeoutMs).catch(() => undefined),
+});
+
+function contextOf(service: string, { values }: Config, parts: AgentParts, clock: ClockCheck): Context {
+  const { copies, wallMs, admin } = parts;
   return {
     dataDir: values.dataDir,
     configDir: dirname(values.clusterKey),
@@ -40,16 +50,19 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
     retry: retryWithBackoff,
     wallMs,
     copies,
-    counterparts: {
-      ask: async (peer, name, request, timeoutMs) =>
-        (await admin).peers.ask(peer, name, request, timeoutMs).catch(() => undefined),
-    },
+    counterparts: counterpartsOf(parts),
+    trustedMs: async host => clock.trustedMs(host, (await admin).agent.view()),
     view: async () => (await admin).agent.view(),
     catchUp: async () => (await catchUp(await admin)).refused === undefined,
     detectSoftware: async () => (await admin).agent.detectSoftware(),
     leader: async () => (await admin).agent.leadership.leader,
     health: async () => (await healthOf(localAdmin(await admin))).checks,
     stateBackup: async () => settingsBackup((await admin).agent),
+    async startBackup() {
+      await openBackup(await admin, false).catch(error => {
+        if (!(error instanceof Refusal)) throw error;
+      });
+    },
     record: async records => saveRecords(await admin, service, records),
   };
 }
@@ -57,10 +70,16 @@ function contextOf(service: string, { values }: Config, { copies, wallMs, admin 
 /** Returns the controllers that are not disabled. @throws StartError if a required integration is not installed */
 export async function enabledControllers(config: Config, parts: AgentParts): Promise<Controller[]> {
   const controllers: Controller[] = [];
+  const clock = new ClockCheck({
+    file: join(config.values.dataDir, 'clock'),
+    counterparts: counterpartsOf(parts),
+    wallMs: parts.wallMs,
+    monotonicMs: () => performance.now(),
+  });
   for (const { name, software, create } of definitions) {
     const setting = `integrations.${name}.enabled` as const;
     if (config.values[setting] === false) continue;
-    const controller = await create(contextOf(name, config, parts));
+    const controller = await create(contextOf(name, config, parts, clock));
     if (software && config.values[setting] === true) {
       const found = await controller.capabilities?.(realHost());
       if (!found?.some(capability => capability.startsWith(`${name}-`)))

@@ -9,6 +9,7 @@ import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
+import { decideStorageMove } from '../../operations/move-storage.ts';
 import { decideReboots } from '../../operations/reboot/reboot.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
@@ -127,6 +128,7 @@ export class ServiceReconciler {
       ...controllers.flatMap(controller => controller.decide?.(view) ?? []),
       ...decidePhases(view, controllers),
       ...decideReboots(view, controllers),
+      ...decideStorageMove(view),
       ...decideUpgrade(view, controllers),
     ];
   }

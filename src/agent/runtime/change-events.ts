@@ -158,6 +158,8 @@ function reportOperation(
   after: Operation,
   member: string,
 ): void {
+  // Any user can start one, and must not be able to push other events out of the history.
+  if (after.kind === 'restore-files') return;
   const { id: operation, service, role, token, reason, outcome, steps } = after;
   const action = {
     join: `set up ${service} ${role} on ${member}`,
@@ -166,7 +168,10 @@ function reportOperation(
     reboot: `reboot ${member}`,
     remove: `remove ${member}`,
     'move-disk': `move the home folders on ${member} to another disk`,
-    'first-backup': 'start the first backup',
+    'move-storage': 'move the shared folders to another storage',
+    repair: 'repair the shared folders',
+    backup: 'make a backup',
+    'check-backup': 'read the backups back',
     restore: 'restore the cluster',
   }[after.kind];
   const fields = { operation, service, role, token };

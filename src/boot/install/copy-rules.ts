@@ -33,8 +33,8 @@ const others = [
   ...storageFacts.stateEntries.map(each => `${storageFacts.stateFolder}/${each}`),
   storageFacts.certificates,
   '/srv/clusteros/*',
-  '/etc/systemd/system/home.mount',
-  '/etc/systemd/system/remote-fs.target.wants/home.mount',
+  '/etc/systemd/system/cluster.mount',
+  '/etc/systemd/system/remote-fs.target.wants/cluster.mount',
   '/var/lib/rancher/k3s/agent/*',
   '/var/lib/rancher/k3s/data/*',
   '/var/lib/rancher/k3s.before-*',
@@ -63,6 +63,7 @@ const others = [
   '/etc/udev/rules.d/70-persistent-net.rules',
   '/root/.*_history',
   '/home/*/.*_history',
+  '/cluster/home/*/.*_history',
   '/var/cache/apt/archives/*.deb',
   '/var/crash/*',
 ];

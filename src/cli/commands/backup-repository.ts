@@ -64,7 +64,7 @@ export async function setRepository(
   return { code, operation };
 }
 
-/** munge(1) tells the storage member which user asks. An administrator needs no credential. */
+/** munge(1) tells the agent which user asks. An administrator needs no credential. */
 export const credentialFor = async (session: Session, request: Parameters<typeof signedText>[0]) =>
   session.isLocalUser ? await runLocal(session, ['munge'], { input: signedText(request) }) : '';
 

@@ -1,10 +1,11 @@
 // `clusterctl backup restore`: brings back a file, a user's home folder, the settings, or a whole cluster.
 import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
-import { ageText } from '../../api/text.ts';
+import { ageText, countText, sizeText } from '../../api/text.ts';
+import { homesFolder, sharedFolder } from '../../model/home.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
-import { followOperation, followTask } from '../follow.ts';
+import { followOperation } from '../follow.ts';
 import { installTimeoutMs } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { withProgress } from '../progress.ts';
@@ -22,6 +23,7 @@ import {
 const examples = `Examples:
   clusterctl backup restore thesis.tex               # a file that you have deleted
   clusterctl backup restore thesis.tex --overwrite   # a file that you have spoilt
+  clusterctl backup restore thesis.tex --backup 4f2a91c0 --to old   # an earlier version, as old/thesis.tex
   clusterctl backup restore --user ada
   clusterctl backup restore --file cluster.json      # the settings, from "clusterctl backup export"
   clusterctl backup restore --all --from /mnt/usb/backup --password-file password   # in a new cluster
@@ -32,6 +34,7 @@ interface Flags extends RepositoryFlags {
   readonly all: boolean;
   readonly file?: string;
   readonly from?: string;
+  readonly to?: string;
   readonly backup?: string;
   readonly overwrite: boolean;
   readonly yes: boolean;
@@ -46,14 +49,18 @@ export function addRestore(backup: Verb): void {
       installTimeoutMs,
     )
     .addHelpText('before', examples)
-    .argument('[PATH]', 'a file or folder in /home')
+    .argument('[PATH]', 'a file or folder in /cluster')
     .option('--user <USER>', "restore this user's home folder")
-    .option('--all', 'restore all home folders; in a new cluster, also the users and the settings', false)
+    .option('--all', 'restore all shared folders; in a new cluster, also the users and the settings', false)
     .option(
       '--file <FILE>',
       'restore the settings, secrets and voters from "clusterctl backup export"; - for standard input',
     )
-    .option('--backup <ID>', 'from "clusterctl backup list" (default: the newest that has the path)')
+    .option(
+      '--backup <ID>',
+      'from "clusterctl backup list" (default: the newest complete one that has the path)',
+    )
+    .option('--to <FOLDER>', 'restore into this folder, and leave the original alone')
     .option('--overwrite', 'also replace files that exist', false)
     .option('--from <REPOSITORY>', 'first make this the repository of the cluster');
   withRepositoryFlags(verb).run(restore);
@@ -70,7 +77,9 @@ async function restore(session: Session, flags: Flags, given: string | undefined
     if (dryRun) return;
   }
   if (all && !session.isLocalUser) {
-    const backups = (await backupsOf(session)).filter(({ id }) => id === (flags.backup ?? id));
+    const backups = (await backupsOf(session)).filter(({ id, isPartial }) =>
+      flags.backup ? id === flags.backup : !isPartial,
+    );
     // The new cluster may already have backed up its empty home folders.
     const [backup] = backups;
     if ((from || !backup?.isOwn) && backups.some(({ cluster }) => cluster !== backup?.cluster))
@@ -80,11 +89,11 @@ async function restore(session: Session, flags: Flags, given: string | undefined
       );
     if (backup && !backup.isOwn) return await restoreCluster(session, flags, backup);
   }
-  const path = given ? resolve(given) : user ? await homeOf(session, user) : '/home';
+  const path = given ? resolve(given) : user ? await homeOf(session, user) : sharedFolder;
   if (overwrite && !dryRun)
     await confirm(
       session.shell,
-      `This will undo all changes to the backed-up files in ${path}.`,
+      `This will undo all changes to the backed-up files in ${flags.to ?? path}.`,
       'restore',
       yes,
     );
@@ -92,28 +101,51 @@ async function restore(session: Session, flags: Flags, given: string | undefined
 }
 
 async function homeOf({ client }: Session, user: string): Promise<string> {
-  return (await client.listUsers()).users.find(({ name }) => name === user)?.home ?? `/home/${user}`;
+  return (await client.listUsers()).users.find(({ name }) => name === user)?.home ?? `${homesFolder}/${user}`;
 }
 
 async function restoreFiles(
   session: Session,
-  { backup = '', overwrite, dryRun }: Flags,
+  { backup = '', to, overwrite, dryRun }: Flags,
   path: string,
 ): Promise<void> {
   const { client, shell } = session;
-  const request = { path, backup, overwrite, dryRun };
-  const credential = await credentialFor(session, request);
-  const { backups } = await whileReading(session, client.restoreFiles({ ...request, credential }));
-  const { text, answer } = await followTask(session, `restoring ${path}`, async () =>
-    client.getRestoreStatus({ credential: await credentialFor(session, 'status') }),
-  );
-  const { id = '', atMs = 0 } = backups.find(each => each.id === answer.trim()) ?? {};
-  const result = `${dryRun ? 'Would restore' : 'Restored'} ${path} from backup ${id}, made ${ageText(shell.nowMs() - atMs)} ago.`;
-  await print(session, { path, backup: id }, `${plain(result)}\n`);
-  note(shell, dryRun ? text.replace('Restored', 'would restore') : text);
-  if (!overwrite && text.includes('skipped'))
-    note(shell, 'Files that exist were kept. To replace them, add --overwrite.');
+  const request = { path, to: to === undefined ? '' : resolve(to), backup, overwrite, dryRun };
+  const { operation } = await client.restoreFiles({
+    ...request,
+    credential: await credentialFor(session, request),
+  });
+  const status = async () => client.getRestoreStatus({ credential: await credentialFor(session, 'status') });
+  await followOperation(session, operation, { live: () => status().then(progressIn) });
+  const { state: _state, text: _text, ...result } = await status();
+  const { files, bytes, kept, denied, blocked } = result;
+  const what =
+    files === 0
+      ? 'nothing'
+      : `${files} ${files === 1 ? 'file or folder' : 'files and folders'} (${sizeText(bytes)})`;
+  const source = `backup ${result.backup}, made ${ageText(shell.nowMs() - result.atMs)} ago`;
+  const text = `${dryRun ? 'Would restore' : 'Restored'} ${what} in ${request.to || path} from ${source}.`;
+  await print(session, { path, ...result }, `${plain(text)}\n`);
+  if (result.isResumed)
+    note(shell, 'An interrupted restore had chosen this backup. To use another one, add --backup.');
+  if (kept > 0)
+    note(shell, `Kept ${countText(kept, 'existing file')}. To replace existing files, add --overwrite.`);
+  for (const folder of blocked)
+    note(
+      shell,
+      `The folder ${plain(folder)} was not restored, because something else has its name. To get it, add --to FOLDER.`,
+    );
+  if (denied > 0)
+    note(shell, `Left out ${denied} that you may not read or put back. An administrator can restore them.`);
+  if (files === 0 && backup === '')
+    note(
+      shell,
+      'If a file was deleted before this backup, restore it by its own name, or choose an older backup with --backup.',
+    );
 }
+
+const progressIn = ({ state, text }: { readonly state: string; readonly text: string }) =>
+  state === 'running' ? text : '';
 
 async function restoreCluster(
   session: Session,
@@ -124,13 +156,13 @@ async function restoreCluster(
   const { changes } = await whileReading(session, client.restoreCluster({ backup: id, dryRun: true }));
   for (const change of changes) note(shell, change);
   const source = `backup ${id}, made ${ageText(shell.nowMs() - atMs)} ago`;
-  const what = `This will replace the users, the settings and the files in /home with those of ${source}.`;
+  const what = `This will replace the users, the settings and the accounting history with those of ${source}, and restore the files.`;
   if (dryRun) return note(shell, `${what} Nothing was changed.`);
   await confirm(shell, what, 'restore', yes);
   const { operation } = await whileReading(session, client.restoreCluster({ backup: id }));
   note(shell, 'The restore has started, and continues if you press Ctrl-C.');
   await followOperation(session, operation, {
-    live: async step => (step === 'files' ? (await client.getRestoreStatus()).text : ''),
+    live: async step => (step === 'files' ? progressIn(await client.getRestoreStatus()) : ''),
   });
   await print(session, { backup: id, operation }, `Restored the cluster from ${source}.\n`);
 }

@@ -1,30 +1,39 @@
 // `clusterctl backup`: the nightly backups, and files with the cluster state.
 
+import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
+import type { FileVersion__Output } from '../../api/gen/clusteros/v1/FileVersion.ts';
 import { ageText, sizeText } from '../../api/text.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { writeNewFile } from '../files.ts';
-import { followOperation, followTask } from '../follow.ts';
+import { followOperation } from '../follow.ts';
 import { installTimeoutMs } from '../limits.ts';
 import type { Noun } from '../output.ts';
 import { detailFormats, formats, print, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import type { RepositoryFlags } from './backup-repository.ts';
-import { backupsOf, setRepository, withRepositoryFlags } from './backup-repository.ts';
+import {
+  backupsOf,
+  credentialFor,
+  setRepository,
+  whileReading,
+  withRepositoryFlags,
+} from './backup-repository.ts';
 import { addRestore } from './backup-restore.ts';
 
 const examples = `Examples:
   clusterctl backup set /mnt/usb/backup                    # a disk of this member
   clusterctl backup set sftp:lab@nas:backup --ssh-key key  # any SSH server
   clusterctl backup set s3:s3.example.org/lab --env-file s3.env
+  clusterctl backup versions thesis.tex
   clusterctl backup restore thesis.tex
 `;
 
 export function addBackup(program: Verb): void {
   const noun = program
     .command('backup')
-    .description('Back up the home folders and the settings every night, and restore them.')
+    .description('Back up the shared folders and the settings every night, and restore them.')
     .addHelpText('before', examples);
   const verb = (name: string, about: string) => noun.verb(name, about, ['table'], installTimeoutMs);
   withRepositoryFlags(
@@ -33,10 +42,15 @@ export function addBackup(program: Verb): void {
     .argument('<REPOSITORY>', 'a restic repository, or none')
     .option('--at <HH:MM>', 'when to start (default: 02:00)')
     .run(set);
-  verb('now', 'Make a backup now.').run(async session => {
-    await session.client.startBackup();
-    await followBackup(session);
-  });
+  verb('now', 'Make a backup now.').run(async session =>
+    followBackup(session, (await session.client.startBackup()).operation),
+  );
+  verb('check', 'Read the backups back now: check a part of the repository, and restore a sample.')
+    .option('--all', 'read the whole repository', false)
+    .run(async (session, { all }) => {
+      await followSteps(session, (await session.client.checkBackup({ readsAll: all })).operation);
+      session.shell.stdout.write('The backups were read back without an error.\n');
+    });
   noun.verb('list', 'List the backups.', formats, installTimeoutMs).run(async session => {
     const columns: Noun<Backup__Output>['columns'] = [
       { title: 'ID', cell: ({ id }) => id },
@@ -44,9 +58,14 @@ export function addBackup(program: Verb): void {
       { title: 'AGE', cell: ({ atMs }) => ageText(session.shell.nowMs() - atMs) },
       { title: 'SIZE', cell: ({ bytes }) => sizeText(bytes) },
       { title: 'CLUSTER', cell: ({ isOwn, cluster }) => (isOwn ? 'this one' : cluster.slice(0, 8)) },
+      { title: 'STATE', cell: ({ isPartial }) => (isPartial ? 'partial' : 'complete') },
     ];
     await printList(session, { columns }, await backupsOf(session));
   });
+  noun
+    .verb('versions', 'List the versions of a file in the backups.', formats, installTimeoutMs)
+    .argument('<PATH>', 'a file in /cluster')
+    .run(versions);
   addRestore(noun);
   verb('password', 'Print the password of the repository.').run(async ({ client, shell }) => {
     const { password } = await client.getPassword();
@@ -76,16 +95,39 @@ async function set(session: Session, flags: RepositoryFlags, repository: string)
     session.shell,
     'Run "clusterctl backup password", and keep a copy outside the cluster. Without it, nobody can read the backups.',
   );
-  if (operation === 0) await session.client.startBackup();
-  else await followOperation(session, operation);
-  await followBackup(session);
+  await followBackup(session, operation || (await session.client.startBackup()).operation);
   return exitCode.done;
 }
 
-async function followBackup(session: Session): Promise<void> {
+async function followSteps(session: Session, operation: number): Promise<void> {
+  await followOperation(session, operation, {
+    async live(step) {
+      const { state, text } =
+        step === 'install' ? { state: 'none', text: '' } : await session.client.getBackupStatus();
+      return state === 'running' ? text : '';
+    },
+  });
+}
+
+async function followBackup(session: Session, operation: number): Promise<void> {
   note(session.shell, 'The backup has started, and continues if you press Ctrl-C.');
-  const { text } = await followTask(session, 'the backup', () => session.client.getBackupStatus());
-  session.shell.stdout.write(`The backup is complete: ${plain(text)}.\n`);
+  await followSteps(session, operation);
+  session.shell.stdout.write(`Done: ${plain((await session.client.getBackupStatus()).text)}.\n`);
+}
+
+async function versions(session: Session, _flags: object, given: string): Promise<void> {
+  const path = resolve(given);
+  const credential = await credentialFor(session, { versionsOf: path });
+  const found = (await whileReading(session, session.client.listVersions({ path, credential }))).versions;
+  if (found.length === 0) throw new CliError(exitCode.notFound, `no backup has ${plain(path)}`);
+  const timeText = (atMs: number) => new Date(atMs).toLocaleString('sv');
+  const columns: Noun<FileVersion__Output>['columns'] = [
+    { title: 'BACKUP', cell: ({ backup }) => backup },
+    { title: 'SAVED', cell: ({ atMs }) => timeText(atMs) },
+    { title: 'MODIFIED', cell: ({ modifiedAtMs }) => timeText(modifiedAtMs) },
+    { title: 'SIZE', cell: ({ type, bytes }) => (type === 'file' ? sizeText(bytes) : type) },
+  ];
+  await printList(session, { columns }, found);
 }
 
 async function exportState(session: Session, _flags: object, path: string): Promise<void> {

@@ -1,5 +1,6 @@
-// `clusterctl home`: chooses where the home folders of all members are stored, and shows how full they are.
+// `clusterctl home`: chooses where /cluster is stored, shows how full it is, and repairs it.
 
+import { resolve } from 'node:path';
 import type { HomeFolder__Output } from '../../api/gen/clusteros/v1/HomeFolder.ts';
 import { sizeText } from '../../api/text.ts';
 import { usageError } from '../exit.ts';
@@ -14,7 +15,7 @@ import { memberNamed } from './members.ts';
 
 const examples = `Examples:
   clusterctl home set replicated          # keep copies on three members
-  clusterctl home set fs1:/export/home    # use an NFS server
+  clusterctl home set fs1:/export/lab     # use an NFS server
   clusterctl service show home            # show the copies and the free space
   clusterctl home usage                   # show who uses the space
   clusterctl home use-disk atlas /dev/sdb # give the copy on atlas a disk of its own
@@ -23,12 +24,12 @@ const examples = `Examples:
 export function addHome(program: Verb): void {
   const home = program
     .command('home')
-    .description('Share the home folders between the members.')
+    .description('Share /cluster, with the home folders and the projects, between the members.')
     .addHelpText('before', examples);
   home
     .verb(
       'set',
-      'Choose where the home folders are stored. All members mount them at /home, hiding any existing files there.',
+      "Choose where /cluster is stored, and move everybody's files there.",
       detailFormats,
       homeTimeoutMsDefault,
     )
@@ -36,11 +37,23 @@ export function addHome(program: Verb): void {
       '<STORAGE>',
       'replicated (copies on three members), SERVER:/PATH (an NFS server), or none (each member has its own home folders)',
     )
+    .option('--no-move', 'leave the files in the old storage, for example because it is lost')
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .run((session, { dryRun, yes }, storage: string) =>
-      changeConfig(session, { dryRun, yes }, () => ({ home: { storage } })),
+    .run((session, { dryRun, yes, move }, storage: string) =>
+      changeConfig(session, { dryRun, yes }, () => ({ home: { storage, moveFiles: move } })),
     );
+  home
+    .verb(
+      'repair',
+      'Repair files and folders whose copies contradict each other. Keeps all versions.',
+      detailFormats,
+      homeTimeoutMsDefault,
+    )
+    .argument('[PATH]', 'a folder to examine, besides those that are known to be damaged')
+    .option('--dry-run', 'list what is damaged, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(repair);
   home
     .verb(
       'usage',
@@ -67,10 +80,9 @@ export function addHome(program: Verb): void {
 async function usage(session: Session): Promise<void> {
   const asked = session.client.getHomeUsage();
   const result = await withProgress(session, asked, async () => 'measuring the home folders');
-  const { usedBytes, freeBytes } = result;
+  const { usedBytes, freeBytes, folders } = result;
   const sizeBytes = usedBytes + freeBytes;
   const share = (bytes: number) => `${Math.round((100 * bytes) / Math.max(1, sizeBytes))} %`;
-  const folders = result.folders.filter(({ name }) => name !== '.health');
   const noun: Noun<HomeFolder__Output> = {
     columns: [
       { title: 'FOLDER', widthMin: 12, cell: ({ name }) => name },
@@ -85,6 +97,42 @@ async function usage(session: Session): Promise<void> {
       `${sizeText(usedBytes)} of ${sizeText(sizeBytes)} used (${share(usedBytes)}), ${sizeText(freeBytes)} free.`,
     );
 }
+
+async function repair(
+  session: Session,
+  { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
+  given: string | undefined,
+): Promise<void> {
+  const { client, shell } = session;
+  const path = given === undefined ? '' : resolve(given);
+  const ask = (isPreview: boolean) =>
+    withProgress(session, client.repairHome({ path, dryRun: isPreview }), async () => 'comparing the copies');
+  const lines = (paths: readonly string[]) => paths.map(each => `${plain(each)}\n`).join('');
+  if (dryRun || !yes) {
+    const { paths } = await ask(true);
+    if (paths.length === 0 || dryRun) await print(session, { paths }, lines(paths));
+    if (paths.length === 0 || dryRun)
+      return note(shell, paths.length === 0 ? nothingDamaged : 'Nothing was changed.');
+    await confirm(
+      shell,
+      `${lines(paths)}These will disappear for a moment, and come back with all their versions.`,
+      'repair',
+      yes,
+    );
+  }
+  const { paths, operation } = await ask(false);
+  if (operation !== 0) await followOperation(session, operation);
+  await print(session, { paths, operation }, lines(paths));
+  note(
+    shell,
+    operation === 0
+      ? nothingDamaged
+      : 'These are repaired. Where the copies had different files, the older one is now NAME.conflict-N.',
+  );
+}
+
+const nothingDamaged =
+  'No damaged file was found. If "clusterctl status" still warns, the copies are catching up.';
 
 async function useDisk(
   session: Session,

@@ -71,6 +71,10 @@ export function addUser(program: Verb): void {
       '--uid <UID>',
       'UID of the user, for example to match files on a file server (default: a new UID)',
     )
+    .option(
+      '--home <FOLDER>',
+      'home folder, for a lab that shares /home itself (default: /cluster/home/USER)',
+    )
     .option('--dry-run', 'show what would change, without changing anything', false)
     .run(add);
   const change = user
@@ -115,14 +119,21 @@ interface AddFlags {
   readonly sshKey?: readonly string[];
   readonly group?: readonly string[];
   readonly uid?: string;
+  readonly home?: string;
   readonly dryRun: boolean;
 }
 
 async function add(session: Session, flags: AddFlags, name: string): Promise<number> {
-  const { sshKey = [], group: groups = [], uid, dryRun } = flags;
+  const { sshKey = [], group: groups = [], uid, home, dryRun } = flags;
   if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
-  const user = { name, groups, sshKeys: await keysIn(sshKey), ...(uid && { uid: Number(uid) }) };
+  const user = {
+    name,
+    groups,
+    sshKeys: await keysIn(sshKey),
+    ...(uid && { uid: Number(uid) }),
+    ...(home && { home }),
+  };
   const code = await applyChange(session, { dryRun }, options =>
     session.client.addUser({ user, ...options }),
   );

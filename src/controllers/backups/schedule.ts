@@ -1,16 +1,87 @@
-// Decides when the nightly backup starts, in the time zone of the member that makes it.
-import type { BackupSettings } from '../../model/backup.ts';
+// Decides when the nightly backup and the weekly check start, and what `clusterctl status` says about them. Pure.
+import {
+  type BackupSettings,
+  type RecordKey,
+  recordOf,
+  settingsIn,
+  standingFailure,
+} from '../../model/backup.ts';
+import { isShared } from '../../model/home.ts';
+import { settingsIn as userSettingsIn } from '../../model/users.ts';
+import type { ClusterView } from '../../model/view.ts';
 
 const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+/** A little less than a week, so that the check does not slip to the next night. */
+const checkIntervalMs = 7 * dayMs - 6 * hourMs;
+const backupAgeMsMax = 36 * hourMs;
+const checkAgeMsMax = 9 * dayMs;
 
-/** Whether a backup should start. A night that was missed is made up for. A failure is tried again after an hour. */
+/** A time in the future was recorded by a clock that was wrong. It says nothing, and must not hold the backups up until it comes. */
+const ifPast = (atMs: number | undefined, nowMs: number) =>
+  atMs !== undefined && atMs <= nowMs + hourMs ? atMs : undefined;
+
+/**
+ * Whether a backup should start, in this machine's time zone. A night that was missed is made up for.
+ * @param failedAtMs set if the last attempt has failed. It is tried again after an hour
+ */
 export function isDue(
   { at, sinceMs }: Pick<BackupSettings, 'at' | 'sinceMs'>,
-  { doneAtMs = 0, failedAtMs = 0 },
+  {
+    doneAtMs,
+    failedAtMs,
+  }: { readonly doneAtMs: number | undefined; readonly failedAtMs: number | undefined },
   nowMs: number,
 ): boolean {
+  if (failedAtMs !== undefined) return nowMs - (ifPast(failedAtMs, nowMs) ?? 0) >= hourMs;
   const [hours = 0, minutes = 0] = at.split(':').map(Number);
   const todayMs = new Date(nowMs).setHours(hours, minutes, 0, 0);
-  if (failedAtMs > doneAtMs) return nowMs - failedAtMs >= hourMs;
-  return Math.max(doneAtMs, sinceMs) < (todayMs <= nowMs ? todayMs : todayMs - 24 * hourMs);
+  const lastMs = doneAtMs === undefined ? sinceMs : doneAtMs;
+  return (ifPast(lastMs, nowMs) ?? 0) < (todayMs <= nowMs ? todayMs : todayMs - dayMs);
+}
+
+const ageOf = (view: ClusterView, key: RecordKey) => {
+  const atMs = ifPast(recordOf(view, key)?.atMs, view.wallMs);
+  return atMs === undefined ? undefined : view.wallMs - atMs;
+};
+
+export const checkFailure = (view: ClusterView) => standingFailure(view, 'check-failed', 'checked');
+
+export const isCheckDue = (view: ClusterView): boolean =>
+  checkFailure(view) !== undefined || (ageOf(view, 'checked') ?? checkIntervalMs) >= checkIntervalMs;
+
+/** Changes once an hour. */
+function ageText(ms: number): string {
+  const hours = Math.floor(ms / hourMs);
+  return hours < 1 ? 'less than an hour' : hours < 72 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
+}
+
+/** Describes the latest backup and the latest check. The reason is empty if all is well. */
+export function summaryOf(view: ClusterView): { readonly reason: string; readonly detail: string } {
+  const [backupAgeMs, checkAgeMs] = [ageOf(view, 'done'), ageOf(view, 'checked')];
+  const sinceMs = view.wallMs - settingsIn(view).sinceMs;
+  const [failure, failedCheck] = [standingFailure(view, 'failed', 'done'), checkFailure(view)];
+  const { omitted = '' } = recordOf(view, 'done')?.fields ?? {};
+  const elsewhere = (userSettingsIn(view)?.users ?? [])
+    .filter(({ home }) => !isShared(home))
+    .map(({ name }) => name);
+  const problems = [
+    failure && { reason: 'backup-failed', detail: `the backup failed: ${failure.fields.text}` },
+    failedCheck && {
+      reason: 'backup-unreadable',
+      detail: `reading it back failed: ${failedCheck.fields.text}`,
+    },
+    omitted !== '' && { reason: 'backup-omits', detail: `it lacks ${omitted}` },
+    (backupAgeMs ?? sinceMs) >= backupAgeMsMax && { reason: 'backup-old', detail: '' },
+    (checkAgeMs ?? sinceMs) >= checkAgeMsMax && { reason: 'backup-unchecked', detail: '' },
+  ].filter(each => typeof each === 'object');
+  const parts = [
+    backupAgeMs === undefined ? 'there is no backup yet' : `the last backup is ${ageText(backupAgeMs)} old`,
+    ...problems.map(({ detail }) => detail),
+    !failedCheck &&
+      backupAgeMs !== undefined &&
+      (checkAgeMs === undefined ? 'not read back yet' : `read back ${ageText(checkAgeMs)} ago`),
+    elsewhere.length > 0 && `the homes of ${elsewhere.join(', ')} are not in /cluster, and have no backup`,
+  ];
+  return { reason: problems[0]?.reason ?? '', detail: parts.filter(Boolean).join('; ') };
 }

@@ -11,7 +11,8 @@ export function consoleController({
   dataDir,
   configDir,
   view,
-}: Pick<Context, 'dataDir' | 'configDir' | 'view'>) {
+  trustedMs,
+}: Pick<Context, 'dataDir' | 'configDir' | 'view' | 'trustedMs'>) {
   const runs = new SerialQueue();
   return {
     name: 'console',
@@ -21,7 +22,7 @@ export function consoleController({
         await waitUntil(host, { timeoutMs: 10_000, pollMs: 50 }, async () =>
           (await view()).runs.some(each => each.id === id),
         );
-        return runs.run(async () => runOnce(host, await view(), dataDir, id));
+        return runs.run(async () => runOnce(host, await view(), { dataDir, trustedMs }, id));
       },
       'console.log': readLog,
       'console.bundle': async host => bundleOf(host, await view(), configDir),

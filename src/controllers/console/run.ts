@@ -7,12 +7,13 @@ import { readScript, withVariables } from '../../host/scripts.ts';
 import { hasSystemd, isBusy, startTask } from '../../host/systemd.ts';
 import type { AnswerTo } from '../../model/requests.ts';
 import type { ClusterView } from '../../model/view.ts';
+import type { Context } from '../../reconcile/definition.ts';
 
 const outputBytesMax = 64 * 1024;
 /** A command that has not started within this time never starts. It allows for clocks that differ. */
 const startWithinMs = 300_000;
 /** Results are deleted once no command can still be running. */
-const keptMinutes = 25 * 60;
+const keptMs = 25 * 3_600_000;
 
 const wrapper = (timeoutS: number) =>
   withVariables(readScript(new URL('./run.sh', import.meta.url)), {
@@ -24,7 +25,7 @@ const wrapper = (timeoutS: number) =>
 export async function runOnce(
   host: Host,
   view: ClusterView,
-  dataDir: string,
+  { dataDir, trustedMs }: Pick<Context, 'dataDir' | 'trustedMs'>,
   id: string,
 ): Promise<AnswerTo<'console.run'>> {
   const [folder, unit] = [`${dataDir}/runs/${id}`, `clusteros-run-${id}.service`];
@@ -44,7 +45,8 @@ export async function runOnce(
   await host.ensureFolder(folder, { mode: 0o700 });
   await host.writeFile(`${folder}/command`, `${run.script}\n`, { mode: 0o600 });
   await host.writeFile(`${folder}/wrapper`, wrapper(run.timeoutS), { mode: 0o600 });
-  const old = ['-mindepth', '1', '-maxdepth', '1', '-mmin', `+${keptMinutes}`];
+  const oldS = Math.floor(Math.max(0, ((await trustedMs(host)) ?? 0) - keptMs) / 1000);
+  const old = ['-mindepth', '1', '-maxdepth', '1', '!', '-newermt', `@${oldS}`];
   const { exitCode, stderr } = await host.run(
     'find',
     [`${dataDir}/runs`, ...old, '-exec', 'rm', '-rf', '{}', '+'],

@@ -1,28 +1,38 @@
-// The homes controller: gives all members the same home folders, either stored on an NFS server or replicated across three members.
+// The homes controller: gives all members the same /cluster, either stored on an NFS server or replicated across three members.
 import { replicatedStorage } from '../../integrations/gluster/backend.ts';
 import { storageFacts } from '../../integrations/gluster/facts.ts';
-import { noStorage, service, settingsFrom, settingsIn } from '../../model/home.ts';
+import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
+import {
+  type HomeSettings,
+  isShared,
+  noStorage,
+  type StorageMove,
+  service,
+  settingsFrom,
+  settingsIn,
+  sharedFolder,
+} from '../../model/home.ts';
+import type { Refused } from '../../model/schema.ts';
 import { serviceErrorFrom } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
+import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import type { Home } from './entries.ts';
-import { mountGroup, unmountHome } from './mount.ts';
+import { unmountHome } from './mount.ts';
+import { MountRole } from './mount-role.ts';
 import { homeRequests } from './requests.ts';
-import { wantedHomes } from './wanted-homes.ts';
 
-type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp' | 'view'>;
+type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp' | 'view' | 'counterparts' | 'record'>;
 
-/** @param homesIn returns the folders that other services need */
-export function homesController(parts: Parts, homesIn: (view: ClusterView) => readonly Home[] = wantedHomes) {
+export function homesController(parts: Parts) {
   const storage = replicatedStorage(parts);
-  const { change: _change, ...roles } = storage;
+  const { change: _change, suspects: _suspects, ...roles } = storage;
   return {
     ...roles,
     name: service,
-    settings,
-    requests: homeRequests(parts.view),
+    settings: settingsValidator,
+    requests: homeRequests(parts.view, storage),
     async withdraw(host) {
       try {
         await unmountHome(host);
@@ -32,35 +42,80 @@ export function homesController(parts: Parts, homesIn: (view: ClusterView) => re
         return serviceErrorFrom(error).message;
       }
     },
-    roleGroups: [mountGroup(homesIn, storage), ...storage.roleGroups],
+    roleGroups: [new MountRole(parts, storage), ...storage.roleGroups],
   } satisfies Controller;
 }
 
-const settings: SettingsValidator = {
+/** Returns the move that takes the files to the storage `to`; undefined if none is needed. Pure. */
+function moveTo(
+  view: ClusterView,
+  { storage, move }: HomeSettings,
+  to: string,
+): StorageMove | Refused | undefined {
+  if (to === storage) return move;
+  // Some files are in each of the two places.
+  if (move?.stage === 'copying')
+    return to === move.from
+      ? { from: storage, stage: 'copying', by: '' }
+      : {
+          refused: `the files are moving to ${storage}: wait for that, or go back to ${move.from}`,
+          path: ['storage'],
+        };
+  const from = move?.from ?? storage;
+  const hasFiles = from !== 'none' || Object.keys(userSettingsIn(view)?.issued ?? {}).length > 0;
+  return from !== to && hasFiles ? { from, stage: 'preparing', by: '' } : undefined;
+}
+
+function disruptionsOf(
+  view: ClusterView,
+  before: HomeSettings,
+  { storage, move, moveFiles }: HomeSettings,
+): readonly string[] {
+  const where = storage === 'none' ? 'one member. The others start with empty folders' : storage;
+  const texts = [
+    move &&
+      `start no job until the running ones have ended, everybody has logged out, and all files in ${sharedFolder} have moved to ${where}`,
+    move &&
+      view.assignments.some(each => each.service === 'k3s') &&
+      'leave running pods with their old volumes, so stop them first',
+    !moveFiles &&
+      `leave the files in ${sharedFolder} behind, in the storage ${before.move?.from ?? before.storage}`,
+    storage === 'none' &&
+      backupSettingsIn(view).repository !== '' &&
+      'make every backup fail, because only shared folders are backed up',
+  ];
+  return texts.filter(text => typeof text === 'string');
+}
+
+export const settingsValidator: SettingsValidator = {
   onEveryMember: true,
   async validate(_host, view, wanted, context) {
-    const after = settingsFrom(wanted);
-    if ('refused' in after) return after;
+    const given = settingsFrom(wanted);
+    if ('refused' in given) return given;
+    const { storage, moveFiles } = given;
     const before = settingsIn(view) ?? noStorage;
     const { serverPackage } = storageFacts;
     const isComing = context?.packages.includes(serverPackage);
     const able = view.nodes.filter(
       node => (isComing || node.capabilities.includes('home-storage')) && !isLaptop(node),
     ).length;
-    if (after.storage === 'replicated' && able === 0)
+    if (storage === 'replicated' && able === 0)
       return {
-        refused: `no member can store home folders: run "clusterctl package add ${serverPackage}"`,
+        refused: `no member can store the shared folders: run "clusterctl package add ${serverPackage}"`,
       };
-    if (before.storage === after.storage) return { settings: { ...after }, changes: [] };
-    const changes = [`home folders: ${after.storage} (was: ${before.storage})`];
-    const disruption =
-      before.storage === 'none'
-        ? 'hide the files currently in /home on each member, including SSH keys'
-        : 'replace /home on each member once its jobs and login sessions have stopped using it';
-    if (after.storage === 'replicated' && able < storageFacts.copies)
+    const move = moveFiles ? moveTo(view, before, storage) : undefined;
+    if (move && 'refused' in move) return move;
+    const after = { storage, moveFiles, ...(move && { move }) };
+    if (before.storage === storage && before.move?.from === move?.from)
+      return { settings: after, changes: [] };
+    const changes = [`shared folders: ${storage} (was: ${before.storage})`];
+    if (storage === 'replicated' && able < storageFacts.copies)
       changes.push(
         `there will be only one copy because ${serverPackage} is installed on only ${able} of the ${storageFacts.copies} members required`,
       );
-    return { settings: { ...after }, changes, disruptions: [disruption] };
+    if (move) changes.push('the originals of the files are kept: "clusterctl events" will say where');
+    for (const { name, home } of userSettingsIn(view)?.users ?? [])
+      if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
+    return { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
   },
 };

@@ -1,24 +1,34 @@
-// Measures the home folders, and moves this member's copy to another disk, when the leader or an operator asks.
+// Measures and repairs the shared folders, and moves this member's copy to another disk, when the leader or an operator asks.
 
 import { CostlyAnswers } from '../../host/costly-answers.ts';
-import { spaceInHome } from '../../host/home-mount.ts';
+import { sharedIn, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
+import { rawOf } from '../../host/raw-paths.ts';
+import { Task } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import {
   checkDisk,
   homeDisruptions,
   moveStatus,
+  type ReplicatedStorage,
   startMove,
+  unhealedPaths,
   usageOn,
 } from '../../integrations/gluster/backend.ts';
 import { storageFacts } from '../../integrations/gluster/facts.ts';
 import type { HomeUsage } from '../../model/home.ts';
 import { storageMembers } from '../../model/home.ts';
+import { pendingSuffix } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { mountableOf } from './mount.ts';
+import { pendingFolders } from './mover.ts';
 
-export function homeRequests(currentView: Context['view']): RequestHandlers {
+/** A request to a member ends after 150 s. */
+const taskTimeoutS = 100;
+
+export function homeRequests(currentView: Context['view'], storage: ReplicatedStorage): RequestHandlers {
   const recent = new CostlyAnswers<HomeUsage>();
   /** The last operation for which a move was started. A new leader may ask again. */
   let moved = 0;
@@ -55,5 +65,22 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       moved = operation;
     },
     'home.moveStatus': moveStatus,
+    async 'home.tryMount'(host, request) {
+      const mountable = await mountableOf(host, await currentView(), request.storage, false);
+      await new Task(host, 'try-mount').answer({ storage: mountable }, taskTimeoutS);
+    },
+    'home.hasFilesToMove': async host => (await pendingFolders(host)).length > 0,
+    'home.suspects': async host => (await storage.suspects(host)).map(rawOf),
+    async 'home.findDamage'(host, { suspects }) {
+      const stuck = (await unhealedPaths(host)).map(rawOf);
+      const shared = sharedIn(await currentView());
+      return await new Task(host, 'find-damage').answer({ shared, suspects, stuck }, taskTimeoutS);
+    },
+    'home.takeOut': (host, { operation, paths }) =>
+      new Task(host, 'take-out').ensure(String(operation), async () => ({
+        copy: storageFacts.copyFolder,
+        aside: `${storageFacts.setAsideFolder}/repair-${operation}${pendingSuffix}`,
+        paths,
+      })),
   };
 }

@@ -38,7 +38,7 @@ function decideDrains(view: ClusterView): Decision[] {
   });
 }
 
-export function loginsController({ view: currentView }: Pick<Context, 'view'>) {
+export function loginsController({ view: currentView, trustedMs }: Pick<Context, 'view' | 'trustedMs'>) {
   /** Set when an operator resumes the member. Lasts until the owner has left. */
   let isOverruled = false;
   const owner: RoleGroup = {
@@ -71,7 +71,7 @@ export function loginsController({ view: currentView }: Pick<Context, 'view'>) {
     async resume() {
       isOverruled = true;
     },
-    roleGroups: [machineGroup(currentView), owner, cleaningGroup()],
+    roleGroups: [machineGroup(currentView), owner, cleaningGroup(trustedMs)],
   } satisfies Controller;
 }
 
@@ -101,7 +101,7 @@ function machineGroup(currentView: Context['view']): RoleGroup {
   };
 }
 
-function cleaningGroup(): RoleGroup {
+function cleaningGroup(trustedMs: Context['trustedMs']): RoleGroup {
   let cleanedAtMs = Number.NEGATIVE_INFINITY;
   return {
     name: 'cleaning',
@@ -111,8 +111,10 @@ function cleaningGroup(): RoleGroup {
       if (!managedNode(view)) return [];
       if (Math.abs(view.wallMs - cleanedAtMs) < ((await isScratchTight(host)) ? hourMs / 4 : 24 * hourMs))
         return [];
-      await cleanScratch(host, view.wallMs);
-      cleanedAtMs = view.wallMs;
+      const nowMs = await trustedMs(host);
+      if (nowMs === undefined) return [];
+      await cleanScratch(host, nowMs);
+      cleanedAtMs = nowMs;
       return [];
     },
   };

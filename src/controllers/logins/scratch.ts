@@ -101,7 +101,7 @@ export async function isScratchTight(host: Host): Promise<boolean> {
   return size !== undefined && room !== undefined && room < 0.12 * size.bytes;
 }
 
-/** Cleans each folder with the rights of its owner, who may have been removed from the cluster. */
+/** Cleans each folder with the rights of its owner, who may have been removed from the cluster. @param nowMs from `Context.trustedMs` */
 export async function cleanScratch(host: Host, nowMs: number): Promise<void> {
   const folders = (await host.listFolder(marksFolder)).map(name => `${scratchFolder}/${name}`);
   // An epilog may have run out of time, or the lab may have its own.
@@ -111,8 +111,9 @@ export async function cleanScratch(host: Host, nowMs: number): Promise<void> {
     '1',
     '-maxdepth',
     '1',
-    '-mtime',
-    '+30',
+    '!',
+    '-newermt',
+    `@${Math.floor((nowMs - keptMs) / 1000)}`,
     '(',
     '-empty',
     '-delete',

@@ -1,9 +1,9 @@
-// Checks the users' home folders, and creates those that are not in the replicated storage (controllers/homes/entries.ts creates the others).
+// Checks the users' home folders. The homes controller creates those in /cluster, and this file those that an operator has put elsewhere.
 
+import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
-import { runAsUser } from '../../host/systemd.ts';
-import { foreignHomeText, homeFolder } from '../../model/home.ts';
+import { foreignHomeText, isShared } from '../../model/home.ts';
 import type { User } from '../../model/users.ts';
 import { accountTimeoutMs } from './limits.ts';
 
@@ -22,24 +22,34 @@ export interface Homes {
 }
 
 /**
- * @param storage the `storage` setting of the `home` service
+ * @param hasShared whether /cluster is ready
  * @throws ServiceError if the home folders do not respond
  */
-export async function matchHomes(host: Host, users: readonly User[], storage: string): Promise<Homes> {
+export async function matchHomes(host: Host, users: readonly User[], hasShared: boolean): Promise<Homes> {
+  const accounts = await entriesOf(
+    host,
+    'passwd',
+    users.map(({ name }) => name),
+  );
+  // An account that this machine had before keeps its own home.
+  const managed = users.filter(user =>
+    accounts.some(([name, , , , , home]) => name === user.name && home === user.home),
+  );
+  const visible = managed.filter(({ home }) => hasShared || !isShared(home));
   const entries = await entriesAt(
     host,
-    users.map(({ home }) => home),
+    visible.map(({ home }) => home),
   );
   const homes = { foreign: [] as User[], missing: [] as User[], problems: [] as string[] };
-  for (const user of users) {
+  for (const user of managed) {
     const entry = entries.get(user.home);
     if (entry) {
       if (belongsTo(entry, user.uid)) continue;
       homes.foreign.push(user);
       homes.problems.push(foreignHomeText(user.home, entry.uid));
-    } else if (storage === 'replicated' && user.home.startsWith(`${homeFolder}/`)) homes.missing.push(user);
+    } else if (isShared(user.home)) homes.missing.push(user);
     else {
-      const problem = await createHome(host, user, storage.includes(':'));
+      const problem = await createHome(host, user);
       if (problem === '') continue;
       homes.missing.push(user);
       homes.problems.push(problem);
@@ -49,13 +59,11 @@ export async function matchHomes(host: Host, users: readonly User[], storage: st
 }
 
 /** Creates a home folder and populates it from /etc/skel. Resolves with the problem, or with an empty string. */
-async function createHome(host: Host, { name, uid, home }: User, isNfs: boolean): Promise<string> {
-  const options = { timeoutMs: accountTimeoutMs };
-  const { exitCode, stderr } = await host.run('mkhomedir_helper', [name, umask], options);
-  if (exitCode === 0) return '';
-  // An NFS server that does not trust root may still let the user create the folder. The `home` service warns about such an export.
-  const asUser = [`--reuid=${uid}`, `--regid=${uid}`, '--init-groups', 'mkhomedir_helper', name, umask];
-  if (isNfs && (await runAsUser(host, asUser, options)).exitCode === 0) return '';
-  const fix = isNfs ? ': the NFS server must export its folder with no_root_squash' : '';
-  return `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`})${fix}`;
+async function createHome(host: Host, { name, home }: User): Promise<string> {
+  const { exitCode, stderr } = await host.run('mkhomedir_helper', [name, umask], {
+    timeoutMs: accountTimeoutMs,
+  });
+  return exitCode === 0
+    ? ''
+    : `cannot create ${home} (${stderr.trim() || `exit code ${exitCode}`}): create it on its file server`;
 }

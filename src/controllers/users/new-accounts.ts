@@ -61,6 +61,18 @@ export async function refusalOf(
         `the group ${closed} belongs to the system, and its members can take over a machine: use the group sudo for administrators`,
       );
   }
+  for (const [index, { name }] of after.projects.entries()) {
+    if (before.projects.some(each => each.name === name)) continue;
+    // A member accepts its own group of that name, if it is a system group.
+    const isSystem = (await entriesOf(host, 'group', [name])).some(
+      ([its, , gid]) => its === name && Number(gid) < firstUserId,
+    );
+    if (isSystem || [...closedGroups, ...rootGroups].includes(name))
+      return {
+        refused: `the name ${name} belongs to the system: choose another name`,
+        path: ['projects', index, 'name'],
+      };
+  }
   const added = after.users.filter(
     ({ name, uid }) => !before.users.some(each => each.name === name && each.uid === uid),
   );

@@ -4,7 +4,8 @@ import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
-import { settingsIn as homeSettingsIn } from '../../model/home.ts';
+import { entriesAt } from '../../host/owners.ts';
+import { projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
@@ -18,6 +19,7 @@ import {
   settingsOf,
   takenIds,
   type User,
+  withProjectGroups,
 } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
@@ -85,9 +87,10 @@ const settings: SettingsValidator = {
 };
 
 function removalsIn(before: UserSettings, after: UserSettings): readonly string[] {
-  return before.users.flatMap(({ name, uid }) => {
+  return before.users.flatMap(({ name, uid, home }) => {
     const kept = after.users.find(each => each.name === name);
-    if (kept) return kept.uid === uid ? [] : `take the files of UID ${uid} away from ${name}`;
+    if (kept && kept.uid !== uid) return `take the files of UID ${uid} away from ${name}`;
+    if (kept) return kept.home === home ? [] : `leave the files of ${name} in ${home}`;
     return `remove ${name} from all members and terminate the user's processes. The user's home folder and queued jobs will be kept`;
   });
 }
@@ -101,12 +104,10 @@ async function matchSudo(host: Host, users: readonly User[]): Promise<void> {
   await keepFiles(host, { '/etc/sudoers.d/clusteros': lines.length > 0 ? text : undefined }, 0o440);
 }
 
-/** False until the shared home folders are mounted. The mount would hide folders on the local disk. */
+/** False until the shared storage is mounted. */
 async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
-  return storageIn(view) === 'none' || isMounted(host);
+  return (storageInUse(view) ?? 'none') === 'none' || isMounted(host);
 }
-
-const storageIn = (view: ClusterView) => homeSettingsIn(view)?.storage ?? 'none';
 
 async function pass(host: Host, view: ClusterView, listFile: string): Promise<readonly ServiceReport[]> {
   const decided = view.settings[service];
@@ -137,19 +138,24 @@ async function pass(host: Host, view: ClusterView, listFile: string): Promise<re
       );
     // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
     await matchSshKeys(host, await withSshKeys(host, await present()));
-    const problems = [...(await matchAccounts(host, listFile, wanted))];
+    const problems = [
+      ...(await matchAccounts(host, listFile, { ...wanted, users: withProjectGroups(wanted) })),
+    ];
     const users = await present();
     await matchSudo(host, users);
-    const homes = (await hasHomes(host, view)) ? await matchHomes(host, users, storageIn(view)) : undefined;
+    const hasShared = await hasHomes(host, view);
+    const homes = await matchHomes(host, users, hasShared);
+    const projects = wanted.projects.map(({ name }) => `${projectsFolder}/${name}`);
     // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
     const known = await withSshKeys(host, users);
     const mayLogIn = (user: User) =>
-      homes && !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
-    problems.push(...(homes?.problems ?? []), ...(await matchSshKeys(host, users.filter(mayLogIn))));
-    const isWaiting = !homes || homes.missing.length > 0;
+      !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
+    problems.push(...homes.problems, ...(await matchSshKeys(host, users.filter(mayLogIn))));
+    const isWaiting =
+      !hasShared || homes.missing.length > 0 || (await entriesAt(host, projects)).size < projects.length;
     if (problems.length > 0) return [failing('accounts-differ', problems.join('; '))];
     if (isWaiting)
-      return [{ ...report, state: 'starting', step: 'home', detail: 'waiting for the shared home folders' }];
+      return [{ ...report, state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' }];
     return [{ ...report, state: 'ready', settingsVersion: decided.version }];
   } catch (error) {
     return [failing('unexpected', messageOf(error))];

@@ -3,6 +3,7 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
+import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { fenceIn } from '../../reconcile/fencing.ts';
@@ -10,12 +11,12 @@ import { Waiting } from '../../reconcile/reconciler.ts';
 import { ensureCertificate, restoreCertificate } from './certificate.ts';
 import { mountOptions } from './consistency.ts';
 import { Coordinator } from './coordinator.ts';
-import { glusterPortTimeoutMs } from './limits.ts';
+import { copiesGroup } from './copies.ts';
+import { storageFacts } from './facts.ts';
+import { glusterPortTimeoutMs, glusterTimeoutMs } from './limits.ts';
 import { certificateKey, clientPattern, glusterdPort, volumeName } from './names.ts';
-import { decideHome, homeDisruptions, homeWork } from './placement.ts';
-import type { Change } from './repair-mount.ts';
-import { changeAsRoot } from './repair-mount.ts';
-import { capabilities, endStorage, removalDisruption, storageGroup } from './storage-role.ts';
+import { decideHome, homeDisruptions, homeWork, removalDisruption } from './placement.ts';
+import { capabilities, endStorage, storageGroup } from './storage-role.ts';
 
 /**
  * Returns the addresses from which to fetch the volume, in order. The client waits for each in turn, and a machine that is off never
@@ -36,17 +37,21 @@ async function serversFor(host: Host, view: ClusterView, isUp: boolean): Promise
   return [...ips.filter((_, at) => accepting[at]), ...ips.filter((_, at) => !accepting[at])];
 }
 
-/** Returns what to mount at /home, and installs the member's certificate. @throws Waiting, ServiceError */
-export async function prepareMount(host: Host, view: ClusterView, isUp: boolean) {
+/** Returns what to mount at /cluster, and installs the member's certificate. @throws Waiting, ServiceError */
+export async function prepareMount(host: Host, view: ClusterView, isUp: boolean): Promise<Mountable> {
   const [first, ...others] = await serversFor(host, view, isUp);
   await ensureCertificate(host, view);
   const more = others.length === 0 ? [] : [`backup-volfile-servers=${others.join(':')}`];
-  return { what: `${first}:/${volumeName}`, options: [...mountOptions, ...more] };
+  return {
+    what: `${first}:/${volumeName}`,
+    type: storageFacts.fileSystem,
+    options: [...mountOptions, ...more],
+  };
 }
 
 export const isClient = (host: Host, pid: number) => host.isRunning(pid, 'glusterfs');
 
-/** The PID of the client that serves /home; undefined if there is none. @throws ServiceError */
+/** The PID of the client that serves /cluster; undefined if there is none. @throws ServiceError */
 export async function clientPid(host: Host): Promise<number | undefined> {
   const args = ['--uid', '0', '--newest', '--full', clientPattern];
   const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
@@ -63,17 +68,20 @@ export function replicatedStorage({
 }: Pick<Context, 'dataDir' | 'retry' | 'catchUp'>) {
   const fence = fenceIn(`${dataDir}/fencing-home.json`);
   const coordinator = new Coordinator(fence, catchUp);
+  const copies = copiesGroup();
   return {
-    roleGroups: [storageGroup(retry, fence, coordinator), coordinator],
+    roleGroups: [storageGroup(retry, fence, coordinator), coordinator, copies],
+    /** The paths on which programs of this member get I/O errors. */
+    suspects: copies.suspects,
     boundSecrets: [certificateKey.name],
     capabilities,
     decide: decideHome,
     workLeft: homeWork,
     disruptions: homeDisruptions,
     removalDisruption,
-    /** Runs commands as root in the top folder, on the coordinator. Resolves with a message for each failure. @throws Waiting */
-    change: (host: Host, view: ClusterView, changes: readonly Change[]) =>
-      changeAsRoot(host, changes, work => coordinator.change(host, view, work)),
+    /** Runs `work`, which must end within `changeTimeoutS`, on the coordinator. @throws Waiting */
+    change: <T>(host: Host, view: ClusterView, work: () => Promise<T>) =>
+      coordinator.change(host, view, work),
     async withdraw(host: Host) {
       await endStorage(host);
       await restoreCertificate(host);
@@ -82,7 +90,9 @@ export function replicatedStorage({
 }
 export type ReplicatedStorage = ReturnType<typeof replicatedStorage>;
 
+export const changeTimeoutS = glusterTimeoutMs / 1000;
+
+export { unhealedPaths } from './copies.ts';
 export { checkDisk, moveStatus, startMove } from './disk.ts';
 export { homeDisruptions, isCoordinator } from './placement.ts';
-export { type Change, installRepairMount, removeRepairMount } from './repair-mount.ts';
 export { usageOn } from './space.ts';

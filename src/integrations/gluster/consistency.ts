@@ -7,6 +7,10 @@ export const mountOptions: readonly string[] = [
   'attribute-timeout=0',
   // Otherwise, a name leads to the old file for a second after another member has renamed it.
   'entry-timeout=0',
+  // Projects need default ACLs. GlusterFS then checks all permissions instead of the kernel, but not those of its own folder .meta, in
+  // which anybody could change the log level. No entry can have the name "/".
+  'acl',
+  'xlator-option=meta-autoload.meta-dir-name=/',
 ];
 
 export const volumeOptions: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-// The exclusive role `coordinator`: the one storage member that changes the GlusterFS volume and the entries of /home.
+// The exclusive role `coordinator`: the one storage member that changes the GlusterFS volume and the entries of /cluster.
 //
 // A storage member may be a Raft observer, which has no role lease, and a change cannot be paused halfway. So a majority confirms the
 // assignment before each change, and the next holder waits until a change that has begun must be over.

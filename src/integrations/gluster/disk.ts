@@ -7,7 +7,6 @@ import { readScript, withVariables } from '../../host/scripts.ts';
 import { isBusy, runUnconfined, startTask } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { files } from './names.ts';
-import { repairUnits } from './repair-mount.ts';
 
 const unit = 'clusteros-home-disk.service';
 const work = '/run/clusteros/home-disk';
@@ -43,13 +42,17 @@ export async function mountDisk(host: Host): Promise<void> {
   throw new ServiceError('copy-offline', false, detail, true);
 }
 
+/** A disk has its final label before it has the only version of anything. */
+const labels = { unfinished: 'clusteros-new', finished: 'clusteros-home' };
+
 const script = withVariables(readScript(new URL('./move-disk.sh', import.meta.url)), {
   place: files.private,
   copy_folder: files.copy,
   work,
   copying_file: copyingFile,
   asking_file: askingFile,
-  repair_units: repairUnits.join(' '),
+  unfinished_label: labels.unfinished,
+  finished_label: labels.finished,
 });
 
 const device = z.object({
@@ -86,9 +89,15 @@ export async function checkDisk(
   // Exit code 2: no signature was found (blkid(8)).
   const probed = await host.run('blkid', ['--probe', '--output=export', path], options);
   const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed.stdout)?.[1];
-  const isOurs = probed.stdout.includes(`UUID=${uuidOf(memberId)}\n`);
+  const has = (line: string) => probed.stdout.split('\n').includes(line);
+  const isOurs = has(`UUID=${uuidOf(memberId)}`);
+  if (isOurs && has(`LABEL=${labels.finished}`))
+    throw refusal(
+      `${path} has this member's copy: to use it again, add "UUID=${uuidOf(memberId)} ${files.private} ext4 nofail,nosuid,nodev 0 2" to /etc/fstab, and reboot`,
+    );
+  const isUnfinished = isOurs && has(`LABEL=${labels.unfinished}`);
   if (![0, 2].includes(probed.exitCode)) throw refusal(`cannot read ${path}: ${probed.stderr}`);
-  if (disk.children.length > 0 || (signature !== undefined && !isOurs))
+  if (disk.children.length > 0 || (signature !== undefined && !isUnfinished))
     throw refusal(
       `${path} is not empty (${signature ?? 'it has partitions'}): if you no longer need its data, erase it with "wipefs --all ${path}"`,
     );

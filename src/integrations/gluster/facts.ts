@@ -1,7 +1,6 @@
 // What the rest of ClusterOS must know about the storage of the replicated home folders. With backend.ts, this is all that other folders
 // import, so that GlusterFS can be replaced.
-import { mountOptions } from './consistency.ts';
-import { clientPattern, files, glusterdPort, volumeName } from './names.ts';
+import { clientPattern, files, glusterdPort } from './names.ts';
 
 export const storageFacts = {
   /** Number of members that store a copy. */
@@ -16,16 +15,29 @@ export const storageFacts = {
   /** The type for mount(8). The kernel's mount table shows it with the prefix `fuse.`. */
   fileSystem: 'glusterfs',
   clientPattern,
-  /** What to append to a storage member's address to mount the volume, and the options with which root keeps its privileges there. */
-  volume: `:/${volumeName}`,
-  rootMountOptions: [...mountOptions, 'no-root-squash=yes'].join(),
-  /** The folder with this member's copy, and the folder in it that belongs to the storage itself. */
+  /** The folder with this member's copy, and a pattern for the entries in it that belong to the storage itself. */
   copyFolder: files.copy,
-  metadataFolder: '.glusterfs',
+  metadataPattern: '.glusterfs*',
+  setAsideFolder: files.setAside,
+  /** Prints the ID of each object in a folder of a copy. */
+  listObjects: [
+    'getfattr',
+    '--recursive',
+    '--physical',
+    '--no-dereference',
+    '--name=trusted.gfid',
+    '--encoding=hex',
+  ],
+  /** Returns the link by which a copy finds the object in a line of `listObjects`; undefined for other lines. */
+  objectLinkIn(line: string): string | undefined {
+    const [, ...parts] = /^trusted\.gfid=0x(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/.exec(line) ?? [];
+    const id = parts.join('-');
+    return id === '' ? undefined : `.glusterfs/${id.slice(0, 2)}/${id.slice(2, 4)}/${id}`;
+  },
   logFolder: '/var/log/glusterfs',
-  logs: { glusterd: '/var/log/glusterfs/glusterd.log', home: '/var/log/glusterfs/home.log' },
+  logs: { glusterd: '/var/log/glusterfs/glusterd.log', home: files.clientLog },
   /** The entries of `stateFolder` that two machines must never share. */
-  stateFolder: '/var/lib/glusterd',
+  stateFolder: files.state,
   identityFile: 'glusterd.info',
   identityPattern: /^(glusterd\.info|peers|vols|secure-access)$/,
   stateEntries: ['peers/*', 'vols/*', 'secure-access'],

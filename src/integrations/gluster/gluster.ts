@@ -99,7 +99,7 @@ export async function probePeer(host: Host, ip: string): Promise<void> {
     throw failed(command, 'the handshake did not end: see "gluster peer status"');
 }
 
-interface HealStatus {
+export interface HealStatus {
   /** Number of files that are not in sync across all copies. */
   readonly files: number;
   /** Whether there is a file of which GlusterFS cannot tell the good copy. */
@@ -120,6 +120,14 @@ export async function healStatus(host: Host): Promise<HealStatus> {
     hasSplitBrain: total('numberOfEntriesInSplitBrain') > 0,
     offline: bricks.filter(each => textOf(each, 'status') !== 'Connected').map(ipOf),
   };
+}
+
+/** The paths that the copies have yet to agree on. An object whose path is unknown is left out. @throws ServiceError */
+export async function pathsToHeal(host: Host): Promise<readonly string[]> {
+  const command = `volume heal ${volumeName} info`;
+  const { output, error } = await query(host, command);
+  if (!output) throw failed(command, error);
+  return [...new Set(elements(output, 'file').map(({ text }) => text))].filter(path => path.startsWith('/'));
 }
 
 /** The GlusterFS brick name for the copy on the machine at `ip`. */

@@ -10,15 +10,17 @@ export const coordinatorRole = 'coordinator';
 export const volumeName = 'home';
 /** Port of glusterd, which manages the volume. */
 export const glusterdPort = 24_007;
-/** Matches the command line of the GlusterFS client that serves /home (pgrep(1)). */
-export const clientPattern = '^[^ ]*/glusterfs .* /home$';
+/** Matches the command line of the GlusterFS client that serves /cluster (pgrep(1)). */
+export const clientPattern = '^[^ ]*/glusterfs .* /cluster$';
 export const files = {
   /** Only root can enter this folder. GlusterFS follows links in a copy as root, so a user must never be able to change a copy directly. */
   private: '/srv/clusteros',
-  /** Mount point at which root on a storage member has full access to the home folders. */
-  repair: '/srv/clusteros/repair',
-  /** The same for the agent. */
-  agentMount: '/srv/clusteros/agent',
+  /** Has the ID of the member whose copy this is. */
+  owner: '/srv/clusteros/member',
+  /** Exists once the copy has had all files. */
+  complete: '/srv/clusteros/complete',
+  /** Keeps what a repair has taken out of the copy. */
+  setAside: '/srv/clusteros/set-aside',
   /** This member's copy of the home folders. It contains ordinary files, which can be recovered without GlusterFS. */
   copy: '/srv/clusteros/home',
   authority: '/etc/ssl/glusterfs.ca',
@@ -26,5 +28,7 @@ export const files = {
   key: '/etc/ssl/glusterfs.key',
   /** If this file exists, glusterd also encrypts the connections between the storage members, and accepts only peers with a certificate. */
   secureAccess: '/var/lib/glusterd/secure-access',
+  state: '/var/lib/glusterd',
+  clientLog: '/var/log/glusterfs/cluster.log',
   glusterdDropIn: '/etc/systemd/system/glusterd.service.d/70-clusteros.conf',
 } as const;

@@ -7,9 +7,9 @@ import {
   copyHas,
   mountReport,
   service,
-  settingsIn,
   storageMembers,
   storageReport,
+  usesReplicas,
 } from '../../model/home.ts';
 import { joinsOf } from '../../model/joins.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
@@ -17,7 +17,7 @@ import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { storageFacts } from './facts.ts';
 import { coordinatorAwayMs } from './limits.ts';
-import { certificateKey, coordinatorRole, storageParts } from './names.ts';
+import { certificateKey, coordinatorRole, files, storageParts } from './names.ts';
 
 export const coordinatorIn = ({ assignments }: ClusterView): Assignment | undefined =>
   assignments.find(each => each.service === service && each.role === coordinatorRole);
@@ -33,13 +33,15 @@ export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
     : [];
 }
 
+const isGone = ({ state }: ViewNode) => state === 'dead' || state === 'left';
+
 export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
-  if (settingsIn(view)?.storage !== 'replicated') return [];
+  if (!usesReplicas(view)) return [];
   const members = storageMembers(view);
   const isWorking = (each: ViewNode) => storageReport(each)?.state === 'ready' && !copyHas(each, 'young');
-  const loss = 'programs could not use /home';
+  const loss = 'programs could not use /cluster';
   const quorum = quorumDisruptions(node, { members, noun: 'storage member', loss, isWorking });
-  const isCopying = members.some(each => isHere(each) && copyHas(each, 'incomplete'));
+  const isCopying = members.some(each => !isGone(each) && copyHas(each, 'incomplete'));
   if (
     quorum.length > 0 ||
     !members.includes(node) ||
@@ -49,10 +51,44 @@ export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Dis
     return quorum;
   return [
     {
-      text: 'some files in /home would have only one good copy: they are still being copied',
+      text: 'some files in /cluster would have only one good copy: they are still being copied',
       isPermanent: false,
     },
   ];
+}
+
+/**
+ * Explains why removing this member would put the files at risk. Two other members must have a complete copy, because GlusterFS rejects
+ * writes when only one of the three copies is available.
+ */
+function removalRefusal(view: ClusterView, own: ViewNode): string {
+  const members = storageMembers(view);
+  if (members.length === 1) return `${own.name} has the only copy of the shared folders, in ${files.copy}`;
+  // If this member is down, do not require the others to be ready, because they might report problems until this member is replaced.
+  const others = members.filter(
+    each =>
+      each !== own &&
+      isHere(each) &&
+      !copyHas(each, 'rebuilding') &&
+      (isGone(own) || storageReport(each)?.state === 'ready'),
+  );
+  if (others.length < 2)
+    return `${own.name} has one of the last two copies of the shared folders: wait until a third member has a copy`;
+  if (isGone(own) || copyHas(own, 'rebuilding')) return '';
+  // Nobody can compare the copies while a member is suspect.
+  const isUnknown = !isHere(own);
+  const [disruption] = homeDisruptions(view, own);
+  return isUnknown || disruption
+    ? `${own.name} may have the only copy of some files${disruption ? ` (${disruption.text})` : ''}: wait until "clusterctl service show home" shows that copying has finished`
+    : '';
+}
+
+export function removalDisruption(view: ClusterView, node: string): Disruption | undefined {
+  const members = storageMembers(view);
+  const own = members.find(({ id }) => id === node);
+  const text = own ? removalRefusal(view, own) : '';
+  const working = members.filter(each => !isGone(each) && storageReport(each)?.state !== 'failing');
+  return text === '' ? undefined : { text, isPermanent: working.length < storageFacts.copies };
 }
 
 /** Gives the coordinator role to a storage member, unless its holder can do the work. */
@@ -84,7 +120,7 @@ function coordinatorMoves(view: ClusterView): Decision[] {
 const backupPlace = z.object({ member: z.string() });
 
 export function decideHome(view: ClusterView): Decision[] {
-  if (settingsIn(view)?.storage !== 'replicated') return [];
+  if (!usesReplicas(view)) return [];
   const secret: Decision[] = view.secretNames.includes(certificateKey.name)
     ? []
     : [{ kind: 'secret', ...certificateKey }];

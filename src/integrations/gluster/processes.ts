@@ -26,11 +26,13 @@ const startTimes = { timeoutMs: 6000, pollMs: 200 };
 /** The PID of the process that serves the copy; undefined if there is none. */
 export async function brickPid(host: Host): Promise<number | undefined> {
   const folder = `/run/gluster/vols/${volumeName}`;
-  const name = (await host.listFolder(folder)).find(each => each.endsWith(`-${placeName}.pid`));
-  return name === undefined ? undefined : host.runningPid(`${folder}/${name}`, 'glusterfsd');
+  // A file from an earlier address of this member stays until the next boot.
+  const names = (await host.listFolder(folder)).filter(each => each.endsWith(`-${placeName}.pid`));
+  const pids = await Promise.all(names.map(name => host.runningPid(`${folder}/${name}`, 'glusterfsd')));
+  return pids.find(pid => pid !== undefined);
 }
 
-const healerPid = (host: Host) =>
+export const healerPid = (host: Host) =>
   host.runningPid(`/run/gluster/shd/${volumeName}/${volumeName}-shd.pid`, 'glusterfs');
 
 /** Returns a text that changes when one of the processes starts or exits. */

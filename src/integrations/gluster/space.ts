@@ -1,8 +1,16 @@
 // Keeps the home folders from filling a system disk, and shows who uses the space.
 
+import { dirname } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import type { HomeUsage } from '../../model/home.ts';
-import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
+import {
+  copyHas,
+  homesFolder,
+  projectsFolder,
+  sharedFolder,
+  storageMembers,
+  storageReport,
+} from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -42,13 +50,13 @@ export function reservePercent(view: ClusterView): number {
   return Math.max(1, ...percents);
 }
 
-/** Measures this member's copy, which is much faster than going through /home. @throws ServiceError */
+/** Measures this member's copy, which is much faster than going through /cluster. @throws ServiceError */
 export async function usageOn(host: Host, freeBytes: number): Promise<HomeUsage> {
   // .glusterfs has a second link to every file.
   const args = [
     '--null',
     '--block-size=1',
-    '--max-depth=1',
+    '--max-depth=2',
     `--exclude=${files.copy}/.glusterfs`,
     files.copy,
   ];
@@ -64,6 +72,14 @@ export async function usageOn(host: Host, freeBytes: number): Promise<HomeUsage>
       exitCode < 0 ? `there are too many files: run "du -sh ${files.copy}/*" on that member` : stderr;
     throw new ServiceError('unexpected', false, `cannot measure the home folders: ${why}`);
   }
-  const folders = rows.filter(each => each !== total).sort((a, b) => b.bytes - a.bytes);
+  const parents = [homesFolder, projectsFolder];
+  const isShown = (path: string) =>
+    !parents.includes(path) &&
+    [sharedFolder, ...parents].includes(dirname(path)) &&
+    !/\/\.(?!kubernetes$)/.test(path);
+  const folders = rows
+    .map(({ name, bytes }) => ({ name: `${sharedFolder}/${name}`, bytes }))
+    .filter(({ name }) => isShown(name))
+    .sort((a, b) => b.bytes - a.bytes);
   return { usedBytes: total.bytes, freeBytes, folders };
 }

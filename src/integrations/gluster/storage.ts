@@ -9,6 +9,7 @@ import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../reconcile/step.ts';
+import { copiesOn, missingRenumbering, ownStorageId } from './addresses.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { newVolumeOptions, volumeOptions } from './consistency.ts';
 import type { Coordinator } from './coordinator.ts';
@@ -17,6 +18,7 @@ import { storageFacts } from './facts.ts';
 import { gluster, peersOn, placeOn, probePeer, type Volume, volumeOn } from './gluster.ts';
 import { glusterPortTimeoutMs, silenceTimeoutS } from './limits.ts';
 import { files, glusterdPort, volumeName } from './names.ts';
+import { missingOwnerStep } from './owner.ts';
 import { decideHome, homeDisruptions, isCoordinator } from './placement.ts';
 import { missingDropInStep, type Processes } from './processes.ts';
 import { observeSpace, reservePercent } from './space.ts';
@@ -92,6 +94,8 @@ export async function missingStorageStep(
     return action('copy', 'take the copy offline to move it to another disk', allowStop);
   if (await isMovingCopy(host)) return waiting('copy', 'the copy is moving to another disk');
   if (await isDiskMissing(host)) return action('volume', `mount ${files.private}`, mountDisk);
+  const claim = await missingOwnerStep(host, view);
+  if (claim) return claim;
   if (!(await hasCertificate(host, view)))
     return action('certificate', 'create the certificate', () => ensureCertificate(host, view));
   if (!(await host.listFolder(dirname(files.copy))).includes(basename(files.copy)))
@@ -101,7 +105,11 @@ export async function missingStorageStep(
     });
   const dropIn = await missingDropInStep(host);
   if (dropIn) return dropIn;
+  const renumbering = await missingRenumbering(host, view);
+  if (renumbering) return renumbering;
   if (!(await isActive(host, 'glusterd'))) return processes.start(view);
+  if ((await ownStorageId(host)) === undefined)
+    return action('glusterd', 'create the ID of glusterd', () => gluster(host, 'system:: uuid get'));
   const desired = desiredIn(view);
   const volume = await volumeOn(host);
   const isServed = volume?.isStarted === true && volume.copies.includes(desired.ip);
@@ -145,7 +153,19 @@ export async function observeCopy(host: Host): ReturnType<typeof observeSpace> {
   const { conditions, status } = await observeSpace(host);
   // This folder appears when the copy is first served.
   const isThere = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00');
-  return { conditions: isThere ? ['copy', ...conditions] : conditions, status };
+  const isNew = (await host.readFile(files.complete)) === undefined;
+  const storageId = await ownStorageId(host);
+  return {
+    conditions: [
+      ...(isThere ? ['copy' as const] : []),
+      ...(isNew ? ['rebuilding' as const] : []),
+      ...conditions,
+    ],
+    status: {
+      ...status,
+      ...(storageId && { storageId, copyIds: (await copiesOn(host)).map(({ id }) => id).sort() }),
+    },
+  };
 }
 
 /** Returns the volume options. They block addresses outside the cluster. */

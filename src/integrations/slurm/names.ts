@@ -43,6 +43,8 @@ export const files = {
   /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
   /** Dump of the accounting database. It is in the state folder, so standby nodes copy it too. */
+  /** The highest job ID in the history of a lost cluster that was restored. */
+  restoredJobId: '/var/lib/slurm/slurmctld/restored-job-id',
   accountingDump: '/var/lib/slurm/slurmctld/accounting.sql.gz',
   /** slurmctld writes this file as the user slurm, so the folder must belong to that user. */
   controllerPid: '/run/slurmctld/slurmctld.pid',

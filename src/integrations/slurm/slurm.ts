@@ -26,12 +26,14 @@ import {
   endRecording,
   missingAccountingStep,
   regularDumps,
+  regularPurges,
   writeLastAccounts,
 } from './accounting/accounting.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
 import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
 import { finishedJobs, usedHours } from './accounting/history.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
+import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
 import { slurmCapabilities } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
@@ -69,6 +71,8 @@ export interface SlurmOptions
   readonly fencingFile: string;
   /** File that records which role assignment the state folder belongs to. Its folder must exist. */
   readonly takenFile: string;
+  /** Without it, old accounting records are never deleted. */
+  readonly trustedMs?: Context['trustedMs'];
   /** Whether a new cluster records jobs for sacct(1) by default. */
   readonly startsAccounting?: boolean;
 }
@@ -144,6 +148,9 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.launches': launchesBefore,
       'slurm.takeover': (host, { token }) => takeoverAfter(host, parts.takenFile, token),
       'slurm.handInJob': (host, job) => acceptJob(host, parts.takenFile, job),
+      'slurm.accounts': (host, { offset }) => parts.accounting.run(() => accountsPiece(host, offset)),
+      'slurm.restoreAccounts': (host, { from }) =>
+        parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
       'slurm.hours': usedHours,
       'slurm.finished': finishedJobs,
       'slurm.cancelJob': cancelJob,
@@ -301,6 +308,7 @@ function accountingGroup(parts: Parts): RoleGroup {
     warns: true,
     run: regularAssociations(),
   } as const;
+  const purge = { problem: 'old records were not deleted', run: regularPurges(parts.trustedMs) };
   let isReady = false;
   return {
     name: role,
@@ -324,7 +332,7 @@ function accountingGroup(parts: Parts): RoleGroup {
       }
       const report = await pass({ ...controller, role }, host, view, onReport);
       isReady = report.state === 'ready';
-      return [isReady ? await maintain([fairShare, dumpStep], host, view, report) : report];
+      return [isReady ? await maintain([fairShare, dumpStep, purge], host, view, report) : report];
     },
   };
 }

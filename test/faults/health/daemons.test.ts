@@ -1,7 +1,6 @@
 // Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { entryScript } from '../../../src/controllers/homes/entries.ts';
 import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
@@ -24,7 +23,7 @@ let host: Host;
 let others: readonly [Host, Host];
 after(() => lab?.stop());
 
-const fuseClient = "--full '^[^ ]*/glusterfs .* /home$'";
+const fuseClient = "--full '^[^ ]*/glusterfs .* /cluster$'";
 /** Each daemon with the arguments of pgrep(1) that find it. */
 const daemons = {
   munged: '--exact munged',
@@ -52,7 +51,7 @@ test('three machines run SLURM with accounting and replicated homes', async () =
 });
 
 for (const [name, pattern] of Object.entries(daemons))
-  test(`after ${name} is killed, the cluster becomes healthy again, and a job writes to /home`, async t => {
+  test(`after ${name} is killed, the cluster becomes healthy again, and a job writes to /cluster`, async t => {
     const startMs = performance.now();
     await killAndAwait(host, pattern);
     const restartedS = secondsSince(startMs);
@@ -66,10 +65,10 @@ test('the accounting has every one of these jobs', async () => {
   await untilOutput(host, 'sacct -a -X -n -P -o state', new RegExp(`^(COMPLETED\\n){${count}}$`));
 });
 
-test('/home is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
+test('/cluster is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {
   const [worker] = others;
   // With WorkingDirectory=, systemd would stop the unit together with the mount.
-  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada env --chdir=/home/ada sleep 900');
+  await shell(worker, 'systemd-run --quiet --unit=shell --uid=ada env --chdir=/cluster/home/ada sleep 900');
   await untilOutput(worker, 'pgrep --uid ada --exact sleep', /\d/);
   await shell(worker, `pkill -KILL ${fuseClient}`);
   await runJobOn(worker);
@@ -78,29 +77,33 @@ test('/home is mounted again while a shell is inside it, and a job that is launc
 });
 
 test('members that create the same home folders at once leave three equal copies', async () => {
-  for (const each of lab.hosts) {
-    each.writeFile('/opt/create.sh', entryScript);
-    await shell(each, 'systemctl start srv-clusteros-repair.mount; mkdir -p /srv/clusteros/repair/race');
-  }
-  const race = `cd /srv/clusteros/repair
-    for n in $(seq 100); do sh /opt/create.sh create race/$n 65534 ''; touch /home/race/$n/$(hostname); done`;
+  const folders = Array.from({ length: 100 }, (_, n) => ({
+    path: `/cluster/race/${n}`,
+    kind: 'service',
+    id: 65_534,
+  }));
+  for (const each of lab.hosts)
+    each.writeFile(
+      '/run/race/input.json',
+      JSON.stringify({ shared: { folder: '/cluster', isMount: true }, folders }),
+    );
+  const race =
+    'node-agent task create-folders /run/race & for n in {0..99}; do until touch /cluster/race/$n/$(hostname); do [ -n "$(jobs -r)" ] || break; done; done; wait';
+  await shell(host, 'mkdir /cluster/race');
   await Promise.all(lab.hosts.map(each => attempt(each, race)));
-  for (const each of lab.hosts) {
-    await shell(each, 'systemctl stop srv-clusteros-repair.mount');
-    await untilOutput(each, 'ls /srv/clusteros/home/race/*/* | wc -l', /^300\n$/);
-  }
+  for (const each of lab.hosts) await untilOutput(each, 'ls /srv/clusteros/home/race/*/* | wc -l', /^300\n$/);
   await untilOutput(host, 'gluster volume heal home info | grep -c "entries: 0"', /^3\n$/);
 });
 
 test('a split-brain is reported until the documented command has resolved it', async () => {
-  await done(host, asUser('echo kept > /home/ada/split && sync /home/ada/split'));
+  await done(host, asUser('echo kept > /cluster/home/ada/split && sync /cluster/home/ada/split'));
   // Each copy blames the other two for a missed write, and lists the file in its index of pending heals.
   const info = await shell(host, 'gluster volume info');
   const blame = (each: Host) => {
     const blamed = [0, 1, 2].filter(at => !info.includes(`Brick${at + 1}: ${each.ip}:`));
-    return `import os; [os.setxattr('ada/split', f'trusted.afr.home-client-{n}', bytes([0, 0, 0, 1]) + bytes(8)) for n in [${blamed}]]`;
+    return `import os; [os.setxattr('home/ada/split', f'trusted.afr.home-client-{n}', bytes([0, 0, 0, 1]) + bytes(8)) for n in [${blamed}]]`;
   };
-  const list = `import os, uuid; open(f".glusterfs/indices/xattrop/{uuid.UUID(bytes=os.getxattr('ada/split', 'trusted.gfid'))}", 'w')`;
+  const list = `import os, uuid; open(f".glusterfs/indices/xattrop/{uuid.UUID(bytes=os.getxattr('home/ada/split', 'trusted.gfid'))}", 'w')`;
   const inCopy = (each: Host, code: string) =>
     done(each, ['env', '--chdir=/srv/clusteros/home', 'python3', '-c', code]);
   await untilOutput(host, 'ls /srv/clusteros/home/.glusterfs/indices/dirty | grep -vc ^dirty', /^0\n$/);
@@ -118,13 +121,10 @@ test('a split-brain is reported until the documented command has resolved it', a
   await untilOutput(others[0], 'cat /run/comparisons', /(failed\n){3}/);
   await untilStatus(host, /DEGRADED.*copies contradict each other/s);
   for (const each of lab.hosts) await shell(each, `umount --lazy ${comparer}`);
-  assert.match(await shell(host, 'gluster volume heal home info split-brain'), /^\/ada\/split$/m);
-  await shell(
-    host,
-    `gluster volume heal home split-brain source-brick ${host.ip}:/srv/clusteros/home /ada/split`,
-  );
+  assert.match(await shell(host, 'gluster volume heal home info split-brain'), /^\/home\/ada\/split$/m);
+  await shell(host, 'clusterctl home repair --yes');
   await untilSettled(lab);
-  assert.equal(await done(others[0], asUser('cat /home/ada/split')), 'kept\n');
+  assert.equal(await done(others[0], asUser('cat /cluster/home/ada/split')), 'kept\n');
 });
 
 test('a copy that cannot start is reported, and returns when the cause is gone', async () => {
@@ -167,10 +167,10 @@ test('an I/O error on the copy fails that role only, and the agent keeps its con
   assert.equal(await pids(), before);
 });
 
-test('a member that boots while a storage member is off mounts /home from a live one', async t => {
+test('a member that boots while a storage member is off mounts /cluster from a live one', async t => {
   const [off, booting] = others;
   // Make sure that the first attempt asks the machine that is off, and that its packets vanish as on a tailnet.
-  const preferOff = `sed -i 's/^What=.*/What=${off.ip}:\\/home/' /etc/systemd/system/home.mount`;
+  const preferOff = `sed -i 's/^What=.*/What=${off.ip}:\\/home/' /etc/systemd/system/cluster.mount`;
   await shell(booting, `systemctl kill --signal=STOP --kill-whom=main node-agent; ${preferOff}; sync`);
   await lab.powerOff(booting.name);
   await lab.powerOff(off.name);
@@ -181,9 +181,9 @@ test('a member that boots while a storage member is off mounts /home from a live
     `ip neighbour replace ${off.ip} lladdr 02:00:00:00:00:01 dev $(ip -o route get ${off.ip} | grep -oP 'dev \\K\\S+')`,
   );
   await untilBooted(booting);
-  await untilOutput(booting, 'systemctl is-active home.mount', /^active/);
+  await untilOutput(booting, 'systemctl is-active cluster.mount', /^active/);
   t.diagnostic(`mounted ${secondsSince(startMs)} s after power-on`);
-  assert.match((await attempt(booting, 'findmnt -n -o source /home')).text, new RegExp(`^${booting.ip}:`));
+  assert.match((await attempt(booting, 'findmnt -n -o source /cluster')).text, new RegExp(`^${booting.ip}:`));
   await runJobOn(booting);
-  assert.match(await done(booting, asUser('ls /home/ada')), /job-1/);
+  assert.match(await done(booting, asUser('ls /cluster/home/ada')), /job-1/);
 });

@@ -4,7 +4,9 @@ import { after } from 'node:test';
 import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
+  atHome,
   controllerOf,
+  loginPackages,
   missingForSoak,
   shell,
   startCluster,
@@ -12,6 +14,7 @@ import {
 } from '../../harness/cluster/cluster.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
+import { asRoot } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
@@ -34,26 +37,51 @@ for folder in /srv /var/lib/slurm /var/lib/clusteros /var/spool; do
 done`;
 
 test('a user who fills the home folders gets "no space", and the cluster keeps working and warns', async () => {
-  lab = await startCluster({ prepare: each => shell(each, smallSystemDisk) });
+  lab = await startCluster({ packages: loginPackages, prepare: each => shell(each, smallSystemDisk) });
   host = await controllerOf(lab);
-  const atOnce = await host.run(asUser('fallocate --length 10G /home/ada/reserved'));
+  const atOnce = await host.run(asUser('fallocate --length 10G /cluster/home/ada/reserved'));
   assert.notEqual(atOnce.exitCode, 0);
-  const fill = await host.run(asUser('dd if=/dev/zero of=/home/ada/big bs=1M conv=fsync'), {
+  const fill = await host.run(asUser('dd if=/dev/zero of=/cluster/home/ada/big bs=1M conv=fsync'), {
     timeoutMs: 400_000,
   });
   assert.match(fill.stderr, /No space left on device/);
-  const status = await untilStatus(host, /^home +warning +node-a, node-b and node-c: \/home is 100 % full/m);
+  const status = await untilStatus(
+    host,
+    /^home +warning +node-a, node-b and node-c: \/cluster is 100 % full/m,
+  );
   assert.match(status, /^members +ok/m);
   for (const each of lab.hosts)
     await done(each, asUser(`sbatch --wait --mem=10 -w ${each.name} -o /dev/null --wrap true`));
   const usage = await guide.follow('clusterctl home usage', shellOn(host, '/root'));
-  assert.match(usage, /^ada +[\d.]+ [GM]iB +(99|100) %$/m);
+  assert.match(usage, /^\/cluster\/home\/ada +[\d.]+ [GM]iB +(99|100) %$/m);
 });
 
 test('after the user has deleted the file, the warning ends and jobs can write again', async () => {
-  await done(host, asUser('rm /home/ada/big /home/ada/reserved'));
+  await done(host, asUser('rm /cluster/home/ada/big /cluster/home/ada/reserved'));
   await untilSettled(lab);
   await runJobOn(host);
+});
+
+test("a user's restore keeps the holes of a file, and stops at the reserve like any other write", async () => {
+  await shell(host, 'clusterctl backup set /mnt/backup/lab 2>&1');
+  await atHome(host, 'truncate -s 2G sparse; for n in 1 2 3; do yes $n | head -c 200M >dense$n; done');
+  await asRoot(host, 'clusterctl backup now');
+  assert.match(
+    await atHome(host, 'rm sparse dense*; clusterctl backup restore sparse >/dev/null; du -m sparse'),
+    /^[01]\s/,
+  );
+  const agents = () =>
+    Promise.all(lab.hosts.map(each => shell(each, 'systemctl show -P MainPID node-agent')));
+  const before = await agents();
+  // Leave room for less than the three files.
+  for (const each of lab.hosts)
+    await shell(each, 'fallocate -l $(($(df --output=avail -m /disk | tail -n 1) - 1500))M /disk/ballast');
+  const { stderr } = await host.run(asUser('cd; clusterctl backup restore .'), { timeoutMs: 400_000 });
+  assert.match(stderr, /the shared folders are full/);
+  assert.equal(await shell(host, 'ls /cluster/.staging'), 'pins\n');
+  for (const each of lab.hosts) await shell(each, 'rm /disk/ballast');
+  await untilSettled(lab);
+  assert.deepEqual(await agents(), before);
 });
 
 test('a disk that is not empty is refused, and an empty one gets the copy', async t => {
@@ -71,13 +99,21 @@ test('a disk that is not empty is refused, and an empty one gets the copy', asyn
   await untilSettled(lab);
   await runJobOn(host);
   const copies =
-    'findmnt -n -o source --target /srv/clusteros/home; cat /srv/clusteros/home/ada/job-*; ls /srv';
+    'findmnt -n -o source --target /srv/clusteros/home; cat /srv/clusteros/home/home/ada/job-*; ls /srv';
   await untilOutput(host, copies, new RegExp(`^${disk}\\n(${host.name}\\n){2}clusteros\\n$`));
   // Without its disk, the member must not start a new copy on the system disk.
   await shell(host, `mv ${disk} /root/device; systemctl stop glusterd; umount /srv/clusteros`);
   await untilStatus(host, /^home +failing .*"mount \/srv\/clusteros" failed/m);
   assert.equal(await shell(host, 'ls /srv/clusteros'), '');
-  await shell(host, `mv /root/device ${disk}`);
+  // Without its line in fstab, the disk with the only current files of this member looks unused.
+  await shell(host, `systemctl stop node-agent; mv /etc/fstab /root; mv /root/device ${disk}`);
+  await shell(host, 'mount -t tmpfs -o ro none /srv; systemctl start node-agent');
+  await untilOutput(
+    host,
+    `clusterctl home use-disk ${host.name} ${disk} --yes --force`,
+    /has this member's copy/,
+  );
+  await shell(host, 'mv /root/fstab /etc; umount --lazy /srv');
   await untilSettled(lab);
   await runJobOn(host);
   guide.assertFinished();

@@ -1,14 +1,13 @@
 // Backups with the real restic and GlusterFS, up to the loss of all three disks.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { topFolder } from '../../../src/integrations/restic/restic.ts';
 import { untilHealthy } from '../../harness/cluster/agent-service.ts';
-import { loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
+import { atHome, loginPackages, missingForSoak, shell, untilSettled } from '../../harness/cluster/cluster.ts';
 import { installPackage } from '../../harness/cluster/installed-package.ts';
-import { attempt, runJobOn, untilStatus } from '../../harness/cluster/observe.ts';
+import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import { fillHome, homeListing, type People, startLab } from '../../harness/cluster/people.ts';
 import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
 import { must } from '../../harness/command.ts';
@@ -17,7 +16,9 @@ import { Guide, shellOn } from '../../harness/guide.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { Lab } from '../../harness/lab/lab.ts';
+import { compileShim } from '../../harness/lab/shim.ts';
 import { testUnless } from '../../harness/test-unless.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForSoak());
 const guide = new Guide('faults/home/backup.test.ts');
@@ -36,18 +37,42 @@ test('the first backup starts at once', async () => {
   );
   await ada(fillHome);
   await shell(people.a, 'clusterctl backup set /mnt/backup/lab; clusterctl backup password >/root/password');
-  await untilStatus(people.c, /backup +ok +the last backup is less than an hour old/);
+  await untilStatus(
+    people.c,
+    /backup +ok +the last backup is less than an hour old; read back less than an hour ago/,
+  );
+});
+
+test('a backup disk that is in fstab but not mounted is refused', async () => {
+  const { a, c } = people;
+  await shell(a, "cp /etc/fstab /root/fstab; echo 'LABEL=usb /mnt/backup ext4 nofail 0 2' >>/etc/fstab");
+  for (const command of ['set /mnt/backup/other', 'now'])
+    assert.match(
+      (await attempt(a, `clusterctl backup ${command}`)).text,
+      /nothing is mounted at \/mnt\/backup/,
+    );
+  assert.equal(await shell(a, 'ls /mnt/backup'), 'lab\n');
+  await untilStatus(c, /DEGRADED.*nothing is mounted/s);
+  await shell(a, 'cp /root/fstab /etc/fstab; clusterctl backup now');
+});
+
+test('a huge sparse file is left out and named', async () => {
+  await ada('truncate -s 15T x');
+  assert.match(await shell(people.a, 'clusterctl backup now'), /lacks "\/cluster\/home\/ada\/x"/);
+  await untilStatus(people.c, /^backup +warning .*\/cluster\/home\/ada\/x/m);
+  await ada('rm x');
+  await shell(people.a, 'clusterctl backup now');
 });
 
 test("a user's links lead neither the backup nor the restore out of her home", async () => {
   const { a, b, login, ssh } = people;
   const saved = await shell(a, 'restic --no-cache -r /mnt/backup/lab -p /root/password ls -l latest');
   assert.match(saved, /shadow -> \/etc\/shadow/);
-  assert.doesNotMatch(saved, /passwd|\.glusterfs/);
-  for (const what of ['../bob', '--user bob', '--all', '/etc/shadow'])
+  assert.doesNotMatch(saved, /passwd|\.glusterfs|\.staging/);
+  for (const what of ['../bob', '--user bob', '--all', 'notes --to ../bob'])
     assert.match(
       (await login('ada', b, `clusterctl backup restore ${what}`)).text,
-      /only files in \/home\/ada/,
+      /only files in \/cluster\/home\/ada/,
     );
   await shell(a, 'mkdir /opt/victim; echo safe >/opt/victim/file');
   const state = async () =>
@@ -59,7 +84,7 @@ test("a user's links lead neither the backup nor the restore out of her home", a
       await login('ada', b, `clusterctl backup restore ${what}`);
       assert.equal(await state(), before);
     }
-  assert.equal(await ada('cat data/planted notes'), 'code\nold\n');
+  assert.equal(await ada('cat data/planted notes; rm data.conflict-*'), 'code\nold\n');
 });
 
 test('a restore that failed halfway can be repeated', async () => {
@@ -70,14 +95,27 @@ test('a restore that failed halfway can be repeated', async () => {
   await ada('rm -rf data');
   assert.equal((await login('ada', b, 'clusterctl backup restore data')).exitCode, 1);
   await shell(a, `cp -a /root/pack ${pack}`);
-  await ada('clusterctl backup restore data; rm -f data/*.incomplete-*');
+  await ada('clusterctl backup restore data');
   assert.equal(await homeListing(b), before);
-  // This restic is killed while it writes.
-  const killed = `#!/bin/sh\ncase "$*" in *--target*) install -m 600 /dev/null ${topFolder}/home/ada/notes; exit 137 ;; esac\nexec /usr/bin/restic "$@"`;
-  a.writeFile('/usr/local/bin/restic', killed, { mode: 0o755 });
-  assert.equal((await login('ada', b, 'rm notes; clusterctl backup restore notes')).exitCode, 1);
-  await shell(a, 'rm /usr/local/bin/restic');
-  await ada('test ! -s notes; clusterctl backup restore notes');
+});
+
+test('a restore runs as its user, who cannot read its secrets, and one that is killed can be repeated', async () => {
+  const { a, b, login, ssh } = people;
+  const before = await homeListing(b);
+  const restoring = login('ada', b, 'rm -r data; clusterctl backup restore data');
+  const find =
+    'for _ in {1..3000}; do pkill -STOP --uid ada -x restic && break; sleep 0.02; done; pgrep --uid ada -x restic';
+  const pid = (await shell(a, find)).trim();
+  const prying = await ssh(
+    'ada',
+    a,
+    `cat /proc/${pid}/environ || true; ls /proc/${pid}/cwd/ || true; strace -p ${pid} || true`,
+  );
+  assert.equal(prying.match(/Permission denied|not permitted/g)?.length, 3, prying);
+  await shell(a, 'systemctl kill --signal=KILL "clusteros-task-restore-*"');
+  assert.match((await restoring).text, /interrupted/);
+  await shell(a, 'clusterctl backup now');
+  assert.match(await ada('clusterctl backup restore data'), /An interrupted restore had chosen this backup/);
   assert.equal(await homeListing(b), before);
 });
 
@@ -85,6 +123,7 @@ test('a full or unreachable target is reported', async () => {
   const { a, c, outside } = people;
   outside.writeFile('/root/.ssh/authorized_keys', await shell(a, 'cat /root/key.pub'));
   await shell(a, `clusterctl backup set sftp:root@${outside.ip}:/srv/backup --ssh-key /root/key`);
+  assert.equal(await ada('rm notes; clusterctl backup restore notes >/dev/null 2>&1; cat notes'), 'old\n');
   await shell(outside, 'systemctl stop ssh');
   assert.equal((await attempt(a, 'clusterctl backup now')).exitCode, 1);
   await untilStatus(c, /DEGRADED.*the backup failed: .*sftp/s);
@@ -95,23 +134,60 @@ test('a full or unreachable target is reported', async () => {
 
 test('the nightly backup starts by itself', async () => {
   const { a } = people;
+  await shell(a, configureLine('backup', '{ repository: /mnt/backup/lab }'));
+  await untilStatus(
+    a,
+    /backup +ok +the last backup is less than an hour old; read back less than an hour ago\n/,
+  );
+  const count = async () => (await shell(a, 'clusterctl backup list --no-headers')).split('\n').length;
+  const before = await count();
   await shell(
     a,
-    configureLine('backup', "{ repository: /mnt/backup/lab, at: '$(date -d '+80 seconds' +%H:%M)' }"),
+    configureLine('backup', "{ repository: /mnt/backup/lab, at: '$(date -d '+70 seconds' +%H:%M)' }"),
   );
-  await untilStatus(a, /backup +ok +the last backup is less than an hour old\n/);
+  await waitFor(async () => (await count()) > before, { what: 'the nightly backup', timeoutMs: 240_000 });
+  await untilOutput(a, 'clusterctl operations --no-headers | grep -c running', /^0/);
 });
 
-test('after the loss of all disks, a new cluster restores the users, the settings and the homes', async t => {
+test('a clock that is 400 days ahead for a minute deletes nothing, and does not stop the backups', async () => {
+  const { a } = people;
+  const { shim, remove } = compileShim('clock-ahead');
+  a.writeFile('/usr/lib/clock-ahead.so', readFileSync(shim));
+  remove();
+  const preload = '[Service]\nEnvironment=LD_PRELOAD=/usr/lib/clock-ahead.so CLOCK_AHEAD_FILE=/run/ahead\n';
+  a.writeFile('/run/systemd/system/node-agent.service.d/clock.conf', preload);
+  await people.ssh('ada', a, 'touch /scratch/ada/fresh');
+  await shell(a, 'systemctl daemon-reload; systemctl restart node-agent');
+  await untilHealthy(a);
+  const list = () => shell(a, 'ls /mnt/backup/lab/snapshots');
+  const before = await list();
+  await shell(a, `echo ${400 * 86_400} >/run/ahead`);
+  await untilOutput(people.b, 'clusterctl service show backup', /clock of node-a has jumped/);
+  // The cleaner runs when the agent starts.
+  await shell(a, 'systemctl restart --no-block node-agent; sleep 45; rm /run/ahead');
+  await untilSettled(lab);
+  assert.equal(await list(), before);
+  await shell(a, 'test -e /scratch/ada/fresh');
+  await shell(
+    a,
+    configureLine('backup', "{ repository: /mnt/backup/lab, at: '$(date -d '+70 seconds' +%H:%M)' }"),
+  );
+  await waitFor(async () => (await list()) !== before, { what: 'the nightly backup', timeoutMs: 240_000 });
+  await untilOutput(a, 'clusterctl operations --no-headers | grep -c running', /^0/);
+});
+
+test('after the loss of all disks, a new cluster restores the users, the settings, the files and the history', async t => {
   const { a } = people;
   await shell(a, 'clusterctl member share set --login-memory 3G --yes');
   // While a copy is missing, the backup reads the volume.
-  await ada('echo late >late');
+  await shell(a, 'clusterctl project add study --member ada bob');
+  await ada('echo late | tee late >../../projects/study/late; srun --mem=10 -J history true');
+  await untilOutput(a, 'sacct -a -X -n -o jobname,state', /history +COMPLETED/);
   await shell(people.c, 'systemctl stop node-agent');
   await untilStatus(a, /node-c was shut down/);
   await shell(a, 'clusterctl backup now');
   const state = async (host: Host) =>
-    `${await shell(host, 'clusterctl user list; clusterctl member share list; ls -ln --time-style=+ /home | cut -c-25 | tail -n +2')}${await homeListing(host)}`;
+    `${await shell(host, 'clusterctl user list; clusterctl member share list; cd /cluster; stat -c "%n %u %g %A" home/* projects/* projects/*/*')}${await homeListing(host)}`;
   const before = await state(a);
   const kept = mkdtempSync(join(tmpdir(), 'clusteros-backup-'));
   t.after(() => rmSync(kept, { recursive: true }));
@@ -121,15 +197,30 @@ test('after the loss of all disks, a new cluster restores the users, the setting
   lab = await Lab.start({ hosts: 3, tree: debianTree('trixie', loginPackages) });
   const [first, second] = lab.hosts as [Host, Host];
   for (const host of lab.hosts) await untilBooted(host);
-  await installPackage(lab.hosts);
+  await installPackage(lab.hosts, false);
+  for (const host of lab.hosts) await shell(host, 'echo clusterName: renamed >>/etc/clusteros/node.yaml');
   for (const host of lab.hosts) await shell(host, 'systemctl start --no-block node-agent');
   await untilHealthy(first);
   must('cp', ['-a', join(kept, 'backup'), join(kept, 'password'), first.outside('/mnt')]);
+  assert.match((await attempt(first, 'clusterctl backup set /mnt/other')).text, /do not share their folders/);
   const output = await guide.follow('Restore a lost cluster', shellOn(first, '/mnt'));
   t.diagnostic(output);
   assert.doesNotMatch(output, /Nothing was changed/);
   assert.equal(await state(second), before);
   await untilSettled(lab);
   await runJobOn(second);
+  const jobs = 'sacct -a -X -n -P -S 2020-01-01 -o jobid,user,jobname,state';
+  const history = await untilOutput(second, jobs, /\|ada\|history\|COMPLETED\n\d+\|ada\|wrap\|COMPLETED\n$/);
+  assert.equal(
+    new Set(history.match(/^\d+/gm)).size,
+    history.match(/^\d+/gm)?.length,
+    'a job ID was used again',
+  );
+  await shell(first, 'clusterctl backup now');
+  const old = JSON.parse(await atHome(second, 'clusterctl backup list -o json')).at(-1).id;
+  assert.equal(
+    await atHome(second, `rm notes; clusterctl backup restore notes --backup ${old} >/dev/null; cat notes`),
+    'old\n',
+  );
   guide.assertFinished();
 });

@@ -63,7 +63,7 @@ test('a machine outside the cluster cannot mount the home folders', async () => 
 
 /** Appends numbered lines to a file, and prints each number after the line has been synced. */
 const writer = `import os
-log = os.open("/home/ada/log", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
+log = os.open("/cluster/home/ada/log", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
 for n in range(10**9):
     os.write(log, b"%d\\n" % n)
     os.fsync(log)
@@ -86,14 +86,14 @@ test('writing continues after a member with a copy loses power, and no synced li
   await untilBooted(c);
   const atReturn = await last();
   await until(c, { what: 'the copy to catch up while the file is being written' }, async () => {
-    return Number.parseInt(await done(c, ['wc', '-l', '/srv/clusteros/home/ada/log']), 10) > atReturn;
+    return Number.parseInt(await done(c, ['wc', '-l', '/srv/clusteros/home/home/ada/log']), 10) > atReturn;
   });
   await done(a, ['systemctl', 'stop', 'writer']);
   assert.equal((await untilCopied(a)).length, 3);
   const count = (await last()) + 1;
   const sums: string[] = [];
   for (const each of [a, b, c]) {
-    const copy = '/srv/clusteros/home/ada/log';
+    const copy = '/srv/clusteros/home/home/ada/log';
     const hasAll = async () => Number((await done(each, ['wc', '-l', copy])).split(' ')[0]) >= count;
     await until(a, { what: `a complete copy on ${each.name}` }, hasAll);
     sums.push(await done(each, ['sha256sum', copy]));
@@ -129,7 +129,7 @@ test('another member creates a home folder while the glusterd of the coordinator
   await shell(hung, 'systemctl kill --signal=STOP --kill-whom=main glusterd');
   const added = await clusterctl(a, ['user', 'add', 'bob', '--timeout', '6m'], 400_000);
   assert.equal(added.exitCode, 0, `${added.stdout}${added.stderr}`);
-  assert.equal(await shell(a, 'stat -c %U /home/bob'), 'bob\n');
+  assert.equal(await shell(a, 'stat -c %U /cluster/home/bob'), 'bob\n');
   assert.notEqual(await coordinator(), hung.name);
   await shell(hung, 'systemctl kill --signal=CONT --kill-whom=main glusterd');
   await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');

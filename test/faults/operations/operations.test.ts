@@ -155,14 +155,18 @@ test('add a user, and share the home folders', async () => {
   await newKey('/root/new');
   assert.match(await follow('Add a user'), /user list\n.*\nada +20001/);
   assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
-  a.writeFile('/home/ada/notes', 'from the local disk\n');
   await follow('Run jobs');
+  await done(a, ['runuser', '-u', 'ada', '--', 'sh', '-c', 'echo from the local disk >~/notes']);
   await follow('Share the home folders');
-  assert.equal(await done(c, ['stat', '-f', '-c', '%t', '/home/ada']), '65735546\n', 'not a FUSE mount');
-  await follow('mount --bind / /mnt');
-  await follow('tar -C /mnt/home/ada -c . | runuser -u ada -- tar -C /home/ada -x');
-  await done(a, ['umount', '/mnt']);
-  assert.equal(await done(c, ['runuser', '-u', 'ada', 'cat', '/home/ada/notes']), 'from the local disk\n');
+  assert.equal(
+    await done(c, ['stat', '-f', '-c', '%t', '/cluster/home/ada']),
+    '65735546\n',
+    'not a FUSE mount',
+  );
+  assert.equal(
+    await done(c, ['runuser', '-u', 'ada', 'cat', '/cluster/home/ada/notes']),
+    'from the local disk\n',
+  );
 });
 
 test('choose the voters', async () => {

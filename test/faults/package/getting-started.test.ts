@@ -99,10 +99,10 @@ test('with accounting, sacctmgr can list runaway jobs', async () => {
 
 test('shared home folders can be switched off', async () => {
   await control(member, 'home', 'set', 'replicated', '--yes');
-  await done(member, ['mountpoint', '/home']);
+  await done(member, ['mountpoint', '/cluster']);
   await guide.follow('clusterctl home set none', onMember);
-  await until(member, { what: '/home to be unmounted', timeoutMs: 60_000 }, async () => {
-    return (await member.run(['mountpoint', '/home'])).exitCode !== 0;
+  await until(member, { what: '/cluster to be unmounted', timeoutMs: 60_000 }, async () => {
+    return (await member.run(['mountpoint', '/cluster'])).exitCode !== 0;
   });
 });
 

@@ -71,11 +71,11 @@ test('a container can run on two members without root privileges', async () => {
   assert.equal(await asAda('srun --mem=10 -N2 -n2 --container ~/bundle cat /etc/where'), 'inside\ninside\n');
   // docs/first-jobs.md describes these changes.
   const config = JSON.parse(await asAda('cat bundle/config.json'));
-  config.mounts.push({ destination: '/home', source: '/home', type: 'none', options: ['rbind'] });
+  config.mounts.push({ destination: '/cluster', source: '/cluster', type: 'none', options: ['rbind'] });
   const isolated = config.linux.namespaces as readonly { readonly type: string }[];
   config.linux.namespaces = isolated.filter(({ type }) => type !== 'network');
   await saveBundleConfig(config);
-  await asAda("srun --mem=10 --container ~/bundle sh -c 'echo inside > /home/ada/written'");
+  await asAda("srun --mem=10 --container ~/bundle sh -c 'echo inside > /cluster/home/ada/written'");
   assert.equal(await asAda('cat written; stat -c %U written'), 'inside\nada\n');
   await asAda('printf "#!/bin/sh\\ncat /etc/where\\n" > job.sh');
   assert.equal(

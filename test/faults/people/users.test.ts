@@ -70,7 +70,7 @@ test('after a user is removed, the login and the processes are gone, but the hom
   assert.equal((await ssh(a, 'ada', b, 'true')).exitCode, 255);
   assert.equal((await b.run(['id', 'ada'])).exitCode, 1);
   assert.equal((await b.run(['pgrep', '--uid', '20000'])).exitCode, 1);
-  assert.equal(await done(b, ['stat', '-c', '%u', '/home/ada']), '20000\n');
+  assert.equal(await done(b, ['stat', '-c', '%u', '/cluster/home/ada']), '20000\n');
   assert.match(
     await control(a, 'user', 'add', 'bea', '--ssh-key', `${keyFile}.pub`),
     /UID 20002/,

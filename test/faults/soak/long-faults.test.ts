@@ -72,8 +72,8 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   await untilSettled(lab);
   assert.equal(await controllerStarts(lab), starts + 1, 'only the new settings have restarted slurmctld');
   assert.equal(
-    await done(controller, asUser(`srun --mem=10 -w ${worker.name} ls -d /home/ada`)),
-    '/home/ada\n',
+    await done(controller, asUser(`srun --mem=10 -w ${worker.name} ls -d /cluster/home/ada`)),
+    '/cluster/home/ada\n',
   );
 });
 

@@ -35,8 +35,8 @@ let jobs = 0;
 
 /** Runs a job that writes to the user's home folder on `host`, and checks the result. */
 export async function runJobOn(host: Host): Promise<void> {
-  const file = `/home/${user}/job-${++jobs}`;
-  const sbatch = `sbatch --wait --mem=10 -w ${host.name} -D /home/${user} --wrap 'hostname >${file}' >/dev/null`;
+  const file = `/cluster/home/${user}/job-${++jobs}`;
+  const sbatch = `sbatch --wait --mem=10 -w ${host.name} -D /cluster/home/${user} --wrap 'hostname >${file}' >/dev/null`;
   assert.equal(await done(host, asUser(`${sbatch} && cat ${file}`), 240_000), `${host.name}\n`);
 }
 

@@ -11,17 +11,17 @@ import { untilOutput } from './observe.ts';
 
 const folder = '/var/tmp/load';
 const scripts = {
-  job: `echo $1 >>${folder}/ran; sleep 3; echo $1 | dd of=/home/ada/$1 conv=fsync status=none`,
+  job: `echo $1 >>${folder}/ran; sleep 3; echo $1 | dd of=/cluster/home/ada/$1 conv=fsync status=none`,
   submit: `for ((n = 1; ; n++)); do
   [ -e ${folder}/end ] && break
-  sbatch --mem=10 -D /home/ada -o /dev/null ${folder}/job job$n >/dev/null && echo job$n >>${folder}/acknowledged
+  sbatch --mem=10 -D /cluster/home/ada -o /dev/null ${folder}/job job$n >/dev/null && echo job$n >>${folder}/acknowledged
   sleep 2
 done`,
   // Keeps one file open through all reboots.
-  write: `exec 3>>/home/ada/log
+  write: `exec 3>>/cluster/home/ada/log
 for ((n = 1; ; n++)); do
   [ -e ${folder}/end ] && break
-  echo $n >&3 && sync /home/ada/log && echo $n >>${folder}/written || echo $n >>${folder}/failed
+  echo $n >&3 && sync /cluster/home/ada/log && echo $n >>${folder}/written || echo $n >>${folder}/failed
   sleep 0.2
 done`,
 };
@@ -69,7 +69,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
   const acknowledged = (await linesOf([login], `${folder}/acknowledged`)).sort();
   const ran = await linesOf(lab.hosts, `${folder}/ran`);
   assert.equal(new Set(ran).size, ran.length, 'a job ran twice');
-  const results = (await done(login, asUser('cat /home/ada/job*'))).split('\n');
+  const results = (await done(login, asUser('cat /cluster/home/ada/job*'))).split('\n');
   assert.deepEqual(
     acknowledged.filter(name => !results.includes(name)),
     [],
@@ -79,7 +79,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
   for (const host of lab.hosts.slice(0, 3))
     await untilOutput(
       host,
-      'md5sum </srv/clusteros/home/ada/log',
+      'md5sum </srv/clusteros/home/home/ada/log',
       new RegExp(await shell(login, `md5sum <${folder}/written`)),
     );
   return `${acknowledged.length} jobs and ${written.split('\n').length - 1} synced writes`;

@@ -1,6 +1,6 @@
 // A host of a lab. To the programs on it, a host looks like a machine with its own name, address, disk and processes.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -35,7 +35,6 @@ export interface HostOptions {
 
 export class Host implements Machine {
   readonly name: string;
-  readonly ip: string;
   readonly port: Port;
   readonly paths: AgentPaths = {
     config: '/etc/clusteros/node.yaml',
@@ -50,12 +49,22 @@ export class Host implements Machine {
 
   constructor(port: Port, labFolder: string, options: HostOptions) {
     this.name = `node-${port.letter}`;
-    this.ip = port.ip;
     this.port = port;
     this.#disk = `${labFolder}/${port.letter}`;
     this.#options = options;
     if (options.tree === undefined) layOutDisk(this.#disk);
     if (options.hasOwnDisk) createDisk(this.#disk);
+  }
+
+  get ip(): string {
+    return this.port.ip;
+  }
+
+  /** Gives a host with systemd that is off a fresh system. */
+  async erase(): Promise<void> {
+    if (this.#options.hasOwnDisk) await untilDiskFree(this.#disk);
+    rmSync(this.#disk, { recursive: true });
+    if (this.#options.hasOwnDisk) createDisk(this.#disk);
   }
 
   /** Boots the host. @throws Error with the output of PID 1 if the host does not become ready */

@@ -127,6 +127,11 @@ export class Lab {
     await host.boot();
   }
 
+  /** Gives a host that is off the address that ends in `number`. */
+  async renumber(name: string, number: number): Promise<void> {
+    await this.#network.renumber(this.host(name).port, number);
+  }
+
   /** Keeps the lab running after this process has ended, until `Lab.stopKept` is called. Requires the option `mayBeKept`. */
   keep(): void {
     writeRecord(this.name, { owner: ownIdentity(), isKept: true });

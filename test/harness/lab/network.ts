@@ -24,7 +24,8 @@ export interface Port {
   /** Number of the host, starting at 1. It is also the last byte of the IP and MAC addresses. */
   readonly number: number;
   readonly letter: string;
-  readonly ip: string;
+  /** Changes only through {@link Network.renumber}. */
+  ip: string;
   readonly mac: string;
   readonly namespace: string;
 }
@@ -117,6 +118,12 @@ export class Network {
     this.#powered.delete(port);
     await this.#ip(this.#switch, [`link delete p-${port.letter}`]);
     await deleteNamespace(port.namespace);
+  }
+
+  /** Gives a host that is off the address that ends in `number`. */
+  async renumber(port: Port, number: number): Promise<void> {
+    port.ip = `${this.#wire.subnet}.${number}`;
+    for (const each of this.#powered) await this.#notifyNeighbours(each);
   }
 
   /** Disconnects a host from the bridge. Its own interface stays up, as a tailnet interface would. */

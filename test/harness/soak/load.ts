@@ -7,7 +7,7 @@ import type { Lab } from '../lab/lab.ts';
 import { waitFor } from '../wait-for.ts';
 
 const folder = '/var/tmp/soak';
-const save = `echo saved >>/home/${user}/$1 || echo $1 >>${folder}/failed-writes`;
+const save = `echo saved >>/cluster/home/${user}/$1 || echo $1 >>${folder}/failed-writes`;
 const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
 
 const scripts = {

@@ -69,7 +69,7 @@ export async function soak(
     { what: 'jobs run twice', value: counts.ranTwice, most: 0 },
     { what: 'job IDs used twice', value: counts.reusedIds, most: 0 },
     { what: 'long jobs killed', value: counts.killed, most: 0 },
-    { what: 'failed writes to /home', value: counts.failedWrites, most: 0 },
+    { what: 'failed writes to /cluster', value: counts.failedWrites, most: 0 },
     { what: 'refused submissions', value: counts.refused },
     { what: 'controller restarts', value: (await controllerStarts(lab)) - startsBefore, most: restartsAsked },
     { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },

@@ -175,7 +175,7 @@ const claim = claimOf(id, {
       conditions: ['copy'],
       status: {
         sharedDiskMib: 1,
-        takenHomes: [{ home: '/home/a', uid: 1 }],
+        storageId: 'a',
         failedChecks: [{ name: 'a', effect: 'drain' }],
       },
     },

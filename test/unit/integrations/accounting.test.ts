@@ -73,7 +73,7 @@ test("accounting runs on the controller's machine, and all nodes use it there", 
   assert.match(a.host.text(controllerConf), /^AccountingStorageHost=localhost$/m);
   const conf = a.host.files.get('/etc/slurm/slurmdbd.conf');
   assert.deepEqual([conf?.mode, conf?.owner], [0o600, 'slurm']);
-  assert.match(a.host.text('/etc/slurm/slurmdbd.conf'), /^PurgeJobAfter=3months$/m);
+  assert.doesNotMatch(a.host.text('/etc/slurm/slurmdbd.conf'), /Purge/, 'slurmdbd would believe any clock');
 });
 
 test('slurmctld uses accounting only if it has accounting state or slurmdbd answers, because otherwise it would not start', async () => {

@@ -83,7 +83,7 @@ test('stopping a member breaks a quorum if another one is off or drained for mai
   );
   assert.deepEqual(new Cluster(['a']).harms('a'), [
     { text: 'the cluster would have no leader: a is the only voter', isPermanent: true },
-    { text: 'programs could not use /home: a is the only storage member', isPermanent: true },
+    { text: 'programs could not use /cluster: a is the only storage member', isPermanent: true },
   ]);
 });
 

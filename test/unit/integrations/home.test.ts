@@ -25,7 +25,12 @@ function viewOf(
     viewNode({ id, ip: ipOf(id), state: states[id] ?? 'alive', reports: [{ ...ready, ...reports[id] }] }),
   );
   const assignments = ids.map((node, token) => ({ ...role, node, token }));
-  return clusterView({ self: { id: self, name: self, ip: ipOf(self) }, nodes, assignments });
+  return clusterView({
+    self: { id: self, name: self, ip: ipOf(self) },
+    nodes,
+    assignments,
+    settings: { home: { version: 1, settings: { storage: 'replicated' } } },
+  });
 }
 
 /** Summaries of the steps that member `a` takes. */

@@ -4,13 +4,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { isDue } from '../../../src/controllers/backups/schedule.ts';
 import { cleanScript } from '../../../src/controllers/logins/scratch.ts';
 import { Alerts } from '../../../src/controllers/notifications/alerts.ts';
 import { bodyOf, formatOf } from '../../../src/controllers/notifications/webhook.ts';
 import { CostlyAnswers } from '../../../src/host/costly-answers.ts';
 import { jobsFrom, sampleOf } from '../../../src/integrations/slurm/controller/workload.ts';
-import { ageReport, backupSettingsShape } from '../../../src/model/backup.ts';
+import { backupSettingsShape } from '../../../src/model/backup.ts';
 import { keysFrom } from '../../../src/setup/key-file.ts';
 import { must } from '../../harness/command.ts';
 
@@ -55,22 +54,8 @@ test("each service gets its own format, in which a job's name cannot mention eve
   assert.equal(sentTo('ntfy.sh'), '[lab] <!here>');
 });
 
-test('a backup is due once a night, after a missed night, and an hour after a failure', () => {
-  const at = (hour: number) => new Date(2026, 0, 5, hour).getTime();
-  const due = (done: number, failed: number, now: number) =>
-    isDue({ at: '02:00', sinceMs: 0 }, { doneAtMs: at(done), failedAtMs: at(failed) }, at(now));
-  assert.deepEqual(
-    [due(3, 0, 25), due(3, 0, 26), due(3, 0, 49), due(3, 26, 26), due(3, 26, 27)],
-    [false, true, true, false, true],
-  );
-  assert.deepEqual(
-    [35, 36].map(hour => ageReport(at(0), 0, at(hour)).reason),
-    ['', 'backup-old'],
-  );
-});
-
 test('a repository must not be within the reach of users, or show them a password', () => {
-  for (const repository of ['/home/ada/b', '/tmp/b', 'b', 'rest:https://lab:secret@nas/'])
+  for (const repository of ['/home/ada/b', '/cluster/b', '/tmp/b', 'b', 'rest:https://lab:secret@nas/'])
     assert.equal(backupSettingsShape.safeParse({ repository }).success, false, repository);
 });
 

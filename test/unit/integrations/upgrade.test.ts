@@ -171,7 +171,12 @@ test('a member runs no command that was not committed for it, or that is old', a
   const run = { id: 'f'.repeat(32), script: 'true', nodes: ['a'], timeoutS: 1, atMs: 0 };
   const folder = await temporaryFolder(t);
   const attempt = (runs: readonly (typeof run)[], wallMs = 0) =>
-    runOnce(realHost(), { ...new Cluster().view, runs, wallMs }, folder, run.id);
+    runOnce(
+      realHost(),
+      { ...new Cluster().view, runs, wallMs },
+      { dataDir: folder, trustedMs: async () => wallMs },
+      run.id,
+    );
   await assert.rejects(attempt([]), /has not committed/);
   await assert.rejects(attempt([{ ...run, nodes: ['b'] }]), /has not committed/);
   await assert.rejects(attempt([run], 3_600_000), /too old/);

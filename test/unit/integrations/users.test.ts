@@ -76,7 +76,7 @@ function machine(): MemoryHost {
     const homes = args.filter(each => each.startsWith('/'));
     const lines = homes.flatMap(home => {
       const owner = host.folders.get(home)?.owner;
-      return owner === undefined ? [] : [`${owner} 41c8 ${home}\n`];
+      return owner === undefined ? [] : [`${owner} ${owner} 41c8 ${home}\n`];
     });
     return { exitCode: lines.length < homes.length ? 1 : 0, stdout: lines.join('') };
   });
@@ -93,8 +93,13 @@ function machine(): MemoryHost {
   return host;
 }
 
-/** Runs one pass with these settings. */
+/** Runs one pass with these settings. Without `home`, the homes controller has created the local home folders. */
 async function pass(host: MemoryHost, settings: unknown, home?: unknown) {
+  for (const user of home === undefined ? (settingsOf({ settings })?.users ?? []) : [])
+    if (user.home.startsWith('/cluster/') && !host.folders.has(user.home)) {
+      host.folders.set(user.home, { mode: 0o710, owner: String(user.uid) });
+      host.put(`${user.home}/.profile`, '');
+    }
   const others = home === undefined ? {} : { home: { version: 8, settings: home } };
   const view = { settings: { users: { version: 7, settings }, ...others } } as unknown as ClusterView;
   const [report] = (await integration.roleGroups[0]?.pass(host, view)) ?? [];
@@ -109,10 +114,10 @@ test('a user is created once, with groups, SSH keys and a home folder', async ()
   const settings = settingsFrom({ users: [ada] }, undefined, name => name === 'video');
   const report = await pass(host, settings);
   assert.deepEqual([report.state, report.settingsVersion], ['ready', 7]);
-  assert.match(host.text('/etc/passwd'), /^ada:x:20000:20000::\/home\/ada:\/bin\/bash$/m);
+  assert.match(host.text('/etc/passwd'), /^ada:x:20000:20000::\/cluster\/home\/ada:\/bin\/bash$/m);
   assert.match(host.text('/etc/group'), /^video:x:44:ada\nadmin:x:1000:\nlab:x:20001:ada$/m);
   assert.equal(host.text('/etc/ssh/clusteros/ada'), `${key}\n`);
-  assert.ok(host.files.has('/home/ada/.profile'));
+  assert.ok(host.files.has('/cluster/home/ada/.profile'));
   const before = host.commands.length;
   await pass(host, settings);
   const changes = host.commands.slice(before).filter(each => !/^(getent|sshd -T|stat)/.test(each));
@@ -126,7 +131,7 @@ test('the account and the keys of a removed user are deleted, but not the home f
   assert.doesNotMatch(host.text('/etc/passwd'), /ada/);
   assert.match(host.text('/etc/passwd'), /admin/);
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
-  assert.ok(host.files.has('/home/ada/.profile'), 'the home folder stays');
+  assert.ok(host.files.has('/cluster/home/ada/.profile'), 'the home folder stays');
 });
 
 test('an existing account with a different UID is reported, and never changed or deleted', async () => {
@@ -151,6 +156,20 @@ test('an account that cannot be created is reported, and is not deleted later', 
   assert.match(host.text('/etc/passwd'), /^ada:/);
 });
 
+test("an account that the machine already had keeps its own home, and a home in the lab's /home is created", async () => {
+  const host = machine();
+  const users = [
+    { name: 'admin', uid: 1000, sshKeys: [key] },
+    { name: 'cem', home: '/home/cem' },
+  ];
+  assert.equal((await pass(host, complete({ users }))).state, 'ready');
+  assert.match(host.text('/etc/passwd'), /^admin:x:1000:1000::\/home\/admin:/m);
+  assert.deepEqual(
+    host.commands.filter(each => each.startsWith('mkhomedir_helper')),
+    ['mkhomedir_helper cem 0067'],
+  );
+});
+
 test('reading the stored settings does not assign a new ID to a system group', async () => {
   const stored = settingsFrom({ users: [ada] }, undefined, name => name === 'video');
   const view = { settings: { users: { version: 7, settings: stored } } } as unknown as ClusterView;
@@ -162,11 +181,11 @@ test('a new user can log in only once a storage member has created the home fold
   const shared = [complete({ users: [ada] }), { storage: 'replicated' }] as const;
   const waiting = await pass(host, ...shared);
   assert.deepEqual([waiting.state, waiting.step], ['starting', 'home']);
-  host.put('/proc/self/mounts', '100.64.0.1:/home /home fuse.glusterfs rw 0 0\n');
+  host.put('/proc/self/mounts', '100.64.0.1:/home /cluster fuse.glusterfs rw 0 0\n');
   host.programs.set('systemctl', () => ({}));
   assert.equal((await pass(host, ...shared)).state, 'starting');
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
-  host.folders.set('/home/ada', { mode: 0o710, owner: '20000' });
+  host.folders.set('/cluster/home/ada', { mode: 0o710, owner: '20000' });
   assert.equal((await pass(host, ...shared)).state, 'ready');
   assert.ok(!host.commands.some(each => each.includes('mkhomedir_helper')));
   host.put('/proc/self/mounts', '');
@@ -180,9 +199,12 @@ test('a new user can log in only once a storage member has created the home fold
 test('a user whose home folder belongs to somebody else gets no keys, and no hint to use that UID', async () => {
   const host = machine();
   await pass(host, complete({ users: [ada] }));
-  host.folders.set('/home/ada', { mode: 0o777, owner: '1000' });
+  host.folders.set('/cluster/home/ada', { mode: 0o777, owner: '1000' });
   const report = await pass(host, complete({ users: [ada] }));
-  assert.match(report.detail, /^\/home\/ada belongs to somebody else \(UID 1000\): move the folder away/);
+  assert.match(
+    report.detail,
+    /^\/cluster\/home\/ada belongs to somebody else \(UID 1000\): as root, move the folder away/,
+  );
   assert.doesNotMatch(report.detail, /--uid/);
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));
 });
@@ -190,7 +212,7 @@ test('a user whose home folder belongs to somebody else gets no keys, and no hin
 test('system accounts, their IDs and their groups are refused, and a group for administrators is pointed out', async () => {
   const host = machine();
   host.put('/etc/passwd', `${host.text('/etc/passwd')}games:x:5:60::/:\n`);
-  host.folders.set('/home/bea', { mode: 0o777, owner: '1000' });
+  host.folders.set('/cluster/home/bea', { mode: 0o777, owner: '1000' });
   const answerTo = async (user: object) => {
     const validated = await integration.settings.validate(host, { settings: {} } as ClusterView, {
       users: [user],
@@ -203,7 +225,7 @@ test('system accounts, their IDs and their groups are refused, and a group for a
     assert.match(await answerTo({ name: 'ada', groups: [group] }), /^the group \w+ belongs to the system/);
   assert.match(await answerTo({ name: 'ada', uid: 64_030 }), /^UID 64030 is reserved/);
   assert.match(await answerTo({ name: 'ada', uid: 1000 }), /^UID 1000 belongs to the account admin/);
-  assert.match(await answerTo({ name: 'bea' }), /^\/home\/bea belongs to somebody else/);
+  assert.match(await answerTo({ name: 'bea' }), /^\/cluster\/home\/bea belongs to somebody else/);
   assert.match(await answerTo({ name: 'ada', groups: ['docker'] }), /the group docker can make ada root/);
   assert.match(await answerTo({ name: 'admin', uid: 1000 }), /^user admin is new/);
 });
@@ -269,6 +291,7 @@ test('users cannot be changed by a member that cannot read the current settings'
 test('after a UID collision, the user can get another UID', async () => {
   const host = machine();
   await pass(host, complete({ users: [{ name: 'ada', uid: 1000 }] }));
+  host.folders.delete('/cluster/home/ada');
   const report = await pass(host, complete({ users: [{ name: 'ada', uid: 3000 }] }));
   assert.equal(report.detail, '');
   assert.match(host.text('/etc/passwd'), /^ada:x:3000:/m);

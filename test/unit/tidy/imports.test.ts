@@ -32,8 +32,13 @@ const rules: Readonly<Record<string, Rule>> = {
     folders: ['model', 'host', 'reconcile', 'integrations'],
     why: 'an operation reaches the controllers through the model',
   },
+  tasks: {
+    folders: ['model', 'host', 'integrations'],
+    why: 'a task gets all that it needs as its input, and runs without the agent',
+  },
   agent: {
     folders: [
+      'tasks',
       'model',
       'membership',
       'election',
@@ -158,6 +163,13 @@ test('only src/integrations/gluster knows that the homes use GlusterFS', () => {
   );
 });
 
+test('the agent loads the tasks only in their own process', () => {
+  assert.deepEqual(
+    edges.filter(([from, to]) => to.startsWith('src/tasks/') && !from.startsWith('src/tasks/')),
+    [['src/agent/main.ts', 'src/tasks/main.ts']],
+  );
+});
+
 test('Raft knows nothing of upgrades or services', () => {
   const named = /^src\/model\/(state\/(?!upgrade|drains)[\w-]+|limits)\.ts$/;
   assert.deepEqual(
@@ -191,7 +203,7 @@ test('src/host is the only door to the machine', () => {
 });
 
 test('the agent starts processes in one place, and changes their UID only with setpriv', () => {
-  const ofAgent = sources.filter(file => !/^src\/(boot|cli|setup)\//.test(file));
+  const ofAgent = sources.filter(file => !/^src\/(boot|cli|setup|tasks)\//.test(file));
   assert.deepEqual(
     ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
     // `node-agent wifi` opens no database.
@@ -250,6 +262,7 @@ for (const place of [
 
   'src/host',
   'src/operations',
+  'src/tasks',
   'src/integrations',
   'src/integrations/slurm',
   'src/integrations/k3s',

@@ -35,25 +35,22 @@ async function control(...args: readonly string[]): Promise<string> {
   return result.stdout;
 }
 
-const lines = async () => Number((await done(server, ['sh', '-c', 'wc -l < /export/home/ada/log'])).trim());
+const lines = async () =>
+  Number((await done(server, ['sh', '-c', 'wc -l < /export/lab/home/ada/log'])).trim());
 
 test('a job writes to a home folder on the NFS server', async () => {
-  await done(server, ['mkdir', '-p', '/export/home']);
-  await server.writeFile('/etc/exports', '/export/home *(rw,no_root_squash,no_subtree_check)\n');
+  await done(server, ['mkdir', '-p', '/export/lab']);
+  await server.writeFile('/etc/exports', '/export/lab *(rw,no_root_squash,no_subtree_check)\n');
   await done(server, ['systemctl', 'restart', 'nfs-server']);
   await installAgents([member]);
   await untilHealthy(member);
   // On an emulated processor, these two commands may time out before the change is complete.
-  await guide.follow(
-    'clusterctl home set fs1:/export/home',
-    shellOn(member, '/root', `${programsPath}/bin`),
-    {
-      values: { fs1: server.ip },
-      mayExitWith: exitCode.timedOut,
-    },
-  );
+  await guide.follow('clusterctl home set fs1:/export/lab', shellOn(member, '/root', `${programsPath}/bin`), {
+    values: { fs1: server.ip },
+    mayExitWith: exitCode.timedOut,
+  });
   await clusterctl(member, ['user', 'add', 'ada'], clusterTimeoutMs);
-  const isCreated = async () => (await server.run(['test', '-d', '/export/home/ada'])).exitCode === 0;
+  const isCreated = async () => (await server.run(['test', '-d', '/export/lab/home/ada'])).exitCode === 0;
   await until(member, { what: 'the home folder on the server' }, isCreated);
   const script = 'cd; while true; do date >> log; sleep 1; done';
   await done(member, ['runuser', '-u', 'ada', '--', 'sbatch', '--chdir=/tmp', `--wrap=${script}`]);
@@ -68,7 +65,9 @@ test('the job waits while the NFS server is off, and the agent keeps responding'
   const before = await lines();
   await server.powerOff();
   await until(member, { what: 'the agent to report that the server does not respond' }, async () => {
-    return (await clusterctl(member, ['service', 'show', 'home'])).stdout.includes('/home is not responding');
+    return (await clusterctl(member, ['service', 'show', 'home'])).stdout.includes(
+      '/cluster is not responding',
+    );
   });
   assert.match(await control('members'), /alive/);
   await server.powerOn();

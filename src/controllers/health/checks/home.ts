@@ -15,9 +15,9 @@ export const homeCheck: HealthCheck = {
     // Without a unit, either the home folders are local, or the member cannot mount them at all.
     if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return '';
     const [, mode] =
-      /^\S+ \/home (?:fuse\.\w+|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
+      /^\S+ \/cluster (?:fuse\.\w+|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
     if (mode !== 'rw')
-      return `/home is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
+      return `/cluster is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
     // The folder belongs to nobody, so do not follow a link in it.
     const flags = ['oflag=nofollow,nonblock', 'conv=fsync,notrunc'];
     const args = [
@@ -34,9 +34,9 @@ export const homeCheck: HealthCheck = {
     });
     if (exitCode === 0) return '';
     const why = exitCode < 0 ? 'no response' : stderr.trim().split('\n')[0]?.replace(/.*: /, '');
-    // Full home folders must not stop the cluster. An NFS server has the folder only if its administrator has created it.
+    // Full home folders must not stop the cluster.
     if (/^(No space left|Disk quota|No such file|Permission denied)/.test(why ?? ''))
       return spaceInHome(host).then(() => '');
-    return `cannot write to /home (${why}): run "clusterctl service show home"`;
+    return `cannot write to /cluster (${why}): run "clusterctl service show home"`;
   },
 };

@@ -4,7 +4,7 @@
 import { confMark, textOf, textOrEmpty } from '../../../host/file-text.ts';
 import { isMounted } from '../../../host/home-mount.ts';
 import type { Host } from '../../../host/host.ts';
-import { settingsIn, volumesFolder } from '../../../model/home.ts';
+import { storageInUse, volumesFolder } from '../../../model/home.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { volumesTimeoutMs } from '../limits.ts';
 import { files } from '../names.ts';
@@ -15,12 +15,12 @@ import { files } from '../names.ts';
  * @returns why pods cannot use the home folders; empty when there is no problem
  */
 export async function offerHomeStorage(host: Host, view: ClusterView): Promise<string> {
-  const settings = settingsIn(view);
-  if (!settings) return '';
+  const storage = storageInUse(view);
+  if (storage === undefined) return '';
   const present = await textOf(host, files.homeManifest);
   // Reuse the built-in provisioner's images, which are available wherever k3s is installed. The second image is for the provisioner's
   // helper pod and includes a shell. No images are found if an operator has disabled the built-in provisioner.
-  const component = settings.storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
+  const component = storage === 'none' ? '' : await textOrEmpty(host, files.localStorage);
   const [provisioner, helper] = [...component.matchAll(/^\s*image: "?([^"\s]+)"?$/gm)].map(
     ([, image]) => image,
   );
@@ -29,19 +29,18 @@ export async function offerHomeStorage(host: Host, view: ClusterView): Promise<s
   if (present === text || (present === undefined && !isOffered)) return '';
   // Wait until the shared storage is mounted. Otherwise, the folder for the volumes would be created on the local disk.
   if (isOffered && !(await isMounted(host))) return '';
-  const problem = isOffered ? await prepareFolder(host, settings.storage) : '';
+  const problem = isOffered ? await checkFolder(host) : '';
   if (problem === '') await host.writeFile(files.homeManifest, text, { mode: 0o600 });
   return problem;
 }
 
 /**
- * Creates the parent folder of all volumes on an NFS server; on replicated storage, the coordinator creates it (controllers/homes/entries.ts). Also
- * checks its type and owner, because a user could have put a symbolic link there while /home was writable.
+ * Checks the parent folder of all volumes, which controllers/homes/entries.ts creates. A user could have put a symbolic link there while
+ * /cluster was writable.
  * @returns why the folder cannot be used; empty when there is no problem
  */
-async function prepareFolder(host: Host, storage: string): Promise<string> {
+async function checkFolder(host: Host): Promise<string> {
   const options = { timeoutMs: volumesTimeoutMs };
-  if (storage !== 'replicated') await host.run('mkdir', ['--mode=0700', volumesFolder], options);
   const { exitCode, stdout, stderr } = await host.run('stat', ['--format=%F %U', volumesFolder], options);
   if (exitCode !== 0) return `cannot create ${volumesFolder} for Kubernetes: ${stderr.trim()}`;
   // The shared storage may map a member's root user to the `nobody` user.

@@ -8,10 +8,11 @@ import { keepOriginal } from '../../../host/originals.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
 import { waitUntil } from '../../../host/wait-until.ts';
 import { messageOf, ServiceError } from '../../../model/service-error.ts';
-import type { Accounting } from '../../../model/slurm.ts';
 import type { Assignment } from '../../../model/state/cluster-state.ts';
 import type { ClusterView } from '../../../model/view.ts';
+import type { Context } from '../../../reconcile/definition.ts';
 import { action, failure, type Step, waiting } from '../../../reconcile/step.ts';
+import { outputOf } from '../commands.ts';
 import { settingsIn } from '../config/node-resources.ts';
 import {
   asUser,
@@ -99,7 +100,7 @@ export async function missingAccountingStep(
       await takeContent(host, view.clusterId, token);
     });
   await maskUnits(host, accountingUnits);
-  const conf = `${accountingConfText(settingsIn(view).accounting)}${versionComment(ownNode(view))}`;
+  const conf = `${accountingConfText}${versionComment(ownNode(view))}`;
   const isRunning = (await pidOf(host, slurmdbd)) !== undefined;
   if (!isRunning || (await textOrEmpty(host, files.accountingConf)) !== conf)
     return {
@@ -157,6 +158,28 @@ export function regularDumps(
   };
 }
 
+const purgeIntervalMs = 86_400_000;
+
+/** Returns a function that deletes old records once a day. slurmdbd could do that itself, but it would believe any clock. */
+export function regularPurges(trustedMs: Context['trustedMs'] | undefined) {
+  let last = { atMs: Number.NEGATIVE_INFINITY, keepMonths: 0 };
+  return async (host: Host, view: ClusterView): Promise<void> => {
+    const { keepMonths } = settingsIn(view).accounting;
+    if (keepMonths === last.keepMonths && Math.abs(view.wallMs - last.atMs) < purgeIntervalMs) return;
+    if ((await trustedMs?.(host)) === undefined) return;
+    last = { atMs: view.wallMs, keepMonths };
+    const kinds = ['Event', 'Job', 'Resv', 'Step', 'Suspend', 'TXN', 'Usage'];
+    const limits = kinds.map(each => `Purge${each}After=${keepMonths}months`);
+    await outputOf(host, 'deleting old accounting records', [
+      'sacctmgr',
+      '--immediate',
+      'archive',
+      'dump',
+      ...limits,
+    ]);
+  };
+}
+
 /** Stops slurmdbd. From then on, slurmctld keeps new and unacknowledged records in its own state. */
 export async function endRecording(host: Host): Promise<void> {
   if (await isOurs(host)) await stopDaemon(host, slurmdbd, accountsEndMs);
@@ -204,9 +227,7 @@ export async function canKeepAccounts(host: Host): Promise<boolean> {
 }
 
 /** The text of slurmdbd.conf(5). */
-function accountingConfText({ keepMonths }: Accounting): string {
-  const kept = ['Event', 'Job', 'Resv', 'Step', 'Suspend', 'TXN', 'Usage'];
-  return `${confMark}
+const accountingConfText = `${confMark}
 DbdHost=localhost
 DbdPort=${accountingPort}
 AuthType=auth/munge
@@ -217,5 +238,4 @@ StorageType=accounting_storage/mysql
 StorageHost=localhost
 StorageUser=slurm
 StorageLoc=${schema}
-${kept.map(each => `Purge${each}After=${keepMonths}months\n`).join('')}`;
-}
+`;

@@ -131,7 +131,8 @@ const recreateSchema = `DROP DATABASE IF EXISTS ${schema}; CREATE DATABASE ${sch
 /** The last line of a complete dump from mariadb-dump begins with this text. */
 const dumpEnd = '-- Dump completed';
 
-async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
+/** Replaces the database with a dump. @throws ServiceError */
+export async function loadContent(host: Host, dump: Uint8Array): Promise<void> {
   const text = `${work}/load.sql`;
   const damaged = (why: string) => {
     const fix = 'move the file aside to start without accounting data';
@@ -207,7 +208,7 @@ export function changesSoFar(host: Host): Promise<string> {
 }
 
 /** Runs the MariaDB client. The account mysql administers the server, and slurm has access only to the accounting data. */
-function ask(
+export function ask(
   host: Host,
   user: 'mysql' | 'slurm',
   what: string,

@@ -1,6 +1,6 @@
 #!/bin/sh
-# SLURM's Prolog. It holds a job back while the agent mounts the home folders again. If that takes too long, SLURM requeues the job
-# and drains the node. The script never touches /home, where it could hang, and ends before BatchStartTimeout.
+# SLURM's Prolog. It holds a job back while the agent mounts the shared folders again. If that takes too long, SLURM requeues the job
+# and drains the node. The script never touches /cluster, where it could hang, and ends before BatchStartTimeout.
 : "${gpu_jobs:?}" "${jobs_folder:?}" "${mount_unit:?}" "${generated:?}" "${mounting_file:?}" "${file_system:?}" "${client_pattern:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # shellcheck disable=SC2174
@@ -9,9 +9,9 @@ PATH=/usr/sbin:/usr/bin:/sbin:/bin
 grep -qs "^$generated" "$mount_unit" || exit 0
 for _ in $(seq 40); do
   if grep -q "^Type=$file_system" "$mount_unit"; then
-    [ ! -e "$mounting_file" ] && grep -q " /home fuse.$file_system " /proc/mounts && pgrep --uid 0 --full "$client_pattern" >/dev/null && exit 0
+    [ ! -e "$mounting_file" ] && grep -q " /cluster fuse.$file_system " /proc/mounts && pgrep --uid 0 --full "$client_pattern" >/dev/null && exit 0
   else
-    grep -Eq ' /home nfs4? ' /proc/mounts && exit 0
+    grep -Eq ' /cluster nfs4? ' /proc/mounts && exit 0
   fi
   sleep 1
 done

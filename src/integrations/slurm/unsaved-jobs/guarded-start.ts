@@ -4,6 +4,7 @@
 
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { jobIdMax } from '../../../model/limits.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { generate, isOurs } from '../config/generated-files.ts';
 import { files } from '../names.ts';
@@ -33,9 +34,14 @@ export async function startKeeping(
   start: () => Promise<void>,
 ): Promise<void> {
   const { firstJobId, isKnown } = await setAside(host);
+  const restoredId = Number(await textOrEmpty(host, files.restoredJobId)) || 0;
+  const lowestId = Math.max(
+    saved ? 0 : (firstJobId ?? 0),
+    restoredId > 0 && restoredId < jobIdMax - 1 ? restoredId + 1 : 0,
+  );
   const begin = async (records: boolean) => {
     const lines = [
-      ...(saved || firstJobId === undefined ? [] : [`FirstJobId=${firstJobId}`]),
+      ...(lowestId === 0 ? [] : [`FirstJobId=${lowestId}`]),
       ...(saved || firstJobId === undefined ? [] : [`${restoredMark}${Math.floor(wallMs / 1000)}`]),
       ...(isKnown ? [] : [`${problemMark}${notFound}`]),
       records ? 'JobSubmitPlugins=lua' : `${problemMark}${notRecorded}`,

@@ -4,7 +4,7 @@ import { keepFiles, textOrEmpty } from '../../../host/file-text.ts';
 import { isMounted } from '../../../host/home-mount.ts';
 import type { Host } from '../../../host/host.ts';
 import type { SerialQueue } from '../../../host/serial.ts';
-import { settingsIn as homeSettingsIn } from '../../../model/home.ts';
+import { storageInUse } from '../../../model/home.ts';
 import { lacksPackages } from '../../../model/packages.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
@@ -94,7 +94,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
     return failure('slurmd', 'the SLURM versions are incompatible', mismatch);
   }
   // Without the home folders, jobs would fail.
-  if (homeSettingsIn(view)?.storage !== 'none' && !(await isMounted(host)))
+  if (storageInUse(view) !== 'none' && !(await isMounted(host)))
     return waiting('slurmd', 'waiting for the shared home folders');
   const own = ownNode(view);
   if (own && lacksPackages(view, own)) return waiting('slurmd', 'waiting for the packages to be installed');

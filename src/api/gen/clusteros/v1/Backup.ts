@@ -9,6 +9,7 @@ export interface Backup {
   'cluster'?: (string);
   'hasHomes'?: (boolean);
   'isOwn'?: (boolean);
+  'isPartial'?: (boolean);
 }
 
 export interface Backup__Output {
@@ -18,4 +19,5 @@ export interface Backup__Output {
   'cluster': (string);
   'hasHomes': (boolean);
   'isOwn': (boolean);
+  'isPartial': (boolean);
 }

@@ -9,6 +9,8 @@ import type { GetHomeUsageRequest as _clusteros_v1_GetHomeUsageRequest, GetHomeU
 import type { GetHomeUsageResponse as _clusteros_v1_GetHomeUsageResponse, GetHomeUsageResponse__Output as _clusteros_v1_GetHomeUsageResponse__Output } from '../../clusteros/v1/GetHomeUsageResponse.ts';
 import type { MoveDiskRequest as _clusteros_v1_MoveDiskRequest, MoveDiskRequest__Output as _clusteros_v1_MoveDiskRequest__Output } from '../../clusteros/v1/MoveDiskRequest.ts';
 import type { MoveDiskResponse as _clusteros_v1_MoveDiskResponse, MoveDiskResponse__Output as _clusteros_v1_MoveDiskResponse__Output } from '../../clusteros/v1/MoveDiskResponse.ts';
+import type { RepairHomeRequest as _clusteros_v1_RepairHomeRequest, RepairHomeRequest__Output as _clusteros_v1_RepairHomeRequest__Output } from '../../clusteros/v1/RepairHomeRequest.ts';
+import type { RepairHomeResponse as _clusteros_v1_RepairHomeResponse, RepairHomeResponse__Output as _clusteros_v1_RepairHomeResponse__Output } from '../../clusteros/v1/RepairHomeResponse.ts';
 import type { Task as _clusteros_v1_Task, Task__Output as _clusteros_v1_Task__Output } from '../../clusteros/v1/Task.ts';
 
 export interface HomeServiceClient extends grpc.Client {
@@ -48,6 +50,15 @@ export interface HomeServiceClient extends grpc.Client {
   moveDisk(argument: _clusteros_v1_MoveDiskRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_MoveDiskResponse__Output>): grpc.ClientUnaryCall;
   moveDisk(argument: _clusteros_v1_MoveDiskRequest, callback: grpc.requestCallback<_clusteros_v1_MoveDiskResponse__Output>): grpc.ClientUnaryCall;
   
+  RepairHome(argument: _clusteros_v1_RepairHomeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  RepairHome(argument: _clusteros_v1_RepairHomeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  RepairHome(argument: _clusteros_v1_RepairHomeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  RepairHome(argument: _clusteros_v1_RepairHomeRequest, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  repairHome(argument: _clusteros_v1_RepairHomeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  repairHome(argument: _clusteros_v1_RepairHomeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  repairHome(argument: _clusteros_v1_RepairHomeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  repairHome(argument: _clusteros_v1_RepairHomeRequest, callback: grpc.requestCallback<_clusteros_v1_RepairHomeResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface HomeServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -59,6 +70,8 @@ export interface HomeServiceHandlers extends grpc.UntypedServiceImplementation {
   
   MoveDisk: grpc.handleUnaryCall<_clusteros_v1_MoveDiskRequest__Output, _clusteros_v1_MoveDiskResponse>;
   
+  RepairHome: grpc.handleUnaryCall<_clusteros_v1_RepairHomeRequest__Output, _clusteros_v1_RepairHomeResponse>;
+  
 }
 
 export interface HomeServiceDefinition extends grpc.ServiceDefinition {
@@ -66,4 +79,5 @@ export interface HomeServiceDefinition extends grpc.ServiceDefinition {
   GetDiskMove: MethodDefinition<_clusteros_v1_GetDiskMoveRequest, _clusteros_v1_Task, _clusteros_v1_GetDiskMoveRequest__Output, _clusteros_v1_Task__Output>
   GetHomeUsage: MethodDefinition<_clusteros_v1_GetHomeUsageRequest, _clusteros_v1_GetHomeUsageResponse, _clusteros_v1_GetHomeUsageRequest__Output, _clusteros_v1_GetHomeUsageResponse__Output>
   MoveDisk: MethodDefinition<_clusteros_v1_MoveDiskRequest, _clusteros_v1_MoveDiskResponse, _clusteros_v1_MoveDiskRequest__Output, _clusteros_v1_MoveDiskResponse__Output>
+  RepairHome: MethodDefinition<_clusteros_v1_RepairHomeRequest, _clusteros_v1_RepairHomeResponse, _clusteros_v1_RepairHomeRequest__Output, _clusteros_v1_RepairHomeResponse__Output>
 }

@@ -7,6 +7,7 @@ export interface RestoreFilesRequest {
   'backup'?: (string);
   'overwrite'?: (boolean);
   'dryRun'?: (boolean);
+  'to'?: (string);
 }
 
 export interface RestoreFilesRequest__Output {
@@ -15,4 +16,5 @@ export interface RestoreFilesRequest__Output {
   'backup': (string);
   'overwrite': (boolean);
   'dryRun': (boolean);
+  'to': (string);
 }

@@ -1,11 +1,11 @@
 // Original file: proto/clusteros/v1/backup.proto
 
-import type { Backup as _clusteros_v1_Backup, Backup__Output as _clusteros_v1_Backup__Output } from '../../clusteros/v1/Backup.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface RestoreFilesResponse {
-  'backups'?: readonly (_clusteros_v1_Backup)[];
+  'operation'?: (number | string | Long);
 }
 
 export interface RestoreFilesResponse__Output {
-  'backups': (_clusteros_v1_Backup__Output)[];
+  'operation': (number);
 }

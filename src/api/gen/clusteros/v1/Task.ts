@@ -5,11 +5,9 @@ import type { TaskState as _clusteros_v1_TaskState, TaskState__Output as _cluste
 export interface Task {
   'state'?: (_clusteros_v1_TaskState);
   'text'?: (string);
-  'answer'?: (string);
 }
 
 export interface Task__Output {
   'state': (_clusteros_v1_TaskState__Output);
   'text': (string);
-  'answer': (string);
 }

@@ -1,0 +1,135 @@
+// Lets users and administrators look at the backups, and restore from them.
+import { normalize } from 'node:path';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { restoreRequest } from '../../model/backup.ts';
+import {
+  settingsIn as homeSettingsIn,
+  isShared,
+  projectsFolder,
+  sharedFolder,
+  storageInUse,
+} from '../../model/home.ts';
+import { runningOperations } from '../../model/operations.ts';
+import { type SignedRequest, signedText } from '../../model/signed-request.ts';
+import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
+import { restoreCluster as clusterSequence } from '../../operations/restore-cluster.ts';
+import { restoreFiles as filesSequence } from '../../operations/restore-files.ts';
+import { askMember } from './ask.ts';
+import { askRunner, runnerOf } from './backups.ts';
+import { authorise } from './caller.ts';
+import { openOperation, refusalTexts } from './decide.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { denied, invalid, notFound, rejected } from './refusal.ts';
+import { restoreState } from './state-backup.ts';
+
+interface Requester {
+  /** 0 for an administrator. */
+  readonly uid: number;
+  /** The folders within which the requester may restore. */
+  readonly folders: readonly string[];
+}
+
+/**
+ * Identifies the user who has signed `request` with munge(1), as SLURM's commands do. munged accepts each credential only once. Without a
+ * credential, the caller must be an administrator.
+ * @throws Refusal
+ */
+async function requesterOf(
+  { agent, host, caller }: AdminContext,
+  credential: string,
+  request: SignedRequest,
+): Promise<Requester> {
+  if (credential === '') {
+    authorise(caller, 'administrator');
+    return { uid: 0, folders: [sharedFolder] };
+  }
+  const options = { input: credential, timeoutMs: commandTimeoutMs };
+  const { exitCode, stdout, stderr } = await host.run('unmunge', ['--numeric', '--keys=UID'], options);
+  const [, uid, signed = ''] = /^UID:\s+(\d+)\n\n(.*)$/s.exec(stdout) ?? [];
+  if (exitCode !== 0 || uid === undefined) throw denied(`cannot tell who you are: ${stderr.trim()}`);
+  if (signed !== signedText(request)) throw denied('the credential is for another request');
+  const settings = usersIn(agent.view());
+  const user = settings && withProjectGroups(settings).find(each => each.uid === Number(uid));
+  if (!user)
+    throw denied('only the users of the cluster can restore their own files: run the command with sudo');
+  const projects = settings.projects.filter(({ name }) => user.groups.includes(name));
+  return { uid: user.uid, folders: [user.home, ...projects.map(({ name }) => `${projectsFolder}/${name}`)] };
+}
+
+/** Returns the path without `..` and a final slash. @throws Refusal unless the requester may restore there */
+function permitted({ folders }: Requester, given: string): string {
+  const path = normalize(given).replace(/(?<=.)\/$/, '');
+  if (
+    !restoreRequest.shape.path.safeParse(given).success ||
+    !isShared(path) ||
+    path.startsWith(`${sharedFolder}/.staging`)
+  )
+    throw invalid('bad-path', `only the files in ${sharedFolder} have backups`);
+  if (!folders.some(folder => `${path}/`.startsWith(`${folder}/`)))
+    throw denied(`you can restore only files in ${folders.join(' and ')}`);
+  return path;
+}
+
+export const listBackups: Handler<'ListBackups'> = async (admin, { credential }) => {
+  const { uid } = await requesterOf(admin, credential, 'list');
+  return { backups: await askRunner(admin, 'backup.list', { uid }) };
+};
+
+export const listVersions: Handler<'ListVersions'> = async (admin, { credential, path }) => {
+  const who = await requesterOf(admin, credential, { versionsOf: path });
+  return {
+    versions: await askRunner(admin, 'backup.versions', { uid: who.uid, path: permitted(who, path) }),
+  };
+};
+
+export const restoreFiles: Handler<'RestoreFiles'> = async (admin, { credential, ...request }) => {
+  const who = await requesterOf(admin, credential, request);
+  const view = admin.agent.view();
+  const { backup, overwrite, dryRun } = request;
+  const spec = {
+    path: permitted(who, request.path),
+    to: request.to && permitted(who, request.to),
+    backup,
+    overwrite,
+    dryRun,
+  };
+  if (!/^[0-9a-f]{0,64}$/.test(backup))
+    throw notFound('no-such-backup', 'there is no such backup: run "clusterctl backup list"');
+  const runner = runnerOf(admin);
+  if (storageInUse(view) === 'none')
+    throw rejected(
+      'no-role',
+      'the members do not share their folders: run "clusterctl home set replicated" as root',
+    );
+  if (homeSettingsIn(view)?.move || runningOperations(view, 'restore').length > 0)
+    throw rejected('already-running', 'all files are being moved or restored: run "clusterctl operations"');
+  const running = runningOperations(view, 'restore-files').find(({ token }) => token === who.uid);
+  if (running && JSON.stringify(running.spec) === JSON.stringify(spec)) return { operation: running.id };
+  if (running) throw rejected('already-running', 'another restore of yours is running: wait for it to end');
+  return { operation: await openOperation(admin, filesSequence, runner.id, spec, who.uid) };
+};
+
+export const getRestoreStatus: Handler<'GetRestoreStatus'> = async (admin, { credential }) => {
+  const { uid } = await requesterOf(admin, credential, 'status');
+  const view = admin.agent.view();
+  const latest = view.operations.findLast(
+    ({ kind, token }) => ['restore-files', 'restore'].includes(kind) && token === uid,
+  );
+  const member =
+    view.nodes.find(({ id }) => latest?.kind === 'restore-files' && id === latest.node) ?? runnerOf(admin);
+  const { state, text, result } = await askMember(admin, member, 'backup.restoreStatus', { version: 0, uid });
+  return { state, text, ...result };
+};
+
+export const restoreCluster: Handler<'RestoreCluster'> = async (admin, { backup, dryRun }) => {
+  const [running] = runningOperations(admin.agent.state, 'restore');
+  if (running?.spec.backup === backup && !dryRun) return { operation: running.id };
+  if (running && !dryRun) throw rejected('already-running', refusalTexts['already-running']);
+  const found = (await askRunner(admin, 'backup.list', { uid: 0 })).find(({ id }) => id === backup);
+  if (!found) throw notFound('no-such-backup', `backup ${backup} not found`);
+  const state = await askRunner(admin, 'backup.state', { backup });
+  const { changes } = await restoreState(admin, state, { dryRun: true, isNewCluster: true });
+  if (dryRun) return { changes };
+  const spec = { backup, cluster: found.cluster, hasHomes: found.hasHomes };
+  return { changes, operation: await openOperation(admin, clusterSequence, admin.agent.options.id, spec) };
+};

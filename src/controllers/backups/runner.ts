@@ -1,0 +1,213 @@
+// The steps of a backup (src/operations/backup.ts) on the member that makes it. Each is a task, and its result goes into the cluster state.
+import { dirname } from 'node:path';
+import { textOrEmpty } from '../../host/file-text.ts';
+import { sharedIn } from '../../host/home-mount.ts';
+import type { Host } from '../../host/host.ts';
+import { fromPieces } from '../../host/pieces.ts';
+import { Task } from '../../host/tasks.ts';
+import { storageFacts } from '../../integrations/gluster/facts.ts';
+import {
+  accountsInBackup,
+  type RecordKey,
+  recordOf,
+  secretOf,
+  settingsIn,
+  type TaskStatus,
+} from '../../model/backup.ts';
+import { isHere } from '../../model/drains.ts';
+import {
+  copyHas,
+  settingsIn as homeSettingsIn,
+  probeFolder,
+  sharedFolder,
+  stagingFolder,
+  storageInUse,
+  storageMembers,
+  storageReport,
+} from '../../model/home.ts';
+import { runningOperations } from '../../model/operations.ts';
+import type { RequestOf } from '../../model/requests.ts';
+import { messageOf, oneLine } from '../../model/service-error.ts';
+import { accountingMemberIn } from '../../model/slurm.ts';
+import { type Repository, type Shared, snapshotTop } from '../../model/tasks.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { checkFailure, isCheckDue } from './schedule.ts';
+import { targetProblem } from './target.ts';
+
+export type RunnerParts = Pick<Context, 'record' | 'stateBackup' | 'counterparts' | 'trustedMs'>;
+
+/** A request to a member ends after 150 s. */
+const accountsTimeoutMs = 100_000;
+const sampleFolder = '/var/cache/clusteros-restic/sample';
+const skipped = [
+  storageFacts.metadataPattern,
+  ...[probeFolder, stagingFolder].map(each => each.slice(sharedFolder.length + 1)),
+  '.moved-*',
+  // A file server shows its own snapshots here.
+  '.snapshot',
+  '.zfs',
+];
+const done: TaskStatus = { state: 'done', text: '' };
+
+export const notShared =
+  'the members do not share their folders, so a backup would have no files: run "clusterctl home set replicated" first';
+
+/** @throws Error if the repository must not be used */
+export async function repositoryOf(host: Host, view: ClusterView): Promise<Repository> {
+  const { repository: address } = settingsIn(view);
+  const [password, problem] = [secretOf(view, 'password'), await targetProblem(host, address)];
+  if (password === '')
+    throw new Error('the password is missing: run "clusterctl backup set" with --password-file');
+  if (problem !== '') throw new Error(problem);
+  return { address, password, environment: secretOf(view, 'environment'), sshKey: secretOf(view, 'sshKey') };
+}
+
+/** The member's own copy is much faster to read, but only the mount is right while the copies differ. @throws Error */
+function sourceIn(view: ClusterView): Shared {
+  if (storageInUse(view) === 'none') throw new Error(notShared);
+  if (homeSettingsIn(view)?.move?.stage === 'copying')
+    throw new Error('the files are moving to another storage');
+  const members = storageInUse(view) === 'replicated' ? storageMembers(view) : [];
+  const own = members.find(({ id }) => id === view.self.id);
+  const isComplete =
+    own !== undefined &&
+    storageReport(own)?.state === 'ready' &&
+    copyHas(own, 'copy') &&
+    members.every(each => isHere(each) && !copyHas(each, 'incomplete') && !copyHas(each, 'rebuilding'));
+  return isComplete ? { folder: storageFacts.copyFolder, isMount: false } : sharedIn(view);
+}
+
+const orFailure = <Status>(status: Promise<Status>) =>
+  status.catch(error => ({ state: 'failed' as const, text: oneLine(messageOf(error)), result: undefined }));
+
+export class Runner {
+  readonly #parts: RunnerParts;
+
+  constructor(parts: RunnerParts) {
+    this.#parts = parts;
+  }
+
+  async save(
+    host: Host,
+    view: ClusterView,
+    { operation, creates }: RequestOf<'backup.save'>,
+  ): Promise<TaskStatus> {
+    const task = new Task(host, 'backup');
+    const noteFile = `${task.folder}/omitted`;
+    const input = async () => {
+      const [repository, source] = [await repositoryOf(host, view), sourceIn(view)];
+      const lacking = await this.#fetchAccounts(
+        host,
+        view,
+        `${task.folder}/${snapshotTop}${accountsInBackup}`,
+      );
+      await host.writeFile(noteFile, lacking, { mode: 0o600, isVolatile: true });
+      return {
+        repository,
+        cluster: view.clusterId,
+        creates,
+        source,
+        skipped,
+        state: await this.#parts.stateBackup(),
+      };
+    };
+    const { state, text, result } = await orFailure(task.ensure(String(operation), input));
+    if (state === 'running') return { state, text };
+    if (!result) return await this.#record(view, operation, 'failed', text);
+    const [first] = result.omitted;
+    const more = result.omitted.length > 1 ? ' and other files' : '';
+    const files =
+      first &&
+      `${JSON.stringify(first.slice(0, 120))}${more}, which would take too long to read (sparse, or nested too deeply)`;
+    const omitted = [files, await textOrEmpty(host, noteFile)].filter(Boolean).join(', and ');
+    const summary = `backup ${result.backup} has ${result.files} files (${Math.ceil(result.bytes / 2 ** 20)} MiB)`;
+    return await this.#record(view, operation, 'done', summary, oneLine(omitted));
+  }
+
+  async check(
+    host: Host,
+    view: ClusterView,
+    { operation, ifDue, readsAll }: RequestOf<'backup.check'>,
+  ): Promise<TaskStatus> {
+    const task = new Task(host, 'check');
+    if (ifDue && !isCheckDue(view) && (await task.id()) !== String(operation)) return done;
+    const input = async () => ({
+      repository: await repositoryOf(host, view),
+      cluster: view.clusterId,
+      // Another random part could miss the damage.
+      readsAll: readsAll || checkFailure(view) !== undefined,
+      scratch: sampleFolder,
+    });
+    const { state, text, result } = await orFailure(task.ensure(String(operation), input));
+    if (state === 'running') return { state, text };
+    if (!result) return await this.#record(view, operation, 'check-failed', text);
+    return await this.#record(view, operation, 'checked', `restored a sample of ${result.files} files`);
+  }
+
+  async prune(host: Host, view: ClusterView, { operation }: RequestOf<'backup.prune'>): Promise<TaskStatus> {
+    const task = new Task(host, 'prune');
+    const nowMs = (await task.id()) === String(operation) ? 0 : await this.#parts.trustedMs(host);
+    // The old backups can wait for another night.
+    if (nowMs === undefined) return done;
+    const input = async () => ({
+      repository: await repositoryOf(host, view),
+      cluster: view.clusterId,
+      shared: sharedIn(view),
+      nowMs: Math.round(nowMs),
+      restoring: [...runningOperations(view, 'restore-files'), ...runningOperations(view, 'restore')].map(
+        ({ token }) => token,
+      ),
+    });
+    const { state, text } = await orFailure(task.ensure(String(operation), input));
+    if (state === 'running' || state === 'done') return { state, text };
+    return await this.#record(
+      view,
+      operation,
+      'failed',
+      `it is saved, but the old backups could not be deleted: ${text}`,
+    );
+  }
+
+  /** The progress of the step that is running, or else the latest results. */
+  async status(host: Host, view: ClusterView): Promise<TaskStatus> {
+    for (const kind of ['backup', 'check', 'prune'] as const) {
+      const { state, text } = await new Task(host, kind).status();
+      if (state === 'running') return { state, text };
+    }
+    const { text = '', omitted = '' } = recordOf(view, 'done')?.fields ?? {};
+    return { state: 'done', text: omitted === '' ? String(text) : `${text}, but lacks ${omitted}` };
+  }
+
+  /** Resolves with what the backup will lack; empty if nothing. The files matter more than the history, so a failure stops nothing. */
+  async #fetchAccounts(host: Host, view: ClusterView, file: string): Promise<string> {
+    const holder = accountingMemberIn(view);
+    if (!holder) return '';
+    try {
+      const ask = (offset: number) =>
+        this.#parts.counterparts.ask(holder, 'slurm.accounts', { offset }, accountsTimeoutMs);
+      const content = await fromPieces(ask);
+      await host.ensureFolder(dirname(file), { mode: 0o700 });
+      await host.writeFile(file, content, { mode: 0o600, isVolatile: true });
+      return '';
+    } catch (error) {
+      return `the latest accounting history (${messageOf(error)})`;
+    }
+  }
+
+  /** The step ends only once its result is in the cluster state. */
+  async #record(
+    view: ClusterView,
+    operation: number,
+    key: RecordKey,
+    text: string,
+    omitted = '',
+  ): Promise<TaskStatus> {
+    const why = text || 'it was interrupted';
+    const message = `operation ${operation}: ${why}${omitted && `, but lacks ${omitted}`}`;
+    const fields = { text: why, omitted, sinceMs: settingsIn(view).sinceMs };
+    if (!(await this.#parts.record([{ key, event: `backup.${key}`, message, fields }])))
+      return { state: 'running', text: 'saving the result' };
+    return { state: key.endsWith('failed') ? 'failed' : 'done', text: why };
+  }
+}

@@ -1,0 +1,60 @@
+// Checks a repository that is a folder of this machine.
+import { dirname } from 'node:path';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs, firstUserId } from '../../host/limits.ts';
+import { entriesAt } from '../../host/owners.ts';
+import { nobodyId } from '../../model/home.ts';
+
+const unitFolder = '/etc/systemd/system';
+
+const wayTo = (path: string): readonly string[] =>
+  path === '/' ? [] : [...wayTo(dirname(path)), path.replace(/\/+$/, '')];
+
+/** The second field of each line of a file in the format of fstab(5). */
+const mountPointsIn = (table: string) =>
+  table
+    .split('\n')
+    .filter(line => !/^\s*#/.test(line))
+    .flatMap(line => line.trim().split(/\s+/)[1] ?? [])
+    .map(field =>
+      field.replace(/\\([0-7]{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8))),
+    )
+    .map(path => path.replace(/(?<=.)\/+$/, ''));
+
+/** The folders at which this machine is meant to have a file system. */
+async function plannedMountPoints(host: Host): Promise<readonly string[]> {
+  const units = (await host.listFolder(unitFolder)).filter(name => name.endsWith('.mount'));
+  // A masked unit is a link to /dev/null.
+  const texts = await Promise.all(
+    units.map(name => textOrEmpty(host, `${unitFolder}/${name}`).catch(() => '')),
+  );
+  return [
+    ...mountPointsIn(await textOrEmpty(host, '/etc/fstab')),
+    ...texts.flatMap(text => /^Where=(.*)$/m.exec(text)?.[1] ?? []),
+  ];
+}
+
+/** Says why the repository must not be used now; empty if it may. */
+export async function targetProblem(host: Host, repository: string): Promise<string> {
+  if (!repository.startsWith('/')) return '';
+  const resolve = async (path: string) => {
+    const { exitCode, stdout } = await host.run('realpath', ['-m', '--', path], {
+      timeoutMs: commandTimeoutMs,
+    });
+    return exitCode === 0 ? stdout.trimEnd() : undefined;
+  };
+  const real = await resolve(repository);
+  if (real === undefined) return `${repository} does not respond: check its disk`;
+  const way = [...new Set([...wayTo(repository), ...wayTo(real)])];
+  const mounted = mountPointsIn(await textOrEmpty(host, '/proc/self/mounts'));
+  for (const place of (await plannedMountPoints(host)).filter(each => way.includes(each)))
+    if (!mounted.includes((await resolve(place)) ?? place))
+      return `nothing is mounted at ${place}, so the backups would go to another disk: connect its disk, and run "mount ${place}"`;
+  const [open] =
+    [...(await entriesAt(host, way))].find(
+      ([, { uid, mode, isLink }]) =>
+        (uid >= firstUserId && uid !== nobodyId) || (!isLink && (mode & 0o002) !== 0),
+    ) ?? [];
+  return open === undefined ? '' : `users can change ${open}: give it to root`;
+}

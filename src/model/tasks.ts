@@ -1,0 +1,89 @@
+// The work on people's files that the agent hands to a process of its own (src/tasks), and what comes back.
+import { z } from 'zod';
+import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
+
+const text = z.string();
+const count = z.int().min(0);
+const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
+const task = <Input extends z.ZodRawShape, Output extends z.ZodType>(input: Input, output: Output) => ({
+  input: z.object(input),
+  output,
+});
+
+/** The IDs of a user. The first group is the primary one. */
+const account = z.object({ uid: count, gids: list(count) });
+export type Account = z.infer<typeof account>;
+
+/** The arguments of mount(8). */
+const mountable = z.object({ what: text, type: text, options: list(text) });
+export type Mountable = z.infer<typeof mountable>;
+
+/** Where the shared folders are. If `isMount` is set, a task refuses to work on the local disk below the mount point. */
+const shared = z.object({ folder: text, isMount: z.boolean() });
+export type Shared = z.infer<typeof shared>;
+
+/** `environment` has lines of NAME=VALUE. */
+const repository = z.object({ address: text, password: text, environment: text, sshKey: text });
+export type Repository = z.infer<typeof repository>;
+
+/** `id` is the UID of a home or of a service's folder, and the GID of a project. */
+const wantedFolder = z.object({ path: text, kind: z.enum(['home', 'project', 'service']), id: count });
+export type WantedFolder = z.infer<typeof wantedFolder>;
+
+/** A path below the shared folders. Each character is one byte, because a name need not be UTF-8. */
+export const rawPath = z.string().max(4096);
+
+/** Who asks about backups. `account` is absent for an administrator. `clusters` are the IDs whose backups count as this cluster's. */
+const reader = { repository, account: account.optional(), clusters: list(text) };
+
+export const tasks = {
+  'create-folders': task({ shared, folders: list(wantedFolder) }, z.object({ problems: list(text) })),
+  /** Proves that root can write to a file system. */
+  'try-mount': task({ storage: mountable }, z.null()),
+  /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals. */
+  move: task({ shared, source: z.union([text, mountable]) }, z.object({ conflicts: count, keptIn: text })),
+  /** Answers with those of `suspects`, and of the entries in them, that give I/O errors, and with the files of `stuck` that nobody writes. */
+  'find-damage': task({ shared, suspects: list(rawPath), stuck: list(rawPath) }, list(rawPath)),
+  /** Moves `paths` out of this member's copy into the folder `aside`. */
+  'take-out': task({ copy: text, aside: text, paths: list(rawPath) }, z.null()),
+  /** `source` is the folder to save, without its entries `skipped`. `omitted` names the files that were left out on purpose. */
+  backup: task(
+    { repository, cluster: text, creates: z.boolean(), source: shared, skipped: list(text), state: text },
+    z.object({ backup: text, files: count, bytes: count, omitted: list(text) }),
+  ),
+  /** Reads a part of the repository, or all of it, and restores a sample of the newest backup. */
+  check: task(
+    { repository, cluster: text, readsAll: z.boolean(), scratch: text },
+    z.object({ files: count }),
+  ),
+  /** `nowMs` is a time that the members agree on. `restoring` lists the users whose restore is running. */
+  prune: task({ repository, cluster: text, shared, nowMs: count, restoring: list(count) }, z.null()),
+  list: task(reader, list(backupShape)),
+  versions: task({ ...reader, path: text }, list(versionShape)),
+  /** Writes one of the cluster's own files in a backup to `target`. Answers with false if the backup lacks it. */
+  extract: task({ repository, backup: text, file: text, target: text }, z.boolean()),
+  /** `owners` are the accounts of the homes, by path. In a new cluster, the backup also replaces unchanged files from /etc/skel. */
+  restore: task(
+    {
+      ...reader,
+      ...restoreRequest.shape,
+      shared,
+      owners: z.record(text, account),
+      isNewCluster: z.boolean(),
+    },
+    restoreResult,
+  ),
+};
+
+export type TaskKind = keyof typeof tasks;
+export type InputOf<Kind extends TaskKind> = z.infer<(typeof tasks)[Kind]['input']>;
+export type OutputOf<Kind extends TaskKind> = z.infer<(typeof tasks)[Kind]['output']>;
+
+/** The files in the folder of a task. */
+export const taskFiles = { input: 'input.json', status: 'status.json' } as const;
+
+/** The folder in a backup task's folder that becomes the top of the snapshot. */
+export const snapshotTop = 'top';
+
+/** A folder with this suffix has files that still have to be moved into the shared folders. */
+export const pendingSuffix = '.pending';

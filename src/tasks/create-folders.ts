@@ -1,0 +1,87 @@
+// Creates home folders, project folders and the folders of services. Each appears complete, and with the right owner, in one step.
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
+import { messageOf } from '../model/service-error.ts';
+import type { InputOf, OutputOf, WantedFolder } from '../model/tasks.ts';
+import { namesIn } from './folder.ts';
+import { codeOf, discard, run, stagingIn, topOf } from './work.ts';
+
+export async function createFolders({
+  shared,
+  folders,
+}: InputOf<'create-folders'>): Promise<OutputOf<'create-folders'>> {
+  const top = topOf(shared);
+  for (const parent of [homesFolder, projectsFolder]) ensureParents(top, `${parent}/NAME`);
+  const problems: string[] = [];
+  for (const folder of folders)
+    try {
+      create(top, folder);
+    } catch (error) {
+      problems.push(`cannot create ${folder.path}: ${messageOf(error)}`);
+    }
+  return { problems };
+}
+
+/** Creates the folders on the way to `path`, and closes them. A user who could create /cluster/home/NAME would run code as NAME. */
+export function ensureParents(top: string, path: string): void {
+  let parent = top;
+  for (const name of ['', ...namesIn(dirname(path.slice(sharedFolder.length)))]) {
+    parent += name && `/${name}`;
+    if (!existsSync(parent)) mkdirSync(parent, { recursive: true, mode: 0o755 });
+    const stats = lstatSync(parent);
+    if (!stats.isDirectory() || stats.uid !== 0) throw new Error(`${parent} is not a folder of root`);
+    if ((stats.mode & 0o022) !== 0) chmodSync(parent, 0o755);
+  }
+}
+
+function create(top: string, { path, kind, id }: WantedFolder): void {
+  const target = top + path.slice(sharedFolder.length);
+  ensureParents(top, path);
+  if (lstatSync(target, { throwIfNoEntry: false })) return;
+  const work = mkdtempSync(stagingIn(top, 'new-'));
+  const staged = `${work}/folder`;
+  try {
+    mkdirSync(staged, { mode: 0o700 });
+    if (kind === 'project') prepareProject(staged, id);
+    else prepareHome(staged, id, kind === 'home');
+    renameSync(staged, target);
+  } catch (error) {
+    // With an NFS server, another member may have been faster.
+    if (!['EEXIST', 'ENOTEMPTY'].includes(codeOf(error))) throw error;
+  } finally {
+    discard(work);
+  }
+}
+
+function prepareHome(folder: string, uid: number, hasSkeleton: boolean): void {
+  if (hasSkeleton && existsSync('/etc/skel')) run(['cp', '-RP', '/etc/skel/.', folder]);
+  // rename(2) replaces an empty folder. If a file is created in it meanwhile, the copies of replicated storage never agree again.
+  if (readdirSync(folder).length === 0) writeFileSync(`${folder}/.keep`, '');
+  run(['chmod', '-R', 'go=', folder]);
+  // The owner's group can traverse the folder, because SLURM uses that group's permissions to read containers.
+  chmodSync(folder, 0o710);
+  run(['chown', '-hR', `${uid}:${uid}`, folder]);
+}
+
+/** New files get the project's group from the setgid bit, and its write permission from the default ACL, whatever the umask is (acl(5)). */
+function prepareProject(folder: string, gid: number): void {
+  chownSync(folder, 0, gid);
+  chmodSync(folder, 0o2770);
+  const acl = ['user::rwx', 'group::rwx', `group:${gid}:rwx`, 'mask::rwx', 'other::---'];
+  // Unlike setfacl, this program is on every member. It ignores a file system without ACLs, such as NFS 4.
+  run(
+    ['systemd-tmpfiles', '--create', '-'],
+    `a ${folder} - - - - ${acl.map(each => `default:${each}`).join()}\n`,
+  );
+}

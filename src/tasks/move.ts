@@ -1,0 +1,132 @@
+// Moves everybody's files into the shared folders: from another storage, or from a folder of this member. The originals are kept.
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  statfsSync,
+} from 'node:fs';
+import { hostname } from 'node:os';
+import { basename, dirname } from 'node:path';
+import { rawOf } from '../host/raw-paths.ts';
+import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
+import { messageOf } from '../model/service-error.ts';
+import { type InputOf, type OutputOf, pendingSuffix } from '../model/tasks.ts';
+import { ensureParents } from './create-folders.ts';
+import { Folder } from './folder.ts';
+import { Merge, Tally } from './merge.ts';
+import { discard, mountPrivately, stagingIn, stream, topOf, type Work } from './work.ts';
+
+const parents = [homesFolder, projectsFolder].map(each => basename(each));
+const volumes = basename(volumesFolder);
+const progressPollMs = 2000;
+
+export async function tryMount({ storage }: InputOf<'try-mount'>, work: Work): Promise<null> {
+  const top = mountPrivately({ ...storage, options: [...storage.options, 'retry=0'] }, work);
+  try {
+    const probe = mkdtempSync(`${top}/.clusteros-`);
+    const { uid } = lstatSync(probe);
+    rmdirSync(probe);
+    if (uid !== 0) throw new Error(`root's files get the UID ${uid}`);
+  } catch (error) {
+    throw new Error(`export ${storage.what} with rw,no_root_squash (${messageOf(error)})`);
+  }
+  return null;
+}
+
+/** The folders that move one at a time, relative to `top`: each home, each project, and whatever else root has put there. */
+function areasIn(top: string): readonly string[] {
+  return readdirSync(top, { withFileTypes: true }).flatMap(entry => {
+    const { name } = entry;
+    if (parents.includes(name) && entry.isDirectory())
+      return readdirSync(`${top}/${name}`).map(each => `${name}/${each}`);
+    const isHidden =
+      name === 'lost+found' || (name.startsWith('.') && !(name === volumes && entry.isDirectory()));
+    return isHidden ? [] : [name];
+  });
+}
+
+export async function move({ shared, source }: InputOf<'move'>, work: Work): Promise<OutputOf<'move'>> {
+  const top = topOf(shared);
+  const from = typeof source === 'string' ? source : mountPrivately(source, work);
+  mkdirSync(top, { recursive: true, mode: 0o755 });
+  refuseOverlap(from, top);
+  const kept = `.moved-${new Date().toISOString().replaceAll(':', '')}`;
+  const tally = new Tally();
+  const areas = areasIn(from);
+  for (const [at, area] of areas.entries()) {
+    const progress = (text: string) => work.progress(`folder ${at + 1} of ${areas.length}: ${text}`);
+    await moveArea(`${from}/${area}`, top, area, tally, progress);
+    // The original must not move a second time, after its owner has gone on working. Other entries of an NFS server are not ours.
+    if (![...parents, volumes].includes(area.split('/')[0] ?? '')) continue;
+    mkdirSync(dirname(`${from}/${kept}/${area}`), { recursive: true, mode: 0o700 });
+    renameSync(`${from}/${area}`, `${from}/${kept}/${area}`);
+  }
+  if (typeof source !== 'string') return { conflicts: tally.conflicts, keptIn: `${source.what}/${kept}` };
+  const done = source.slice(0, -pendingSuffix.length);
+  renameSync(source, done);
+  return { conflicts: tally.conflicts, keptIn: done };
+}
+
+/** One NFS export can have several names, and one can lie inside another. The move would then put the only copy aside. */
+function refuseOverlap(from: string, top: string): void {
+  const mark = mkdtempSync(`${top}/.moving-`);
+  const places = [from, ...readdirSync(from).map(name => `${from}/${name}`)];
+  const overlaps = places.some(each => existsSync(`${each}/${basename(mark)}`));
+  rmdirSync(mark);
+  if (overlaps)
+    throw new Error('the old storage contains the new one: run "clusterctl home set" again with --no-move');
+}
+
+async function moveArea(
+  source: string,
+  top: string,
+  area: string,
+  tally: Tally,
+  progress: (text: string) => void,
+): Promise<void> {
+  const staging = stagingIn(top, `move-${hostname()}`);
+  const parent = dirname(`${sharedFolder}/${area}`);
+  discard(staging);
+  mkdirSync(staging, { mode: 0o700 });
+  try {
+    await copy(source, staging, progress);
+    ensureParents(top, `${sharedFolder}/${area}`);
+    using staged = Folder.open(staging);
+    using live = Folder.open(dirname(`${top}/${area}`));
+    const onProgress = ({ files }: Tally) => progress(`${files} files are in place`);
+    new Merge({ ifExists: 'keep-both', ignoresSkeleton: true, onProgress }, tally).folder(
+      staged,
+      live,
+      rawOf(parent),
+    );
+  } finally {
+    discard(staging);
+  }
+}
+
+async function copy(source: string, into: string, progress: (text: string) => void): Promise<void> {
+  const freeMib = () => {
+    const { bfree, bsize } = statfsSync(into);
+    return Math.round((bfree * bsize) / 2 ** 20);
+  };
+  const before = freeMib();
+  const timer = setInterval(
+    () => progress(`copied about ${Math.max(0, before - freeMib())} MiB`),
+    progressPollMs,
+  );
+  let [problem, lacksAcls] = ['', false];
+  // Without this capability, cp does not see the attributes that replicated storage keeps on its copies.
+  const cp = ['setpriv', '--bounding-set=-sys_admin', 'cp', '--archive', '--sparse=always'] as const;
+  const exitCode = await stream([...cp, '--target-directory', into, '--', source], {
+    onError(line) {
+      if (/^cp: preserving permissions for .*: Operation not supported$/.test(line)) lacksAcls = true;
+      else problem ||= line.replace(/.*: /, '');
+    },
+  }).finally(() => clearInterval(timer));
+  if (exitCode !== 0 && (problem !== '' || !lacksAcls || exitCode !== 1))
+    throw new Error(`cannot copy ${basename(source)}: ${problem || 'cp was killed'}`);
+}

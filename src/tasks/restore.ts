@@ -1,0 +1,251 @@
+// Restores files: pins one backup, lets restic write what is missing into a new folder with the owner's rights, and moves that into place.
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { bytesOf, rawOf } from '../host/raw-paths.ts';
+import type { RestoreResult } from '../model/backup.ts';
+import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
+import type { Account, InputOf } from '../model/tasks.ts';
+import { type Found, lookUp, topIn, visibleTo } from './catalogue.ts';
+import { ensureParents } from './create-folders.ts';
+import { Folder, namesIn } from './folder.ts';
+import { Merge, Tally } from './merge.ts';
+import { type Pin, Pins } from './pins.ts';
+import { coarsened, comparable, isPartial, type Node, Restic, type Snapshot } from './restic.ts';
+import { RestorePlan } from './restore-plan.ts';
+import { codeOf, discard, stagingIn, topOf, type Work } from './work.ts';
+
+type Input = InputOf<'restore'>;
+
+/** The folders whose entries are restored one at a time, so that a repeated restore of everything continues where it was. */
+const containers = [sharedFolder, homesFolder, projectsFolder];
+
+interface Run {
+  readonly input: Input;
+  readonly work: Work;
+  readonly restic: Restic;
+  readonly snapshot: Snapshot;
+  /** The top of the shared folders on this machine. */
+  readonly top: string;
+  readonly result: { -readonly [Key in keyof RestoreResult]: RestoreResult[Key] };
+  /** What restic could not fetch. */
+  readonly failures: string[];
+}
+
+export async function restore(input: Input, work: Work): Promise<RestoreResult> {
+  const top = topOf(input.shared);
+  const pins = new Pins(top);
+  const pinned = input.backup === '' ? pins.get(input.path) : undefined;
+  const sinceMs = pinned?.sinceMs ?? Date.now();
+  if (!input.dryRun && !pinned) pins.set(input.path, { sinceMs, snapshot: '' });
+  const restic = await Restic.open(input.repository, work);
+  const chosen = await choose(restic, input, pinned);
+  if (typeof chosen === 'string') {
+    if (!input.dryRun && !pinned) pins.delete(input.path);
+    throw new Error(chosen);
+  }
+  const { snapshot, found } = chosen;
+  if (!input.dryRun) pins.set(input.path, { sinceMs, snapshot: snapshot.id });
+  const { short_id: backup, time: atMs } = snapshot;
+  const result = {
+    backup,
+    atMs,
+    isResumed: pinned !== undefined,
+    files: 0,
+    bytes: 0,
+    kept: 0,
+    blocked: [],
+    denied: 0,
+  };
+  const run: Run = { input, work, restic, snapshot, top, result, failures: [] };
+  await restoreBelow(run, input.path, found);
+  if (run.failures.length > 0)
+    throw new Error(
+      `backup ${backup} is damaged: ${run.failures.length} files are still missing. Try an older one with --backup, and run "clusterctl backup check" as root`,
+    );
+  if (!input.dryRun) pins.delete(input.path);
+  return result;
+}
+
+/**
+ * Chooses the backup that was asked for, or the pinned one, or the newest complete one that has the path. Otherwise, resolves with the reason
+ * why there is none.
+ */
+async function choose(restic: Restic, input: Input, pin: Pin | undefined) {
+  const visible = visibleTo(input, await restic.snapshots());
+  const rankOf = ({ id, time }: Snapshot) =>
+    id === pin?.snapshot ? 0 : time <= (pin?.sinceMs ?? time) ? 1 : 2;
+  const isUsual = (each: Snapshot) => !isPartial(each) && input.clusters.includes(each.hostname);
+  const candidates =
+    input.backup === ''
+      ? visible.filter(each => isUsual(each) || rankOf(each) === 0).sort((a, b) => rankOf(a) - rankOf(b))
+      : visible.filter(({ short_id, id }) => [short_id, id].includes(input.backup));
+  if (candidates.length === 0) return 'there is no such backup: run "clusterctl backup list"';
+  for (const snapshot of candidates) {
+    const isOld = topIn(snapshot) === '' && input.path === sharedFolder;
+    const found = await lookUp(restic, snapshot, isOld ? homesFolder : input.path, input.account);
+    if (found) return { snapshot, found: isOld ? { ...found, names: [basename(homesFolder)] } : found };
+  }
+  return `${input.backup === '' ? 'no complete backup has' : 'the backup does not have'} this path, or you could not read it then`;
+}
+
+async function restoreBelow(run: Run, path: string, found: Found): Promise<void> {
+  if (!containers.includes(path)) return await restoreArea(run, path, found);
+  for (const name of found.names) {
+    const below = await lookUp(run.restic, run.snapshot, `${path}/${name}`);
+    if (below) await restoreBelow(run, `${path}/${name}`, below);
+  }
+}
+
+/** Where the files come from and go to. `from` is a folder of the snapshot, and `into` the folder in /cluster that corresponds to it. */
+function placesOf({ input, snapshot }: Run, path: string) {
+  let container = dirname(path);
+  while (!containers.includes(container)) container = dirname(container);
+  const area = `${container}/${namesIn(path.slice(container.length))[0]}`;
+  const base = input.to === '' ? container : dirname(path);
+  return { area, base, from: topIn(snapshot) + base.slice(sharedFolder.length), into: input.to || container };
+}
+
+/** Opens `into` with the account's rights. Undefined if it does not exist, unless `creates` is set. */
+function openLive(
+  { top }: Run,
+  into: string,
+  account: Account | undefined,
+  creates: boolean,
+): Folder | undefined {
+  using shared = Folder.open(top, account);
+  try {
+    return shared.descend(namesIn(rawOf(into.slice(sharedFolder.length))), (parent, name) => {
+      if (!creates || parent.entry(name)) return;
+      parent.act(() => mkdirSync(parent.at(name)));
+      // A folder that root creates must not shut the owner out.
+      if (!account) chownSync(parent.at(name), parent.stats.uid, parent.stats.gid);
+    });
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT' && !creates) return undefined;
+    if (codeOf(error) === 'ENOTDIR')
+      throw new Error('--to must name a folder, without a symbolic link on the way');
+    throw codeOf(error) === 'EACCES' ? new Error('you cannot write to the folder of --to') : error;
+  }
+}
+
+async function restoreArea(run: Run, path: string, { node, parents }: Found): Promise<void> {
+  const { input, restic, snapshot, result, work } = run;
+  const { area, base, from, into } = placesOf(run, path);
+  const livePath = (inSnapshot: string) => base + inSnapshot.slice(from.length);
+  const isSkeleton = (each: Node) =>
+    input.isNewCluster &&
+    dirname(livePath(each.path)) === area &&
+    existsSync(`/etc/skel/${basename(each.path)}`);
+  const overwrites = (each: Node) => input.overwrite || (each.type !== 'dir' && isSkeleton(each));
+  work.progress('looking for missing files');
+  using plan = new RestorePlan(from, openLive(run, into, input.account, false), input.account, overwrites);
+  for (const parent of parents) if (parent.path.startsWith(`${from}/`)) plan.add(parent, true);
+  await restic.list(snapshot.id, [node.path], true, each => {
+    if (`${each.path}/`.startsWith(`${node.path}/`)) plan.add(each);
+  });
+  result.kept += plan.kept;
+  result.denied += plan.denied.length;
+  result.blocked.push(...plan.blocked.map(livePath));
+  if (input.dryRun) {
+    result.files += plan.files;
+    result.bytes += plan.bytes;
+  }
+  if (input.dryRun || plan.wanted.length === 0) return;
+  const account = input.account ?? ownerOf(run, area, into, plan);
+  const staging = stagingIn(run.top, `restore-${input.account?.uid ?? 0}`);
+  discard(staging);
+  try {
+    const files = prepareStaging(
+      staging,
+      account,
+      [...parents, node].find(each => livePath(each.path) === area),
+    );
+    const failed = await fetch(run, from, plan, files, account);
+    run.failures.push(...failed);
+    const withheld = new Set(
+      [...plan.denied, ...plan.skipped, ...failed].map(each => comparable(livePath(each))),
+    );
+    if (input.to === '' && !account) ensureParents(run.top, area);
+    const isOnTheWay = (raw: string) => rawOf(path).startsWith(`${raw}/`);
+    const tally = new Tally();
+    using staged = Folder.open(files);
+    using live = openLive(run, into, account, true);
+    const merge = new Merge(
+      {
+        ifExists: input.overwrite ? 'replace' : 'keep',
+        ignoresSkeleton: input.isNewCluster,
+        // A pattern can match more than was wanted.
+        isWithheld: raw =>
+          !(isOnTheWay(raw) || `${raw}/`.startsWith(`${rawOf(path)}/`)) ||
+          withheld.has(comparable(bytesOf(raw).toString())),
+        isOnTheWay,
+        onProgress: each => work.progress(`moved ${each.files} of ${plan.files} files into place`),
+      },
+      tally,
+    );
+    if (live) merge.folder(staged, live, rawOf(base));
+    result.files += tally.files;
+    result.bytes += tally.bytes;
+    result.denied += tally.denied;
+  } finally {
+    discard(staging);
+  }
+}
+
+/** An administrator restores a home with its owner's rights. Only root can bring back the home itself, or the files of several owners. */
+function ownerOf({ input, top }: Run, area: string, into: string, plan: RestorePlan): Account | undefined {
+  const owner = input.owners[area];
+  const home = lstatSync(top + area.slice(sharedFolder.length), { throwIfNoEntry: false });
+  const isHers = owner && home?.uid === owner.uid && [...plan.owners].every(uid => uid === owner.uid);
+  return isHers && (input.to === '' || `${into}/`.startsWith(`${area}/`)) ? owner : undefined;
+}
+
+/** Returns a new folder that the account can write to, but that only a process which root has started in it can reach. */
+function prepareStaging(staging: string, account: Account | undefined, area: Node | undefined): string {
+  const files = `${staging}/files`;
+  mkdirSync(files, { recursive: true, mode: 0o700 });
+  chmodSync(staging, 0o711);
+  if (!account) return files;
+  // A colleague's file cannot get its owner back, so it must inherit the project's group.
+  const isProject = area !== undefined && area.uid !== account.uid && account.gids.includes(area.gid);
+  chownSync(files, account.uid, isProject ? area.gid : (account.gids[0] ?? account.uid));
+  chmodSync(files, isProject ? 0o2700 : 0o700);
+  return files;
+}
+
+/** Lets restic write the wanted files into `files`. Resolves with the paths of those that are incomplete. */
+async function fetch(
+  { restic, snapshot, work }: Run,
+  from: string,
+  plan: RestorePlan,
+  files: string,
+  account: Account | undefined,
+) {
+  const patterns = restic.patternFile(coarsened(plan.wanted.map(each => each.slice(from.length))));
+  const attributes = ['--include-xattr=user.*', '--include-xattr=system.posix_acl_*'];
+  const options = [
+    `--target=/proc/self/cwd/${basename(files)}`,
+    `--include-file=${patterns}`,
+    '--sparse',
+    ...attributes,
+  ];
+  const failed = new Set<string>();
+  let hasFinished = false;
+  await restic.run(['--no-lock', 'restore', `${snapshot.id}:${from || '/'}`, ...options], {
+    cwd: dirname(files),
+    account,
+    accepts: [1],
+    onMessage({ message_type: type, percent_done: share }) {
+      hasFinished ||= type === 'summary';
+      work.progress(`fetched ${Math.floor(100 * share)} %`);
+    },
+    onError(item, cause) {
+      if (/(no space left on device|quota exceeded)$/.test(cause))
+        throw new Error('the shared folders are full: free some space, or restore a smaller part');
+      failed.add(from + item);
+    },
+  });
+  if (!hasFinished)
+    throw new Error('restic could not read the backup: run "clusterctl backup check" as root');
+  return [...failed];
+}

@@ -1,0 +1,117 @@
+// What all tasks share: their folder, the programs that they run, and their view of the shared folders.
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { sharedFolder, stagingFolder } from '../model/home.ts';
+import type { Mountable, Shared } from '../model/tasks.ts';
+
+export interface Work {
+  /** A folder in memory that only root can enter. */
+  readonly folder: string;
+  /** Says what the task is doing. Every user can read the text, so it must not name a file. */
+  progress(text: string): void;
+}
+
+export type Command = readonly [program: string, ...args: string[]];
+
+const baseEnvironment = { PATH: process.env.PATH ?? '', HOME: '/root', LC_ALL: 'C' };
+
+/** Runs a short program, and returns its output. @throws Error with its last message */
+export function run([program, ...args]: Command, input = ''): string {
+  const { status, stdout, stderr, error } = spawnSync(program, args, {
+    input,
+    env: baseEnvironment,
+    encoding: 'utf8',
+  });
+  if (status === 0) return stdout;
+  throw new Error(error?.message ?? (stderr.trim().split('\n').at(-1) || `${program} failed`));
+}
+
+export interface StreamOptions {
+  readonly cwd?: string;
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  readonly timeoutMs?: number;
+  /** What ends a record of the output. Default: a line break. */
+  readonly separator?: string;
+  readonly encoding?: 'utf8' | 'latin1';
+  /** If a callback throws, the program is killed. */
+  readonly onOutput?: (record: string) => void;
+  readonly onError?: (line: string) => void;
+}
+
+/** Runs a program whose output may be of any size. Resolves with its exit code, or with -1 if it was killed. */
+export async function stream([program, ...args]: Command, options: StreamOptions): Promise<number> {
+  const { cwd, env, timeoutMs, separator = '\n', encoding = 'utf8', onOutput, onError } = options;
+  const child = spawn(program, args, {
+    cwd,
+    env: { ...baseEnvironment, ...env },
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const read = async (chunks: AsyncIterable<string>, end: string, use = (_record: string) => {}) => {
+    let rest = '';
+    for await (const chunk of chunks) {
+      const records = chunk.split(end);
+      records[0] = rest + records[0];
+      rest = records.pop() ?? '';
+      for (const record of records) use(record);
+    }
+    if (rest !== '') use(rest);
+  };
+  const closed = once(child, 'close');
+  try {
+    await Promise.all([
+      closed,
+      read(child.stdout.setEncoding(encoding), separator, onOutput),
+      read(child.stderr.setEncoding('utf8'), '\n', onError),
+    ]);
+  } finally {
+    child.kill('SIGKILL');
+    await closed;
+  }
+  return child.exitCode ?? -1;
+}
+
+const isMounted = (folder: string, types = /./) =>
+  readFileSync('/proc/self/mounts', 'utf8')
+    .split('\n')
+    .map(line => line.split(' '))
+    .some(([, place, type = '']) => place === folder && types.test(type));
+
+/** Returns the top of the shared folders. @throws Error if the local disk shows through */
+export function topOf({ folder, isMount }: Shared): string {
+  if (isMount && !isMounted(folder, /^(fuse|nfs)/))
+    throw new Error(`${folder} is not mounted: run "clusterctl service show home"`);
+  return folder;
+}
+
+/** Returns the path of `name` in the folder for new files, which it creates. */
+export function stagingIn(top: string, name: string): string {
+  const folder = top + stagingFolder.slice(sharedFolder.length);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  return `${folder}/${name}`;
+}
+
+/** Deletes a folder that a task has created. Unlike Node.js, rm(1) copes with any depth and any name. */
+export const discard = (folder: string) => void run(['rm', '-rf', '--one-file-system', '--', folder]);
+
+/** Shows `source` at `target`, where the kernel follows no symbolic link, whenever a user creates it (mount(8), nosymfollow). */
+export function attach(source: string, target: string, access: 'ro' | 'rw'): void {
+  mkdirSync(target, { recursive: true });
+  run(['mount', '--bind', '-o', `${access},nosymfollow,nodev,nosuid`, source, target]);
+  if (!run(['findmnt', '--noheadings', '--output=OPTIONS', target]).includes('nosymfollow'))
+    throw new Error('this kernel cannot mount with nosymfollow: upgrade it to Linux 5.10 or later');
+}
+
+/** Mounts a file system for this task alone, and returns its folder. */
+export function mountPrivately({ what, type, options }: Mountable, { folder }: Work): string {
+  const place = `${folder}/storage`;
+  mkdirSync(place, { recursive: true });
+  run(['mount', '-t', type, '-o', [...options, 'nodev', 'nosuid'].join(), what, place]);
+  // A mount helper can report success without a mount.
+  if (!isMounted(place)) throw new Error(`cannot mount ${what}`);
+  return place;
+}
+
+export const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? '';

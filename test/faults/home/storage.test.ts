@@ -1,0 +1,108 @@
+// Machines with a past join a cluster with shared folders, and the users' files follow a change of the storage.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { asUser, atHome, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
+import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
+import { fillHome, homeListing } from '../../harness/cluster/people.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import { asRoot, newLab, waitForHealthy } from '../../harness/journey.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSoak(), 900_000);
+const guide = new Guide('faults/home/storage.test.ts');
+let lab: Lab;
+let a: Host;
+let b: Host;
+let c: Host;
+let d: Host;
+after(() => lab?.stop());
+
+test('local files move into the shared folders once the jobs have ended, and no version is lost', async () => {
+  lab = await newLab(4);
+  [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
+  await asRoot(a, 'clusterctl user add ada --group vision; clusterctl user add bob');
+  await atHome(a, `${fillHome}; echo older >both`);
+  await atHome(b, 'echo newer >both; truncate -s 3G sparse');
+  const job = 'until [ -e /tmp/go ]; do sleep 1; done; echo late >~/result';
+  await atHome(c, `sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap '${job}'`);
+  await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
+  const moved = asRoot(a, 'clusterctl home set replicated --yes --timeout 8m');
+  await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
+  await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
+  await shell(c, 'touch /tmp/go');
+  await moved;
+  await waitForHealthy(a);
+  await untilOutput(a, 'squeue -h; echo end', /^end/);
+  const texts = await atHome(
+    c,
+    'cat both both.conflict-1 result queued; tail -n 1 .bashrc; du -m sparse; ls -d *conflict* .*conflict* 2>/dev/null || true',
+  );
+  assert.equal(texts, 'newer\nolder\nlate\nthesis\n# mine\n0\tsparse\nboth.conflict-1\n');
+  assert.match(
+    await asRoot(a, 'clusterctl events'),
+    /node-b has moved files .* originals are in \/cluster.old/,
+  );
+});
+
+test("a machine's own /cluster is not hidden", async () => {
+  // The owner has only sudo and a key in /home. Two other accounts have each other's UIDs in the cluster.
+  await shell(
+    d,
+    `useradd -m -G sudo owner; ssh-keygen -q -t ed25519 -N '' -f /root/key; install -D -o owner /root/key.pub ~owner/.ssh/authorized_keys
+useradd -m -u 20001 ada; useradd -m -u 20000 bob; echo local >~ada/file; mkdir -p /cluster/data; echo theirs >/cluster/data/file`,
+  );
+  await attempt(d, `timeout 40 ${await asRoot(a, 'clusterctl invite')}`);
+  await untilStatus(a, /^home +failing +node-d: \/cluster\/data is not from this cluster/m);
+  assert.equal(await shell(d, 'cat /cluster/data/file'), 'theirs\n');
+});
+
+test("its owner keeps his login, and its accounts move nobody's files", async () => {
+  const before = await homeListing(a);
+  await shell(d, 'mv /cluster/data /srv');
+  await untilOutput(d, 'findmnt -n -o fstype /cluster', /fuse/);
+  await untilStatus(a, /^users +failing +node-d: user ada already exists with UID 20001/m);
+  assert.equal(
+    await shell(d, 'ssh -i /root/key -o StrictHostKeyChecking=no owner@localhost pwd; cat /home/ada/file'),
+    '/home/owner\nlocal\n',
+  );
+  assert.equal(await homeListing(a), before);
+  assert.equal(await shell(a, 'stat -c %U /cluster/home/*; ls -A /home'), 'ada\nbob\n');
+  await asRoot(a, 'clusterctl member remove node-d --force --yes');
+  await waitForHealthy(a);
+});
+
+test('a lab that shares /home itself keeps its homes there', async () => {
+  await guide.follow('clusterctl user add cem --home /home/cem', shellOn(a, '/root'));
+  assert.equal(await shell(b, 'runuser -l cem -c pwd'), '/home/cem\n');
+});
+
+test('a server that cannot be mounted stops no job, and the operator can turn back', async () => {
+  const { text } = await attempt(a, 'clusterctl home set 100.64.0.99:/export --yes --timeout 15s');
+  assert.match(text, /mount.nfs is not installed/);
+  await runJobOn(b);
+  await asRoot(a, 'clusterctl home set replicated --yes');
+  await waitForHealthy(a);
+});
+
+test('the files move out of the replicated storage and back, and wait for a user who is still logged in', async () => {
+  const before = await homeListing(a);
+  const login = await b.spawn(asUser('cd; exec sleep 600'));
+  const moved = asRoot(a, 'clusterctl home set none --yes --timeout 8m');
+  await untilOutput(a, 'clusterctl status', /node-b: process \d+ of ada is using \/cluster/);
+  await shell(b, 'pkill --uid ada sleep');
+  await moved;
+  login.kill('SIGKILL');
+  const listings = await Promise.all(
+    [a, b, c].map(host =>
+      untilOutput(host, 'ls -d /cluster/home/ada', /^\/cluster/).then(() => homeListing(host)),
+    ),
+  );
+  assert.equal(listings.filter(each => each === before).length, 1);
+  await asRoot(a, 'clusterctl home set replicated --yes --timeout 8m');
+  assert.equal(await homeListing(c), before);
+  await waitForHealthy(a);
+  await runJobOn(c);
+  guide.assertFinished();
+});
