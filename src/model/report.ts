@@ -71,6 +71,8 @@ const status = z
     storageId: safeText,
     /** The same IDs of all copies, as far as the member knows. */
     copyIds: list(safeText),
+    /** Their addresses, in the same order. */
+    copyIps: list(safeText),
     /** The storage that the member has at /cluster. */
     storage: safeText,
     /** The version of the settings for which the member could switch to the next storage. */

@@ -1,6 +1,7 @@
 // Repairs files and folders whose copies contradict each other. Every storage member takes its version out of its copy. They then move
 // their versions back through the mount, one after the other, and what differs is kept under two names.
 
+import { isHere } from '../model/drains.ts';
 import { storageMembers } from '../model/home.ts';
 import type { OperationOf } from '../model/operations.ts';
 import { type OperationContext, type Sequence, StepFailure, whoHasFilesToMove } from './operation.ts';
@@ -30,7 +31,16 @@ export const repair: Sequence<'repair'> = {
         return undefined;
       },
     },
-    { name: 'put-back', limitMs: Number.POSITIVE_INFINITY, run: whoHasFilesToMove },
+    {
+      name: 'put-back',
+      limitMs: Number.POSITIVE_INFINITY,
+      async run(context) {
+        const away = storageMembers(context.view()).find(each => !isHere(each));
+        return away
+          ? `waiting for ${away.name}, which has versions to put back`
+          : await whoHasFilesToMove(context);
+      },
+    },
     {
       name: 'check',
       async run({ view, ask }, { spec }) {

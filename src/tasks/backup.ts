@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { accountsInBackup, stateInBackup } from '../model/backup.ts';
 import { sharedFolder } from '../model/home.ts';
 import { type InputOf, type OutputOf, snapshotTop } from '../model/tasks.ts';
+import { namesIn } from './folder.ts';
 import { findHoles } from './holes.ts';
-import { partialTag, Restic } from './restic.ts';
+import { type Message, partialTag, Restic } from './restic.ts';
 import { attach, topOf, type Work } from './work.ts';
 
 const summaryShape = z.object({
@@ -22,6 +23,8 @@ const vanished =
   /(no such file or directory|not a directory|refusing to archive|too many levels of symbolic links|stale (NFS )?file handle)$/;
 const tooDeep = /file name too long$/;
 const omittedMax = 100;
+/** restic gives up on a repository after a quarter of an hour. */
+const stallMsMax = 30 * 60_000;
 
 export async function backUp(input: InputOf<'backup'>, work: Work): Promise<OutputOf<'backup'>> {
   const top = `${work.folder}/${snapshotTop}`;
@@ -37,6 +40,7 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
   const omitted = holes.paths.map(path => path.slice(top.length));
   let summary: z.infer<typeof summaryShape> | undefined;
   const unread: string[] = [];
+  const showProgress = progressOf(work);
   const options = [
     `--host=${input.cluster}`,
     `--tag=${partialTag}`,
@@ -52,12 +56,14 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
     accepts: [incompleteCode],
     onMessage(message) {
       if (message.message_type === 'summary') summary = summaryShape.parse(message);
-      else work.progress(`saved ${Math.floor(100 * message.percent_done)} %`);
+      else showProgress(message);
     },
     onError(item, cause) {
       const path = `/${item.replace(top, '').replace(/^\//, '')}`;
       if (tooDeep.test(cause)) omitted.push(path);
-      else if (!vanished.test(cause)) unread.push(`${path} (${cause.replace(/.*: /s, '')})`);
+      // A whole home vanishes only if the storage does.
+      else if (!vanished.test(cause) || namesIn(path).length <= 3)
+        unread.push(`${path} (${cause.replace(/.*: /s, '')})`);
     },
   });
   if (!summary) throw new Error('restic did not name the snapshot');
@@ -70,6 +76,17 @@ export async function backUp(input: InputOf<'backup'>, work: Work): Promise<Outp
     files: summary.total_files_processed,
     bytes: summary.total_bytes_processed,
     omitted: omitted.slice(0, omittedMax),
+  };
+}
+
+/** Returns a function that shows restic's status, and throws if restic is stuck, such as on a file that has just become a named pipe. */
+export function progressOf(work: Pick<Work, 'progress'>, nowMs = () => performance.now()) {
+  let last = { count: -1, atMs: 0 };
+  return ({ percent_done: share, files_done, bytes_done }: Message) => {
+    const count = files_done + bytes_done;
+    if (count !== last.count) last = { count, atMs: nowMs() };
+    if (nowMs() - last.atMs > stallMsMax) throw new Error('restic has read nothing for half an hour');
+    work.progress(`saved ${Math.floor(100 * share)} %`);
   };
 }
 

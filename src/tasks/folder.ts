@@ -120,6 +120,20 @@ export class Folder implements Disposable {
     return { fd, [Symbol.dispose]: () => closeSync(fd) };
   }
 
+  /** Tries whether an account may read an entry, and enter it. FUSE checks the latter only when a name is looked up. */
+  admits(account: Account, name: string, { reads, enters }: Record<'reads' | 'enters', boolean>): boolean {
+    try {
+      asAccount(account, () => {
+        if (reads) this.file(name)[Symbol.dispose]();
+        if (enters) lstatSync(this.at(`${name}/-`), { throwIfNoEntry: false });
+      });
+      return true;
+    } catch (error) {
+      if (codeOf(error) !== 'EACCES') throw error;
+      return false;
+    }
+  }
+
   [Symbol.dispose](): void {
     closeSync(this.#fd);
   }

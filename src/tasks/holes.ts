@@ -1,22 +1,26 @@
 // Finds the files that would make a backup read far more than the disks store. restic reads every hole and every hard link in full, so
 // `truncate -s 15T x` would cost everybody a day.
-import { coarsened } from './restic.ts';
 import { stream } from './work.ts';
 
 /** What each user may add to the reading beyond her real data: about two minutes of restic's time. */
 const excessBytesMax = 16 * 2 ** 30;
 /** A file server that compresses also reports fewer blocks than a file has. Up to this ratio, a file counts as real data. */
 const ratioMax = 16;
+/** conda links each library into every environment, and restic reads a name only once, so further names count little. */
+const repeatedShare = 1 / 64;
 
 export interface FileSize {
   readonly path: string;
   readonly uid: number;
   readonly bytes: number;
-  /** The space on the disk; 0 if another name of the file has already counted it. */
+  /** The space on the disk. */
   readonly storedBytes: number;
+  /** Whether another name of the file has been counted. */
+  readonly isRepeated?: boolean;
 }
 
-const excessOf = ({ bytes, storedBytes }: FileSize) => bytes - ratioMax * storedBytes;
+const excessOf = ({ bytes, storedBytes, isRepeated }: FileSize) =>
+  Math.max(bytes - ratioMax * storedBytes, isRepeated ? bytes * repeatedShare : 0);
 
 /** Returns the files to leave out: the worst of each user, until the others fit her allowance. Pure. */
 export function beyondAllowance(files: readonly FileSize[]): readonly FileSize[] {
@@ -45,13 +49,14 @@ export async function findHoles(folder: string, skipped: readonly string[]) {
     separator: '\0',
     onOutput(record) {
       const [uid, bytes, blocks, links, inode = '', ...path] = record.split(' ');
-      const isCounted = linked.has(inode);
+      const isRepeated = linked.has(inode);
       if (Number(links) > ratioMax) linked.add(inode);
       const file = {
         path: path.join(' '),
         uid: Number(uid),
         bytes: Number(bytes),
-        storedBytes: isCounted ? 0 : 512 * Number(blocks),
+        storedBytes: 512 * Number(blocks),
+        isRepeated,
       };
       if (excessOf(file) > 0) suspects.push(file);
       else largestBytes = Math.max(largestBytes, file.bytes);
@@ -59,14 +64,6 @@ export async function findHoles(folder: string, skipped: readonly string[]) {
   });
   const omitted = new Set(beyondAllowance(suspects));
   for (const file of suspects) if (!omitted.has(file)) largestBytes = Math.max(largestBytes, file.bytes);
-  const byOwner = Map.groupBy(omitted, ({ uid }) => uid);
-  // Never go above a home or a project, which are two levels down.
-  const depthMin = folder.split('/').length + 1;
-  const paths = [...byOwner.values()].flatMap(files =>
-    coarsened(
-      files.map(({ path }) => path),
-      depthMin,
-    ),
-  );
+  const paths = [...omitted].map(({ path }) => path);
   return { paths, bytesMax: 2 * largestBytes + excessBytesMax };
 }

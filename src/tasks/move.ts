@@ -14,7 +14,7 @@ import { basename, dirname } from 'node:path';
 import { rawOf } from '../host/raw-paths.ts';
 import { homesFolder, projectsFolder, sharedFolder, volumesFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
-import { type InputOf, type OutputOf, pendingSuffix } from '../model/tasks.ts';
+import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../model/tasks.ts';
 import { ensureParents } from './create-folders.ts';
 import { Folder } from './folder.ts';
 import { Merge, Tally } from './merge.ts';
@@ -22,7 +22,7 @@ import { discard, mountPrivately, stagingIn, stream, topOf, type Work } from './
 
 const parents = [homesFolder, projectsFolder].map(each => basename(each));
 const volumes = basename(volumesFolder);
-const progressPollMs = 2000;
+const progressPollMs = 500;
 
 export async function tryMount({ storage }: InputOf<'try-mount'>, work: Work): Promise<null> {
   const top = mountPrivately({ ...storage, options: [...storage.options, 'retry=0'] }, work);
@@ -59,9 +59,10 @@ export async function move({ shared, source }: InputOf<'move'>, work: Work): Pro
   const areas = areasIn(from);
   for (const [at, area] of areas.entries()) {
     const progress = (text: string) => work.progress(`folder ${at + 1} of ${areas.length}: ${text}`);
-    await moveArea(`${from}/${area}`, top, area, tally, progress);
+    await moveArea(`${from}/${area}`, shared, area, tally, progress);
     // The original must not move a second time, after its owner has gone on working. Other entries of an NFS server are not ours.
     if (![...parents, volumes].includes(area.split('/')[0] ?? '')) continue;
+    refuseOverlap(from, topOf(shared));
     mkdirSync(dirname(`${from}/${kept}/${area}`), { recursive: true, mode: 0o700 });
     renameSync(`${from}/${area}`, `${from}/${kept}/${area}`);
   }
@@ -83,17 +84,18 @@ function refuseOverlap(from: string, top: string): void {
 
 async function moveArea(
   source: string,
-  top: string,
+  shared: Shared,
   area: string,
   tally: Tally,
   progress: (text: string) => void,
 ): Promise<void> {
+  const top = topOf(shared);
   const staging = stagingIn(top, `move-${hostname()}`);
   const parent = dirname(`${sharedFolder}/${area}`);
   discard(staging);
   mkdirSync(staging, { mode: 0o700 });
   try {
-    await copy(source, staging, progress);
+    await copy(source, staging, shared.isMount ? 0 : localReserveMib(staging), progress);
     ensureParents(top, `${sharedFolder}/${area}`);
     using staged = Folder.open(staging);
     using live = Folder.open(dirname(`${top}/${area}`));
@@ -108,25 +110,40 @@ async function moveArea(
   }
 }
 
-async function copy(source: string, into: string, progress: (text: string) => void): Promise<void> {
+/** Root could fill the system disk, which the agent needs. A shared storage keeps its own reserve. */
+function localReserveMib(folder: string): number {
+  const { blocks, bsize } = statfsSync(folder);
+  return Math.min(4096, (blocks * bsize) / 10 / 2 ** 20);
+}
+
+async function copy(
+  source: string,
+  into: string,
+  reserveMib: number,
+  progress: (text: string) => void,
+): Promise<void> {
   const freeMib = () => {
     const { bfree, bsize } = statfsSync(into);
     return Math.round((bfree * bsize) / 2 ** 20);
   };
   const before = freeMib();
-  const timer = setInterval(
-    () => progress(`copied about ${Math.max(0, before - freeMib())} MiB`),
-    progressPollMs,
-  );
+  const full = new AbortController();
+  const watch = () => {
+    if (freeMib() < reserveMib) full.abort();
+    progress(`copied about ${Math.max(0, before - freeMib())} MiB`);
+  };
+  const timer = setInterval(watch, progressPollMs);
   let [problem, lacksAcls] = ['', false];
   // Without this capability, cp does not see the attributes that replicated storage keeps on its copies.
   const cp = ['setpriv', '--bounding-set=-sys_admin', 'cp', '--archive', '--sparse=always'] as const;
   const exitCode = await stream([...cp, '--target-directory', into, '--', source], {
+    signal: full.signal,
     onError(line) {
       if (/^cp: preserving permissions for .*: Operation not supported$/.test(line)) lacksAcls = true;
       else problem ||= line.replace(/.*: /, '');
     },
   }).finally(() => clearInterval(timer));
+  if (full.signal.aborted) throw new Error(`the system disk has no room for ${basename(source)}`);
   if (exitCode !== 0 && (problem !== '' || !lacksAcls || exitCode !== 1))
     throw new Error(`cannot copy ${basename(source)}: ${problem || 'cp was killed'}`);
 }

@@ -36,21 +36,21 @@ export class Pins {
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
   }
 
-  #fileOf(path: string): string {
-    return `${this.#folder}/${createHash('sha256').update(path).digest('hex')}`;
+  #fileOf(key: string): string {
+    return `${this.#folder}/${createHash('sha256').update(key).digest('hex')}`;
   }
 
-  get(path: string): Pin | undefined {
-    return pinIn(this.#fileOf(path));
+  get(key: string): Pin | undefined {
+    return pinIn(this.#fileOf(key));
   }
 
-  set(path: string, pin: Pin): void {
-    writeFileSync(`${this.#fileOf(path)}.new`, JSON.stringify(pin), { flush: true });
-    renameSync(`${this.#fileOf(path)}.new`, this.#fileOf(path));
+  set(key: string, pin: Pin): void {
+    writeFileSync(`${this.#fileOf(key)}.new`, JSON.stringify(pin), { flush: true });
+    renameSync(`${this.#fileOf(key)}.new`, this.#fileOf(key));
   }
 
-  delete(path: string): void {
-    rmSync(this.#fileOf(path), { force: true });
+  delete(key: string): void {
+    rmSync(this.#fileOf(key), { force: true });
   }
 
   /** Deletes the pins that have expired, and returns the snapshots of the others. */

@@ -21,7 +21,7 @@ export async function prune(
 ): Promise<null> {
   const top = topOf(shared);
   for (const name of readdirSync(stagingIn(top, ''))) {
-    const [, uid] = /^restore-(\d+)$/.exec(name) ?? [];
+    const [, uid] = /^restore-(\d+)-/.exec(name) ?? [];
     const isLeft = uid !== undefined && !restoring.includes(Number(uid));
     if (isLeft && nowMs - lstatSync(stagingIn(top, name)).mtimeMs > stagingAgeMinMs)
       discard(stagingIn(top, name));

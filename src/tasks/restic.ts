@@ -9,6 +9,7 @@ import { type Command, stream, type Work } from './work.ts';
 export const partialTag = 'partial';
 /** restic itself would keep trying for a quarter of an hour. */
 const openTimeoutMs = 45_000;
+const pathMax = 4096;
 const missingRepositoryCode = 10;
 const sshOptions = ['-oBatchMode=yes', '-oStrictHostKeyChecking=accept-new', '-oServerAliveInterval=60'];
 
@@ -41,6 +42,8 @@ const message = z.looseObject({
   item: z.string().default(''),
   error: z.object({ message: z.string().default('') }).optional(),
   percent_done: z.number().default(0),
+  files_done: z.number().default(0),
+  bytes_done: z.number().default(0),
 });
 export type Message = z.infer<typeof message>;
 
@@ -134,12 +137,15 @@ export class Restic {
 
   /** Writes patterns that match these paths to a file, and returns its name. A name that such a file cannot hold also matches a few others. */
   patternFile(paths: readonly string[]): string {
-    const patterns = paths.map(path =>
-      path
-        .replace(/[\\*?[]/g, '\\$&')
-        .replaceAll('$', '[$$$$]')
-        .replace(/[\uFFFD\n\r]|[\s\u0085]$/gu, '?'),
-    );
+    // restic cannot open a longer path, and refuses the whole file if a line is far too long.
+    const patterns = paths
+      .filter(path => path.length <= pathMax)
+      .map(path =>
+        path
+          .replace(/[\\*?[]/g, '\\$&')
+          .replaceAll('$', '[$$$$]')
+          .replace(/[\uFFFD\n\r]|[\s\u0085]$/gu, '?'),
+      );
     writeFileSync(`${this.#folder}/patterns`, patterns.map(each => `${each}\n`).join(''), { mode: 0o600 });
     return `${this.#folder}/patterns`;
   }
@@ -210,11 +216,11 @@ export const comparable = (path: string) => path.replace(/\uFFFD+/g, '\uFFFD');
 /** restic compares every file with every pattern. */
 const patternsMax = 1000;
 
-/** Replaces paths by their folders until there are few enough, but keeps at least `depthMin` names of each. */
-export function coarsened(paths: readonly string[], depthMin = 1): readonly string[] {
+/** Replaces paths by their folders until there are few enough. */
+export function coarsened(paths: readonly string[]): readonly string[] {
   const depthMax = paths.reduce((most, path) => Math.max(most, path.split('/').length), 0);
   let few = paths;
-  for (let depth = depthMax - 2; few.length > patternsMax && depth >= depthMin; depth--)
+  for (let depth = depthMax - 2; few.length > patternsMax && depth >= 1; depth--)
     few = [
       ...new Set(
         few.map(path =>

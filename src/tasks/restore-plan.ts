@@ -5,6 +5,7 @@ import type { Account } from '../model/tasks.ts';
 import { mayRead } from './catalogue.ts';
 import type { Folder } from './folder.ts';
 import { comparable, type Node } from './restic.ts';
+import type { Owner } from './vet.ts';
 import { codeOf } from './work.ts';
 
 const blockedMax = 10;
@@ -32,6 +33,8 @@ export class RestorePlan implements Disposable {
   readonly skipped: string[] = [];
   /** The owners of all that is fetched. */
   readonly owners = new Set<number>();
+  /** The owners of what the user fetches but did not own, by comparable path. */
+  readonly foreign = new Map<string, Owner>();
   files = 0;
   bytes = 0;
   kept = 0;
@@ -69,9 +72,14 @@ export class RestorePlan implements Disposable {
       if (codeOf(error) !== 'EACCES') throw error;
       this.denied.push(node.path);
     }
+    if (!level.isSkipped) this.noteOwner(node);
     if (node.type !== 'dir') return;
     this.#levels.push({ path: node.path, ...level });
     if (level.isSkipped) this.skipped.push(node.path);
+  }
+
+  noteOwner({ path, uid, gid }: Node): void {
+    if (this.#account && uid !== this.#account.uid) this.foreign.set(comparable(path), { uid, gid });
   }
 
   #compare(node: Node, parent: Level, isOnTheWay: boolean): Omit<Level, 'path'> {

@@ -1,5 +1,5 @@
 // Restores files: pins one backup, lets restic write what is missing into a new folder with the owner's rights, and moves that into place.
-import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
 import type { RestoreResult } from '../model/backup.ts';
@@ -12,6 +12,7 @@ import { Merge, Tally } from './merge.ts';
 import { type Pin, Pins } from './pins.ts';
 import { coarsened, comparable, isPartial, type Node, Restic, type Snapshot } from './restic.ts';
 import { RestorePlan } from './restore-plan.ts';
+import { unfitIn } from './vet.ts';
 import { codeOf, discard, stagingIn, topOf, type Work } from './work.ts';
 
 type Input = InputOf<'restore'>;
@@ -34,17 +35,19 @@ interface Run {
 export async function restore(input: Input, work: Work): Promise<RestoreResult> {
   const top = topOf(input.shared);
   const pins = new Pins(top);
-  const pinned = input.backup === '' ? pins.get(input.path) : undefined;
+  // Only a repetition of the same command continues with the same backup.
+  const key = JSON.stringify([input.account?.uid ?? 0, input.path, input.to, input.overwrite, input.backup]);
+  const pinned = pins.get(key);
   const sinceMs = pinned?.sinceMs ?? Date.now();
-  if (!input.dryRun && !pinned) pins.set(input.path, { sinceMs, snapshot: '' });
+  if (!input.dryRun && !pinned) pins.set(key, { sinceMs, snapshot: '' });
   const restic = await Restic.open(input.repository, work);
   const chosen = await choose(restic, input, pinned);
   if (typeof chosen === 'string') {
-    if (!input.dryRun && !pinned) pins.delete(input.path);
+    if (!input.dryRun && !pinned) pins.delete(key);
     throw new Error(chosen);
   }
   const { snapshot, found } = chosen;
-  if (!input.dryRun) pins.set(input.path, { sinceMs, snapshot: snapshot.id });
+  if (!input.dryRun) pins.set(key, { sinceMs, snapshot: snapshot.id });
   const { short_id: backup, time: atMs } = snapshot;
   const result = {
     backup,
@@ -62,7 +65,7 @@ export async function restore(input: Input, work: Work): Promise<RestoreResult> 
     throw new Error(
       `backup ${backup} is damaged: ${run.failures.length} files are still missing. Try an older one with --backup, and run "clusterctl backup check" as root`,
     );
-  if (!input.dryRun) pins.delete(input.path);
+  if (!input.dryRun) pins.delete(key);
   return result;
 }
 
@@ -96,13 +99,19 @@ async function restoreBelow(run: Run, path: string, found: Found): Promise<void>
   }
 }
 
-/** Where the files come from and go to. `from` is a folder of the snapshot, and `into` the folder in /cluster that corresponds to it. */
+/**
+ * Where the files come from and go to. `from` is a folder of the snapshot, and `into` the folder in /cluster that corresponds to it. restic
+ * fetches from `root` downwards, so that the permissions of all folders on the way can be checked.
+ */
 function placesOf({ input, snapshot }: Run, path: string) {
   let container = dirname(path);
   while (!containers.includes(container)) container = dirname(container);
   const area = `${container}/${namesIn(path.slice(container.length))[0]}`;
   const base = input.to === '' ? container : dirname(path);
-  return { area, base, from: topIn(snapshot) + base.slice(sharedFolder.length), into: input.to || container };
+  const top = topIn(snapshot) ?? '';
+  const [root = '', from = ''] = [container, base].map(each => top + each.slice(sharedFolder.length));
+  const livePath = (inSnapshot: string) => sharedFolder + inSnapshot.slice(top.length);
+  return { area, base, root, from, into: input.to || container, livePath };
 }
 
 /** Opens `into` with the account's rights. Undefined if it does not exist, unless `creates` is set. */
@@ -116,9 +125,10 @@ function openLive(
   try {
     return shared.descend(namesIn(rawOf(into.slice(sharedFolder.length))), (parent, name) => {
       if (!creates || parent.entry(name)) return;
-      parent.act(() => mkdirSync(parent.at(name)));
       // A folder that root creates must not shut the owner out.
-      if (!account) chownSync(parent.at(name), parent.stats.uid, parent.stats.gid);
+      const { uid, gid } = parent.stats;
+      using creator = Folder.open(parent.at().toString(), account ?? { uid, gids: [gid] });
+      creator.act(() => mkdirSync(creator.at(name)));
     });
   } catch (error) {
     if (codeOf(error) === 'ENOENT' && !creates) return undefined;
@@ -130,8 +140,7 @@ function openLive(
 
 async function restoreArea(run: Run, path: string, { node, parents }: Found): Promise<void> {
   const { input, restic, snapshot, result, work } = run;
-  const { area, base, from, into } = placesOf(run, path);
-  const livePath = (inSnapshot: string) => base + inSnapshot.slice(from.length);
+  const { area, root, from, into, livePath } = placesOf(run, path);
   const isSkeleton = (each: Node) =>
     input.isNewCluster &&
     dirname(livePath(each.path)) === area &&
@@ -139,7 +148,9 @@ async function restoreArea(run: Run, path: string, { node, parents }: Found): Pr
   const overwrites = (each: Node) => input.overwrite || (each.type !== 'dir' && isSkeleton(each));
   work.progress('looking for missing files');
   using plan = new RestorePlan(from, openLive(run, into, input.account, false), input.account, overwrites);
-  for (const parent of parents) if (parent.path.startsWith(`${from}/`)) plan.add(parent, true);
+  for (const parent of parents)
+    if (parent.path.startsWith(`${from}/`)) plan.add(parent, true);
+    else if (parent.path.startsWith(`${root}/`)) plan.noteOwner(parent);
   await restic.list(snapshot.id, [node.path], true, each => {
     if (`${each.path}/`.startsWith(`${node.path}/`)) plan.add(each);
   });
@@ -152,44 +163,69 @@ async function restoreArea(run: Run, path: string, { node, parents }: Found): Pr
   }
   if (input.dryRun || plan.wanted.length === 0) return;
   const account = input.account ?? ownerOf(run, area, into, plan);
-  const staging = stagingIn(run.top, `restore-${input.account?.uid ?? 0}`);
-  discard(staging);
+  // A restore that was cut off on another member may still be running, so each has a folder of its own.
+  const prefix = `restore-${input.account?.uid ?? 0}-`;
+  for (const name of readdirSync(stagingIn(run.top, '')))
+    if (name.startsWith(prefix)) discard(stagingIn(run.top, name));
+  const staging = mkdtempSync(stagingIn(run.top, prefix));
   try {
-    const files = prepareStaging(
-      staging,
-      account,
-      [...parents, node].find(each => livePath(each.path) === area),
+    const areaNode = [...parents, node].find(each => livePath(each.path) === area);
+    const files = prepareStaging(staging, account, areaNode);
+    const failed = await fetch(run, root, plan, files, account);
+    using fetched = Folder.open(files);
+    const unfit = [
+      ...unfitIn(fetched, root, {
+        account: input.account,
+        foreign: plan.foreign,
+        hasFailures: failed.length > 0,
+        isOnTheWay: each => node.path.startsWith(`${each}/`),
+      }),
+    ];
+    const [closed = [], incomplete = []] = ['closed', 'incomplete'].map(wanted =>
+      unfit.filter(({ reason }) => reason === wanted).map(each => each.path),
     );
-    const failed = await fetch(run, from, plan, files, account);
-    run.failures.push(...failed);
-    const withheld = new Set(
-      [...plan.denied, ...plan.skipped, ...failed].map(each => comparable(livePath(each))),
-    );
-    if (input.to === '' && !account) ensureParents(run.top, area);
-    const isOnTheWay = (raw: string) => rawOf(path).startsWith(`${raw}/`);
-    const tally = new Tally();
-    using staged = Folder.open(files);
-    using live = openLive(run, into, account, true);
-    const merge = new Merge(
-      {
-        ifExists: input.overwrite ? 'replace' : 'keep',
-        ignoresSkeleton: input.isNewCluster,
-        // A pattern can match more than was wanted.
-        isWithheld: raw =>
-          !(isOnTheWay(raw) || `${raw}/`.startsWith(`${rawOf(path)}/`)) ||
-          withheld.has(comparable(bytesOf(raw).toString())),
-        isOnTheWay,
-        onProgress: each => work.progress(`moved ${each.files} of ${plan.files} files into place`),
-      },
-      tally,
-    );
-    if (live) merge.folder(staged, live, rawOf(base));
-    result.files += tally.files;
-    result.bytes += tally.bytes;
-    result.denied += tally.denied;
+    result.denied += closed.length;
+    run.failures.push(...new Set([...failed.map(comparable), ...incomplete]));
+    if (closed.some(each => comparable(node.path).startsWith(`${each}/`))) return;
+    const withheld = [...plan.denied, ...plan.skipped, ...failed, ...closed, ...incomplete];
+    using staged = fetched.descend(namesIn(rawOf(from.slice(root.length))));
+    moveIntoPlace(run, path, staged, { account, withheld, total: plan.files });
   } finally {
     discard(staging);
   }
+}
+
+/** `withheld` are paths in the snapshot, and `total` is the number of files for the progress. */
+function moveIntoPlace(
+  run: Run,
+  path: string,
+  staged: Folder,
+  { account, withheld, total }: { account: Account | undefined; withheld: readonly string[]; total: number },
+): void {
+  const { input, result, work } = run;
+  const { area, base, into, livePath } = placesOf(run, path);
+  if (input.to === '' && !account) ensureParents(run.top, area);
+  const unwanted = new Set(withheld.map(each => comparable(livePath(each))));
+  const isOnTheWay = (raw: string) => rawOf(path).startsWith(`${raw}/`);
+  const tally = new Tally();
+  using live = openLive(run, into, account, true);
+  const merge = new Merge(
+    {
+      ifExists: input.overwrite ? 'replace' : 'keep',
+      ignoresSkeleton: input.isNewCluster,
+      // A pattern can match more than was wanted.
+      isWithheld: raw =>
+        !(isOnTheWay(raw) || `${raw}/`.startsWith(`${rawOf(path)}/`)) ||
+        unwanted.has(comparable(bytesOf(raw).toString())),
+      isOnTheWay,
+      onProgress: each => work.progress(`moved ${each.files} of ${total} files into place`),
+    },
+    tally,
+  );
+  if (live) merge.folder(staged, live, rawOf(base));
+  result.files += tally.files;
+  result.bytes += tally.bytes;
+  result.denied += tally.denied;
 }
 
 /** An administrator restores a home with its owner's rights. Only root can bring back the home itself, or the files of several owners. */

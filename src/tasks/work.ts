@@ -31,6 +31,8 @@ export interface StreamOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly timeoutMs?: number;
+  /** Kills the program. */
+  readonly signal?: AbortSignal;
   /** What ends a record of the output. Default: a line break. */
   readonly separator?: string;
   readonly encoding?: 'utf8' | 'latin1';
@@ -60,6 +62,7 @@ export async function stream([program, ...args]: Command, options: StreamOptions
     if (rest !== '') use(rest);
   };
   const closed = once(child, 'close');
+  options.signal?.addEventListener('abort', () => child.kill('SIGKILL'));
   try {
     await Promise.all([
       closed,

@@ -1,6 +1,6 @@
 // Backups and restores with the real restic, on folders instead of a cluster. RESTORE_RUNS=200 tries more random trees.
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import fc from 'fast-check';
 import { must } from '../harness/command.ts';
@@ -18,6 +18,9 @@ const atHome = (bench: Bench, script: string) =>
 
 const describe = (bench: Bench): Record<string, { mode: string }> =>
   JSON.parse(must('python3', [treeProgram, 'describe', `${bench.top}/home/ada`]));
+
+/** The entries of ada's home that a restore has fetched so far. */
+const stagedCount = ({ top }: Bench) => globSync(`${top}/.staging/restore-*/files/ada/*`).length;
 
 const names = [
   'a',
@@ -80,12 +83,10 @@ test('after a restore that was killed and repeated, nothing that existed has cha
       const backup = (await bench.backUp()).result?.backup ?? assert.fail('no backup');
       change(second);
       const existing = describe(bench);
-      const staging = `${bench.top}/.staging/restore-${isAdministrator ? 0 : ada.uid}/files/ada`;
-      const stagedCount = () => (existsSync(staging) ? readdirSync(staging).length : 0);
       const crash: Crash =
         'atCall' in point
           ? point
-          : { when: ms => ('afterMs' in point ? ms > point.afterMs : stagedCount() >= point.staged) };
+          : { when: ms => ('afterMs' in point ? ms > point.afterMs : stagedCount(bench) >= point.staged) };
       const account = isAdministrator ? undefined : ada;
       if ((await bench.restore(account, { path: home }, crash)).state === 'running') counts.killed += 1;
       // A restore that has ended, or was killed before its first step, has no pin, so the user names the one that she wants.
@@ -186,6 +187,20 @@ echo shared >d/f; echo secret | tee 'd/f ' >d/closed/g; chmod 660 d/f; chmod 600
   assert.equal(bench.shell('stat -c %u projects/p/d/closed/g'), '20000\n');
 });
 
+test('an ACL that shuts a member out of a project folder also does so in the backup', async () => {
+  using bench = new Bench();
+  const shutOut = (path: string) =>
+    `echo "a $PWD/${path} - - - - user:${bob.uid}:---,mask::rwx" | systemd-tmpfiles --create -`;
+  bench.shell(`umask 7; install -d -g 20002 -m 2770 projects/p; cd projects/p; mkdir -p d/closed; touch d/{open,private,closed/f}
+chown -R ${ada.uid} d; ${shutOut('d/private')}; ${shutOut('d/closed')}`);
+  await bench.backUp();
+  bench.shell('rm -r projects/p/d');
+  const restore = (path: string, to = '') => bench.restore(bob, { path: `/cluster/projects/p/${path}`, to });
+  assert.equal((await restore('d/closed/f', '/cluster/projects/p')).result?.denied, 1);
+  assert.equal((await restore('d')).result?.denied, 2);
+  assert.equal(bench.shell('find projects/p -mindepth 1 -printf "%P\\n"'), 'd\nd/open\n');
+});
+
 test('a user lists the versions of a file, restores one beside it, and overwrites nothing but what she names', async () => {
   using bench = new Bench();
   for (const script of ["echo one | tee 'f ' >fx", 'true', "echo three >'f '"]) {
@@ -211,7 +226,7 @@ test('a user lists the versions of a file, restores one beside it, and overwrite
 
 test('a damaged repository fails the check, and a restore brings back the other files and no broken one', async () => {
   using bench = new Bench();
-  atHome(bench, 'head -c 3M /dev/urandom >big; echo fine >small');
+  atHome(bench, 'head -c 3M /dev/urandom >big; ln big linked; echo fine >small');
   await bench.backUp();
   const check = () =>
     bench.run('check', {
@@ -225,7 +240,7 @@ test('a damaged repository fails the check, and a restore brings back the other 
     'rm home/ada/*; dd if=/dev/zero of=$(ls -S ../repository/data/*/* | head -n 1) bs=1k seek=1500 count=1 conv=notrunc status=none',
   );
   assert.match((await check()).text, /the repository is damaged/);
-  assert.match((await bench.restore(ada, { path: home })).text, /is damaged: 1 files are still missing/);
+  assert.match((await bench.restore(ada, { path: home })).text, /is damaged: 2 files are still missing/);
   assert.equal(bench.shell('ls home/ada'), 'small\n');
 });
 

@@ -47,7 +47,7 @@ function nightlyGroup(parts: Parts): RoleGroup {
       // A cluster that is being restored has only half of its files.
       const isWanted =
         runner &&
-        !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage') &&
+        !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage', 'repair') &&
         isDue(settings, times, view.wallMs);
       const hasWrongClock = isWanted && (await parts.trustedMs(host)) === undefined;
       if (isWanted && !hasWrongClock && starts.tryNow(view.wallMs)) await parts.startBackup();

@@ -68,6 +68,7 @@ function sourceIn(view: ClusterView): Shared {
   if (storageInUse(view) === 'none') throw new Error(notShared);
   if (homeSettingsIn(view)?.move?.stage === 'copying')
     throw new Error('the files are moving to another storage');
+  if (runningOperations(view, 'repair').length > 0) throw new Error('the shared folders are being repaired');
   const members = storageInUse(view) === 'replicated' ? storageMembers(view) : [];
   const own = members.find(({ id }) => id === view.self.id);
   const isComplete =

@@ -9,6 +9,7 @@ import { storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { action, type Step } from '../../reconcile/step.ts';
+import { peersOn } from './gluster.ts';
 import { files, volumeName } from './names.ts';
 
 const volumeFolder = `${files.state}/vols/${volumeName}`;
@@ -48,7 +49,7 @@ export function renumbering(
 
 /** The copies in this glusterd's definition of the volume. */
 export async function copiesOn(host: Host): Promise<readonly Place[]> {
-  const names = await host.listFolder(`${volumeFolder}/bricks`);
+  const names = (await host.listFolder(`${volumeFolder}/bricks`)).toSorted();
   const texts = await Promise.all(names.map(name => textOrEmpty(host, `${volumeFolder}/bricks/${name}`)));
   return texts
     .map(text => ({ id: fieldOf(text, 'uuid') ?? '', ip: fieldOf(text, 'hostname') ?? '' }))
@@ -84,6 +85,25 @@ export async function missingRenumbering(host: Host, view: ClusterView): Promise
       await keepUnits(host, { [keepingDropIn]: undefined });
     }
   });
+}
+
+/**
+ * Returns a member whose glusterd has yet to restart with the new addresses, or to reconnect. A glusterd that has missed a change restarts
+ * its copy, which stops all programs while another copy is still away.
+ * @param awaited the addresses of the other storage members that work
+ */
+export async function whoWouldMissAChange(
+  host: Host,
+  view: ClusterView,
+  awaited: readonly string[],
+): Promise<string | undefined> {
+  const [copies, peers] = [await copiesOn(host), await peersOn(host)];
+  return storageMembers(view).find(member => {
+    const { storageId, copyIds = [], copyIps = [] } = storageReport(member)?.status ?? {};
+    if (!awaited.includes(member.ip) || !copies.some(({ id }) => id === storageId)) return false;
+    const differs = copies.some(({ id, ip }) => (copyIps[copyIds.indexOf(id)] ?? ip) !== ip);
+    return differs || peers.some(({ ip, isConnected }) => ip === member.ip && !isConnected);
+  })?.name;
 }
 
 async function rewrite(host: Host, copies: readonly Place[], members: readonly Place[]): Promise<void> {

@@ -83,7 +83,7 @@ export class Comparison {
     return await complete(host, report);
   }
 
-  #differing(view: ClusterView, { offline }: HealStatus): Partial<ServiceReport> {
+  #differing(view: ClusterView, { offline, isHealing }: HealStatus): Partial<ServiceReport> {
     // A new or a missing copy has a warning of its own (copies.ts).
     const members = storageMembers(view);
     if (members.length < 3 || members.some(each => copyHas(each, 'rebuilding')))
@@ -96,7 +96,9 @@ export class Comparison {
     const detail =
       offline.length > 0
         ? `the copy on ${offline.join(' and ')} does not answer, and is falling behind: check its firewall and its disk`
-        : 'the copies have differed for several minutes: unless a member has just returned, run "clusterctl home repair"';
+        : isHealing
+          ? 'a copy is still catching up with large files'
+          : 'the copies have differed for several minutes: unless a member has just returned, run "clusterctl home repair"';
     return { reason: 'copies-differ', detail };
   }
 }

@@ -8,7 +8,7 @@ import type { RoleGroup } from '../../reconcile/controller.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
 import { splitBrain } from './comparison.ts';
 import { storageFacts } from './facts.ts';
-import { gluster, pathsToHeal } from './gluster.ts';
+import { gluster, healStatus, pathsToHeal } from './gluster.ts';
 import { files, volumeName } from './names.ts';
 import { healerPid } from './processes.ts';
 
@@ -20,7 +20,7 @@ const healWaitMs = 10_000;
 export function copiesProblem(view: ClusterView): string {
   const members = storageMembers(view);
   const fresh = members.filter(each => copyHas(each, 'rebuilding') || !copyHas(each, 'copy'));
-  if (members.length === storageFacts.copies - 1)
+  if (members.length === storageFacts.copies - 1 && members.some(each => copyHas(each, 'copy')))
     return `the shared folders have only two copies, and stop if either fails: add a member that has ${storageFacts.serverPackage}`;
   if (
     fresh.length === 0 ||
@@ -93,5 +93,7 @@ export async function unhealedPaths(host: Host): Promise<readonly string[]> {
     if (pid !== undefined) await host.signal(pid, 'SIGKILL');
   });
   await host.pause(healWaitMs);
+  // A repair would treat a half-copied file as a version.
+  if ((await healStatus(host)).isHealing) return [];
   return (await pathsToHeal(host)).filter(path => before.includes(path)).slice(0, suspectsMax);
 }

@@ -104,6 +104,8 @@ export interface HealStatus {
   readonly files: number;
   /** Whether there is a file of which GlusterFS cannot tell the good copy. */
   readonly hasSplitBrain: boolean;
+  /** Whether a file is being copied at this moment. */
+  readonly isHealing?: boolean;
   /** Addresses of the copies that do not respond. */
   readonly offline: readonly string[];
 }
@@ -118,6 +120,7 @@ export async function healStatus(host: Host): Promise<HealStatus> {
   return {
     files: total('totalNumberOfEntries'),
     hasSplitBrain: total('numberOfEntriesInSplitBrain') > 0,
+    ...(total('numberOfEntriesPossiblyHealing') > 0 && { isHealing: true }),
     offline: bricks.filter(each => textOf(each, 'status') !== 'Connected').map(ipOf),
   };
 }

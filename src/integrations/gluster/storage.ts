@@ -9,7 +9,7 @@ import { copyHas, storageMembers, storageReport } from '../../model/home.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../reconcile/step.ts';
-import { copiesOn, missingRenumbering, ownStorageId } from './addresses.ts';
+import { copiesOn, missingRenumbering, ownStorageId, whoWouldMissAChange } from './addresses.ts';
 import { ensureCertificate, hasCertificate } from './certificate.ts';
 import { newVolumeOptions, volumeOptions } from './consistency.ts';
 import type { Coordinator } from './coordinator.ts';
@@ -121,6 +121,8 @@ export async function missingStorageStep(
   if (!isCoordinator(view))
     return isServed ? undefined : waiting('volume', 'waiting to be added to the GlusterFS volume');
   const [step] = planVolume(desired, { volume, ...(await observePeers(host, desired)) });
+  const late = step && (await whoWouldMissAChange(host, view, desired.awaited));
+  if (late) return waiting('volume', `waiting for GlusterFS on ${late} to reconnect`);
   return step && { ...step, run: () => coordinator.change(host, view, () => step.run(host)) };
 }
 
@@ -154,7 +156,7 @@ export async function observeCopy(host: Host): ReturnType<typeof observeSpace> {
   // This folder appears when the copy is first served.
   const isThere = (await host.listFolder(`${files.copy}/.glusterfs`)).includes('00');
   const isNew = (await host.readFile(files.complete)) === undefined;
-  const storageId = await ownStorageId(host);
+  const [storageId, copies] = [await ownStorageId(host), await copiesOn(host)];
   return {
     conditions: [
       ...(isThere ? ['copy' as const] : []),
@@ -163,7 +165,11 @@ export async function observeCopy(host: Host): ReturnType<typeof observeSpace> {
     ],
     status: {
       ...status,
-      ...(storageId && { storageId, copyIds: (await copiesOn(host)).map(({ id }) => id).sort() }),
+      ...(storageId && {
+        storageId,
+        copyIds: copies.map(({ id }) => id),
+        copyIps: copies.map(({ ip }) => ip),
+      }),
     },
   };
 }

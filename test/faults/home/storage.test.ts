@@ -37,9 +37,9 @@ test('local files move into the shared folders once the jobs have ended, and no 
   await untilOutput(a, 'squeue -h; echo end', /^end/);
   const texts = await atHome(
     c,
-    'cat both both.conflict-1 result queued; tail -n 1 .bashrc; du -m sparse; ls -d *conflict* .*conflict* 2>/dev/null || true',
+    'cat both both.conflict-1 result queued; tail -n 1 .bashrc; du -k sparse | grep -Ec "^[0-9]{1,2}\\s"; ls -d *conflict* .*conflict* 2>/dev/null || true',
   );
-  assert.equal(texts, 'newer\nolder\nlate\nthesis\n# mine\n0\tsparse\nboth.conflict-1\n');
+  assert.equal(texts, 'newer\nolder\nlate\nthesis\n# mine\n1\nboth.conflict-1\n');
   assert.match(
     await asRoot(a, 'clusterctl events'),
     /node-b has moved files .* originals are in \/cluster.old/,

@@ -8,6 +8,7 @@ import { regularPurges } from '../../../src/integrations/slurm/accounting/accoun
 import type { RecordKey } from '../../../src/model/backup.ts';
 import { ClockCheck } from '../../../src/reconcile/clock-check.ts';
 import type { Counterparts } from '../../../src/reconcile/counterparts.ts';
+import { progressOf } from '../../../src/tasks/backup.ts';
 import { beyondAllowance } from '../../../src/tasks/holes.ts';
 import { coarsened } from '../../../src/tasks/restic.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
@@ -125,17 +126,29 @@ test("each user's holes count against her own allowance, and compressed files do
     file('huge', 1, 15_000),
     file('b', 2, 10),
     file('text', 2, 500, 50),
+    ...Array.from({ length: 30 }, () => ({ ...file('conda', 2, 5, 5), isRepeated: true })),
+    { ...file('linked', 3, 2000, 2000), isRepeated: true },
   ];
   assert.deepEqual(
     beyondAllowance(files).map(({ path }) => path),
-    ['huge', 'a3'],
+    ['huge', 'linked', 'a3'],
   );
 });
 
-test('too many paths become their folders, but never more than one home', () => {
+test('too many paths become their folders', () => {
   const many = (folder: string) => Array.from({ length: 1001 }, (_, n) => `${folder}/${n}`);
   assert.deepEqual(coarsened([...many('/ada/p/q'), '/ada/r']), ['/ada/p/q', '/ada/r']);
-  assert.equal(coarsened(many('/home'), 2).length, 1001);
+});
+
+test('a backup that reads nothing for half an hour fails, and a slow one goes on', () => {
+  let nowMs = 0;
+  const show = progressOf({ progress() {} }, () => nowMs);
+  const after = (minutes: number, bytes_done: number) => {
+    nowMs += minutes * 60_000;
+    show({ message_type: 'status', message: '', item: '', percent_done: 0, files_done: 1, bytes_done });
+  };
+  for (const bytes of [1, 1, 2, 2]) after(20, bytes);
+  assert.throws(() => after(20, 2), /read nothing/);
 });
 
 /** Three members, whose clocks a test sets. */

@@ -1,7 +1,7 @@
 // What the members say about the three copies, and when one of them may go. test/faults/home/copies.test.ts uses the real GlusterFS.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { renumbering } from '../../../src/integrations/gluster/addresses.ts';
+import { renumbering, whoWouldMissAChange } from '../../../src/integrations/gluster/addresses.ts';
 import { Comparison } from '../../../src/integrations/gluster/comparison.ts';
 import { copiesProblem } from '../../../src/integrations/gluster/copies.ts';
 import { checkDisk } from '../../../src/integrations/gluster/disk.ts';
@@ -98,6 +98,19 @@ test('a copy follows its machine to a new address, and leaves an address that an
   assert.equal(changes(place('aaaa', 1), place('dddd', 4)), '');
   assert.equal(changes(place('aaaa', 2), place('bbbb', 1)), '10.0.0.1,10.0.0.2 10.0.0.2,10.0.0.1');
   assert.match(changes(place('dddd', 3)), /^10.0.0.3,192\.0\.2\.\d+$/);
+});
+
+test('the volume is not changed while a member still has the old address of a copy', async () => {
+  const host = new MemoryHost();
+  host.programs.set('gluster', () => ({ stdout: '<cliOutput><opRet>0</opRet></cliOutput>' }));
+  host.put('/var/lib/glusterd/vols/home/bricks/b', 'uuid=bbbb\nhostname=10.0.0.22\n');
+  const lateWith = (ip: string) => {
+    const known = viewOf({ a: [], b: [] });
+    const reports = [{ ...ready, status: { storageId: 'bbbb', copyIds: ['bbbb'], copyIps: [ip] } }];
+    const nodes = known.nodes.map(node => ({ ...node, reports, ip: node.id }));
+    return whoWouldMissAChange(host, { ...known, nodes }, ['b']);
+  };
+  assert.deepEqual([await lateWith('10.0.0.2'), await lateWith('10.0.0.22')], ['b', undefined]);
 });
 
 test('the copy of an earlier installation is used only while the other members still count on it', async () => {
