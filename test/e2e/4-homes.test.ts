@@ -51,7 +51,7 @@ step('a file is on all members at once, and other accounts cannot read it', asyn
 step('every member sees the writes of the others', async t => {
   await t.test('a job reads a file as it is now', async () => {
     for (const value of ['lr=0.1', 'lr=0.2', 'lr=0.3'])
-      assert.equal(await atHome(a, `echo ${value} >p; srun --mem=10 -N3 cat p`), `${value}\n`.repeat(3));
+      assert.equal(await atHome(a, `echo ${value} >lr; srun --mem=10 -N3 cat lr`), `${value}\n`.repeat(3));
   });
   await t.test('appends without a lock', async () => {
     // Lines of eight bytes, because the kernel splits a write at the end of a page, and another member's line can then come between.

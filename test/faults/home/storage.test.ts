@@ -24,12 +24,13 @@ test('local files move into the shared folders once the jobs have ended, and no 
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
   await asRoot(a, 'clusterctl user add ada --group vision; clusterctl user add bob');
   await atHome(a, `${fillHome}; echo older >both`);
-  await atHome(b, 'echo newer >both; truncate -s 3G sparse');
+  await atHome(b, 'echo newer >both; truncate -s 10M sparse');
   const job = 'until [ -e /tmp/go ]; do sleep 1; done; echo late >~/result';
   await atHome(c, `sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap '${job}'`);
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
   const moved = asRoot(a, 'clusterctl home set replicated --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
+  await untilOutput(a, 'sinfo -hN -o %T | grep -c drain', /^3$/m);
   await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
   await shell(c, 'touch /tmp/go');
   await moved;
@@ -51,18 +52,27 @@ test("a machine's own /cluster is not hidden", async () => {
   await shell(
     d,
     `useradd -m -G sudo owner; ssh-keygen -q -t ed25519 -N '' -f /root/key; install -D -o owner /root/key.pub ~owner/.ssh/authorized_keys
-useradd -m -u 20001 ada; useradd -m -u 20000 bob; echo local >~ada/file; mkdir -p /cluster/data; echo theirs >/cluster/data/file`,
+useradd -m -u 20002 ada; useradd -m -u 20000 bob; echo local >~ada/file; mkdir -p /cluster/data; echo theirs >/cluster/data/file`,
   );
-  await attempt(d, `timeout 40 ${await asRoot(a, 'clusterctl invite')}`);
+  const join = async () => await attempt(d, `timeout 40 env ${await asRoot(a, 'clusterctl invite')}`);
+  assert.match((await join()).text, /ada has UID 20002 here/);
+  await shell(d, 'userdel ada; userdel bob');
+  await join();
   await untilStatus(a, /^home +failing +node-d: \/cluster\/data is not from this cluster/m);
   assert.equal(await shell(d, 'cat /cluster/data/file'), 'theirs\n');
 });
 
 test("its owner keeps his login, and its accounts move nobody's files", async () => {
   const before = await homeListing(a);
-  await shell(d, 'mv /cluster/data /srv');
+  // The accounts come back, as after a restore of /etc.
+  await untilOutput(d, 'id -u ada bob', /^20000\n20002$/m);
+  await shell(
+    d,
+    `systemctl stop node-agent; sed -i 's/^ada:x:20000/ada:x:20002/; s/^bob:x:20002/bob:x:20000/' /etc/passwd
+mv /cluster/data /srv; systemctl start node-agent`,
+  );
   await untilOutput(d, 'findmnt -n -o fstype /cluster', /fuse/);
-  await untilStatus(a, /^users +failing +node-d: user ada already exists with UID 20001/m);
+  await untilStatus(a, /^users +failing +node-d: user ada already exists with UID 20002/m);
   assert.equal(
     await shell(d, 'ssh -i /root/key -o StrictHostKeyChecking=no owner@localhost pwd; cat /home/ada/file'),
     '/home/owner\nlocal\n',
