@@ -64,7 +64,8 @@ for (const [rank, role] of accessRoles.entries())
     // A viewer without an account owns no jobs.
     if (role === 'viewer') wanted.push('CancelJob');
     // Without a munge credential, only an administrator may ask about backups.
-    if (role !== 'administrator') wanted.push('ListBackups', 'RestoreFiles', 'GetRestoreStatus');
+    if (role !== 'administrator')
+      wanted.push('ListBackups', 'ListVersions', 'RestoreFiles', 'GetRestoreStatus');
     assert.deepEqual(await refusedTo(t, async () => caller), wanted.sort());
   });
 

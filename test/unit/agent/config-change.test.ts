@@ -21,6 +21,9 @@ import { clusterView, viewNode } from '../integrations/views.ts';
 
 const sealer = sealerFrom(new Uint8Array(32), count => new Uint8Array(count));
 
+const onNas = 'home: { storage: "nas:/lab", moveFiles: false }';
+const withBackup = `packages: [restic]\nbackup: { repository: "sftp:nas:backup" }\n${onNas}`;
+
 /** A cluster of one member, atlas, whose log commits at once. */
 async function newCluster() {
   const counterparts = { ask: async () => null };
@@ -114,9 +117,7 @@ test('the document of one cluster gives the same document in a new one, and appl
 
 test('the document contains no secret', async () => {
   const cluster = await newCluster();
-  await cluster.apply('packages: [restic]\nbackup: { repository: "sftp:nas:backup" }', {
-    webhook: 'https://ntfy.example/canary',
-  });
+  await cluster.apply(withBackup, { force: true, webhook: 'https://ntfy.example/canary' });
   const password = secretText(cluster.agent.view(), 'backup/password');
   assert.equal(password.length, 32);
   for (const secret of [password, 'canary'])
@@ -141,7 +142,11 @@ test('a file with one mistake changes nothing, and the error names its line', as
       /^lab.yaml:7: slurm.extra: .*managed by ClusterOS/,
     ],
     ['\nhome: { storage: replicated }\n', /^lab.yaml:5: home: no member can store/],
-    ['backup:\n  repository: /mnt/backup\n', /^lab.yaml:5: backup.repository: no member has restic/],
+    ['backup:\n  repository: /mnt/backup\n', /^lab.yaml:5: backup.repository: the members do not share/],
+    [
+      `backup:\n  repository: sftp:nas:backup\n${onNas}`,
+      /^lab.yaml:5: backup.repository: no member has restic/,
+    ],
     [
       'groups:\n  - { name: a, gid: 3000 }\n  - { name: b, gid: 3000 }\n',
       /^lab.yaml:6: groups.1.gid: ID 3000 is used by more/,
@@ -300,12 +305,11 @@ test('a file that drops the kind of a laptop needs a confirmation', async () => 
 
 test('a new repository in a file starts the first backup, once', async () => {
   const cluster = await newCluster();
-  const file = 'packages: [restic]\nbackup: { repository: "sftp:nas:backup" }';
-  assert.match((await cluster.apply(file)).changes?.join() ?? '', /create a password/);
-  await cluster.apply(`${file}\nupgrade: { hours: 2 }`);
+  assert.match((await cluster.apply(withBackup, { force: true })).changes?.join() ?? '', /create a password/);
+  await cluster.apply(`${withBackup}\nupgrade: { hours: 2 }`);
   assert.deepEqual(
     cluster.agent.state.operations.map(({ kind }) => kind),
-    ['first-backup'],
+    ['backup'],
   );
 });
 
