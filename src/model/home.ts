@@ -1,15 +1,14 @@
 // Settings for the `home` service: where the shared folders are stored. Pure.
 import { z } from 'zod';
+import { sharedFolder } from './folders.ts';
 import type { Condition, ServiceReport } from './report.ts';
 import { hasCondition } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
+export { homesFolder, projectsFolder, sharedFolder } from './folders.ts';
+
 export const service = 'home';
-/** The mount point of the shared storage on every member. Without shared storage, it is a folder of each member. */
-export const sharedFolder = '/cluster';
-export const homesFolder = `${sharedFolder}/home`;
-export const projectsFolder = `${sharedFolder}/projects`;
 /** The folder for Kubernetes volumes. */
 export const volumesFolder = `${sharedFolder}/.kubernetes`;
 /** The folder in which each member tests that it can write. */

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { Backup__Output } from '../../api/gen/clusteros/v1/Backup.ts';
 import { ageText, countText, sizeText } from '../../api/text.ts';
-import { homesFolder, sharedFolder } from '../../model/home.ts';
+import { homesFolder, sharedFolder } from '../../model/folders.ts';
 import { usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { followOperation } from '../follow.ts';

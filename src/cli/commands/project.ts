@@ -1,7 +1,7 @@
 // `clusterctl project`: folders in /cluster/projects that several users share. Projects are part of the configuration.
 
 import type { ClusterConfig } from '../../model/config.ts';
-import { projectsFolder } from '../../model/home.ts';
+import { projectsFolder } from '../../model/folders.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';

@@ -1,0 +1,6 @@
+// The folders that users see. They are apart from home.ts, because clusterctl's help must start without zod.
+
+/** The mount point of the shared storage on every member. Without shared storage, it is a folder of each member. */
+export const sharedFolder = '/cluster';
+export const homesFolder = `${sharedFolder}/home`;
+export const projectsFolder = `${sharedFolder}/projects`;
