@@ -27,6 +27,8 @@ function givesIoError(folder: Folder, name: string): boolean {
     return false;
   } catch (error) {
     if (codeOf(error) === 'EIO') return true;
+    // If each copy blames the others, GlusterFS finds no quorum for the file. While it is really disconnected, the listing throws.
+    if (codeOf(error) === 'ENOTCONN') return folder.names().includes(name);
     if (isGone(error)) return false;
     throw error;
   }
@@ -52,7 +54,7 @@ function isIdleFile(top: Folder, path: string): boolean {
     const entry = parent.entry(names.at(-1) ?? '.');
     return entry?.isFile() === true && Math.abs(Date.now() - entry.mtimeMs) > idleMs;
   } catch (error) {
-    if (isGone(error) || codeOf(error) === 'EIO') return false;
+    if (isGone(error) || ['EIO', 'ENOTCONN'].includes(codeOf(error))) return false;
     throw error;
   }
 }
