@@ -64,7 +64,10 @@ test('after the user has deleted the file, the warning ends and jobs can write a
 
 test("a user's restore keeps the holes of a file, and stops at the reserve like any other write", async () => {
   await shell(host, 'clusterctl backup set /mnt/backup/lab 2>&1');
-  await atHome(host, 'truncate -s 2G sparse; for n in 1 2 3; do yes $n | head -c 200M >dense$n; done');
+  await atHome(
+    host,
+    'truncate -s 2G sparse; for n in 1 2 3; do yes $n | dd of=dense$n bs=1M count=200 iflag=fullblock status=none; done',
+  );
   await asRoot(host, 'clusterctl backup now');
   assert.match(
     await atHome(host, 'rm sparse dense*; clusterctl backup restore sparse >/dev/null; du -m sparse'),
