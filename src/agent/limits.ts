@@ -136,6 +136,8 @@ export const decisionTimeoutMs = 3000;
 export const decisionRetryMs = 200;
 /** Maximum time to wait for this node to apply a committed command. If the wait times out, the response may show stale state. */
 export const decisionSeenMs = 1000;
+/** How long a removal without a timeout waits for a suspect to be declared dead or alive. A degraded member has a minute to refute. */
+export const verdictWaitMs = 70_000;
 /** Timeout for a request to another member. This allows time for a relayed connection and for the member to run a program. */
 export const peerAnswerTimeoutMs = 3000;
 /** Timeout for an operator's command to a service on another member. Some commands are slow, such as taking a multi-gigabyte snapshot. */

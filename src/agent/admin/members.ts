@@ -1,6 +1,7 @@
 // Shows, tags, drains and removes members, and handles the approval of new machines.
 import type { Link, Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { NewMachine } from '../../api/gen/clusteros/v1/NewMachine.ts';
+import type { MemberState } from '../../membership/member.ts';
 import { accusersOf, isEnded, isReachable } from '../../membership/member.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { sharesText } from '../../model/division.ts';
@@ -10,11 +11,12 @@ import { runningOperations } from '../../model/operations.ts';
 import { isApproved } from '../../model/state/admission.ts';
 import { removeMember as removal, removalDisruption } from '../../operations/remove-member.ts';
 import type { Agent } from '../agent.ts';
-import { decisionSeenMs, directSilenceMs } from '../limits.ts';
+import { decisionSeenMs, directSilenceMs, verdictWaitMs } from '../limits.ts';
 import { askMember, onlineMember } from './ask.ts';
 import { changeConfig } from './config.ts';
 import { decide, memberNamed, openOperation, refusalTexts } from './decide.ts';
-import type { Handler } from './handler.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { waitLimitMs } from './handler.ts';
 import { invalid, rejected } from './refusal.ts';
 import { memberOf } from './replies.ts';
 import { keyOf } from './services.ts';
@@ -88,12 +90,30 @@ export const tagMember: Handler<'TagMember'> = async (admin, { member, set, remo
   return { tags };
 };
 
-/** Starts the removal of a member. Removing a reachable member requires `force`. */
+/**
+ * Resolves with the state of a member once it is no longer suspect. A machine that has just been switched off is suspect for some seconds,
+ * and its removal must not depend on how fast the operator types. @throws Refusal if it stays suspect
+ */
+async function verdictOn(admin: AdminContext, id: string): Promise<MemberState> {
+  const { agent, deadline } = admin;
+  const name = agent.nameOf(id);
+  const stateNow = () => memberNamed(admin, id).state;
+  if (stateNow() !== 'suspect') return stateNow();
+  deadline?.explain(`waiting to see whether ${name} is off`);
+  await agent.until(() => agent.record(id)?.state !== 'suspect', waitLimitMs(admin, verdictWaitMs));
+  if (stateNow() !== 'suspect') return stateNow();
+  throw rejected(
+    'still-alive',
+    `${name} does not respond, but may still be online: try again, or use --force`,
+  );
+}
+
+/** Starts the removal of a member. Removing a member that may be online requires `force`. */
 export const removeMember: Handler<'RemoveMember'> = async (admin, { member, force, rotate }) => {
   const { agent } = admin;
   const { id, state } = memberNamed(admin, member);
   const name = agent.nameOf(id);
-  // A machine that is offline may have been stolen.
+  // A machine that is offline may have been stolen. The state that the operator has seen decides, because new keys must be no surprise.
   const keys = { '': isEnded(state) ? ['cluster', 'slurm'] : [], none: [], all: ['cluster', 'slurm', 'k3s'] }[
     rotate
   ];
@@ -106,7 +126,7 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
       `${name} is already being removed, with another choice of keys: wait for that, or cancel it with "clusterctl member resume ${name}"`,
     );
   if (running) return { id, name, operation: running.id, keys: existing(running.spec.rotate) };
-  const isOn = isReachable(state);
+  const isOn = isReachable(force ? state : await verdictOn(admin, id));
   const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
   // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
   if (disruption && (!force || (isOn && disruption.isPermanent)))

@@ -75,11 +75,11 @@ function removalRefusal(view: ClusterView, own: ViewNode): string {
   if (others.length < 2)
     return `${own.name} has one of the last two copies of the shared folders: wait until a third member has a copy`;
   if (isGone(own) || copyHas(own, 'rebuilding')) return '';
-  // Nobody can compare the copies while a member is suspect.
-  const isUnknown = !isHere(own);
+  const risk = `${own.name} may have the only copy of some files`;
+  if (!isHere(own)) return `${risk}, and does not respond: wait until it is back or dead`;
   const [disruption] = homeDisruptions(view, own);
-  return isUnknown || disruption
-    ? `${own.name} may have the only copy of some files${disruption ? ` (${disruption.text})` : ''}: wait until "clusterctl service show home" shows that copying has finished`
+  return disruption
+    ? `${risk} (${disruption.text}): wait until "clusterctl service show home" shows that copying has finished`
     : '';
 }
 

@@ -116,3 +116,24 @@ test('if a service objects to the removal of a member, --force is suggested only
     message: 'it has the only copy; use --force to remove it anyway',
   });
 });
+
+test('the removal of a suspect waits for the verdict, and the services judge by that', async () => {
+  const removal = async (verdict: string) => {
+    const suspect = { id: 'b', state: 'suspect', services: [] };
+    const context = admin();
+    Object.assign(context.agent, {
+      records: () => [suspect],
+      record: () => suspect,
+      until: async () => Object.assign(suspect, { state: verdict }),
+    });
+    Object.assign(context.agent.options, {
+      controllers: [
+        { removalDisruption: () => ({ text: `judged as ${suspect.state}`, isPermanent: false }) },
+      ],
+    });
+    return await removeMember(context, { member: 'borea', force: false, rotate: '' });
+  };
+  await assert.rejects(removal('dead'), { message: 'judged as dead; use --force to remove it anyway' });
+  await assert.rejects(removal('alive'), { message: 'judged as alive' });
+  await assert.rejects(removal('suspect'), /borea does not respond, but may still be online/);
+});
