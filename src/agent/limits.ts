@@ -1,4 +1,4 @@
-// "make limits" copies these limits and their comments into docs/limits.md, so each comment must stay on one line.
+// Limits of the agent, each with its reason.
 
 /** Default port on which agents listen for peers. */
 export const peerPort = 7443;
