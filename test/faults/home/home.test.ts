@@ -122,15 +122,21 @@ test('without two of three copies, the cluster names the machines to start, and 
   assert.equal((await untilCopied(a)).length, 3);
 });
 
-test('another member creates a home folder while the glusterd of the coordinator hangs', async () => {
+test('homes are created while the glusterd of the coordinator hangs, before and after another member takes over', async () => {
   const coordinator = async () =>
     (await partsOf(a)).find(each => each.role === 'coordinator' && each.state === 'ready')?.member ?? '';
   const hung = lab.host(await coordinator());
   await shell(hung, 'systemctl kill --signal=STOP --kill-whom=main glusterd');
-  const added = await clusterctl(a, ['user', 'add', 'bob', '--timeout', '6m'], 400_000);
-  assert.equal(added.exitCode, 0, `${added.stdout}${added.stderr}`);
-  assert.equal(await shell(a, 'stat -c %U /cluster/home/bob'), 'bob\n');
-  assert.notEqual(await coordinator(), hung.name);
+  const add = async (user: string) => {
+    const added = await clusterctl(a, ['user', 'add', user, '--timeout', '6m'], 400_000);
+    assert.equal(added.exitCode, 0, `${added.stdout}${added.stderr}`);
+    assert.equal(await shell(a, `stat -c %U /cluster/home/${user}`), `${user}\n`);
+  };
+  await add('bob');
+  await until(a, { what: 'another coordinator', timeoutMs: 360_000 }, async () => {
+    return !['', hung.name].includes(await coordinator());
+  });
+  await add('cleo');
   await shell(hung, 'systemctl kill --signal=CONT --kill-whom=main glusterd');
   await control(a, 'wait', '--for', 'healthy', '--timeout', '3m');
 });
