@@ -83,7 +83,13 @@ export async function refusalOf(
   const entries = await entriesAt(host, hasHomes ? added.map(({ home }) => home) : []);
   for (const user of added) {
     const entry = entries.get(user.home);
-    if (entry && !belongsTo(entry, user.uid)) return at(user, foreignHomeText(user.home, entry.uid));
+    if (!entry || belongsTo(entry, user.uid)) continue;
+    // Only the operator knows whether a removed user has come back, or another person has the same name.
+    const isFormer = before.issued[entry.uid] === user.name;
+    const comeback = isFormer
+      ? `. If this is the earlier user ${user.name}, use --uid ${entry.uid} instead`
+      : '';
+    return at(user, foreignHomeText(user.home, entry.uid) + comeback);
   }
   return undefined;
 }

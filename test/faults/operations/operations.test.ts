@@ -3,7 +3,13 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import type { MemberRow } from '../../harness/agents/agent-host.ts';
-import { agentUnit, done, installAgents, until as untilOn } from '../../harness/cluster/agent-service.ts';
+import {
+  agentUnit,
+  clusterctl,
+  done,
+  installAgents,
+  until as untilOn,
+} from '../../harness/cluster/agent-service.ts';
 import { allowSsh, control, startMembers } from '../../harness/cluster/systemd-cluster.ts';
 import { withoutSection } from '../../harness/configure.ts';
 import { exampleOf, type runBy } from '../../harness/documented-commands.ts';
@@ -155,8 +161,10 @@ test('add a user, and share the home folders', async () => {
   await newKey('/root/new');
   assert.match(await follow('Add a user'), /user list\n.*\nada +20001/);
   assert.equal((await c.run(['id', 'ada'])).exitCode, 1);
-  await follow('Run jobs');
-  await done(a, ['runuser', '-u', 'ada', '--', 'sh', '-c', 'echo from the local disk >~/notes']);
+  await done(a, ['sh', '-c', 'cd /cluster/home/ada; echo from the local disk >notes; chown 20001 notes']);
+  const refusal = await clusterctl(a, ['user', 'add', 'ada']);
+  assert.match(refusal.stderr, /If this is the earlier user ada, use --uid 20001/);
+  await follow('Run jobs', { values: { 'user add ada': 'user add ada --uid 20001' } });
   await follow('Share the home folders');
   assert.equal(
     await done(c, ['stat', '-f', '-c', '%t', '/cluster/home/ada']),
