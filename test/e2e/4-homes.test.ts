@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { atHome } from '../harness/cluster/cluster.ts';
-import { attempt } from '../harness/cluster/observe.ts';
+import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../harness/cluster/people.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, joinCluster, journey, newFullLab, waitForHealthy } from '../harness/journey.ts';
@@ -86,10 +86,10 @@ step('the coordinator is lost, and a new member gets its copy', async () => {
   assert.deepEqual(more, []);
   await lab.powerOff(lost);
   [a, b, c] = lab.hosts.filter(({ name }) => name !== lost) as [Host, Host, Host];
-  await asRoot(
-    spare,
-    `clusterctl wait --for members=3; clusterctl member remove ${lost} --yes --no-rotate --timeout 2m`,
-  );
+  // While it is only suspect, it counts as a copy, and the removal is refused as soon as the copies differ.
+  const state = `clusterctl members -o json | jq -r '.[] | select(.name == "${lost}") | .state'`;
+  await untilOutput(spare, state, /^dead$/m);
+  await asRoot(spare, `clusterctl member remove ${lost} --yes --no-rotate --timeout 2m`);
   await waitForHealthy(spare);
   assert.deepEqual(await holders(spare, 'storage'), [a.name, b.name, c.name]);
   assert.equal(await homeListing(spare), before);

@@ -101,11 +101,21 @@ async function verdictOn(admin: AdminContext, id: string): Promise<MemberState> 
   if (stateNow() !== 'suspect') return stateNow();
   deadline?.explain(`waiting to see whether ${name} is off`);
   await agent.until(() => agent.record(id)?.state !== 'suspect', waitLimitMs(admin, verdictWaitMs));
-  if (stateNow() !== 'suspect') return stateNow();
+  // An operator who has interrupted the command must not lose the member a minute later.
+  const hasHungUp = deadline?.leftMs() === 0;
+  if (stateNow() !== 'suspect' && !hasHungUp) return stateNow();
   throw rejected(
     'still-alive',
     `${name} does not respond, but may still be online: try again, or use --force`,
   );
+}
+
+/** @throws Refusal if a service objects to the removal of this member */
+function refuseIfNeeded(agent: Agent, id: string, isOn: boolean, force: boolean): void {
+  const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
+  // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
+  if (disruption && (!force || (isOn && disruption.isPermanent)))
+    throw rejected('needed', isOn ? disruption.text : `${disruption.text}; use --force to remove it anyway`);
 }
 
 /** Starts the removal of a member. Removing a member that may be online requires `force`. */
@@ -126,11 +136,10 @@ export const removeMember: Handler<'RemoveMember'> = async (admin, { member, for
       `${name} is already being removed, with another choice of keys: wait for that, or cancel it with "clusterctl member resume ${name}"`,
     );
   if (running) return { id, name, operation: running.id, keys: existing(running.spec.rotate) };
+  // A suspect is judged before its verdict too, because the services no longer ask what a dead member still had to hand over.
+  refuseIfNeeded(agent, id, isReachable(state), force);
   const isOn = isReachable(force ? state : await verdictOn(admin, id));
-  const disruption = removalDisruption(agent.view(), agent.options.controllers, id);
-  // `force` overrides a service's objection only if the member is unreachable, because a reachable member can still hand over its data.
-  if (disruption && (!force || (isOn && disruption.isPermanent)))
-    throw rejected('needed', isOn ? disruption.text : `${disruption.text}; use --force to remove it anyway`);
+  refuseIfNeeded(agent, id, isOn, force);
   if (isOn && !force)
     throw rejected(
       'still-alive',

@@ -75,11 +75,9 @@ function removalRefusal(view: ClusterView, own: ViewNode): string {
   if (others.length < 2)
     return `${own.name} has one of the last two copies of the shared folders: wait until a third member has a copy`;
   if (isGone(own) || copyHas(own, 'rebuilding')) return '';
-  const risk = `${own.name} may have the only copy of some files`;
-  if (!isHere(own)) return `${risk}, and does not respond: wait until it is back or dead`;
   const [disruption] = homeDisruptions(view, own);
   return disruption
-    ? `${risk} (${disruption.text}): wait until "clusterctl service show home" shows that copying has finished`
+    ? `${own.name} may have the only copy of some files (${disruption.text}): wait until "clusterctl service show home" shows that copying has finished`
     : '';
 }
 

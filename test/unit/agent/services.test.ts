@@ -117,23 +117,25 @@ test('if a service objects to the removal of a member, --force is suggested only
   });
 });
 
-test('the removal of a suspect waits for the verdict, and the services judge by that', async () => {
-  const removal = async (verdict: string) => {
+test('a suspect is judged before and after its verdict, and stays if the operator hangs up meanwhile', async () => {
+  const removal = async (verdict: string, neededWhile = verdict, leftMs = 60_000) => {
     const suspect = { id: 'b', state: 'suspect', services: [] };
-    const context = admin();
+    const context = { ...admin(), deadline: { leftMs: () => leftMs, explain: () => undefined } };
     Object.assign(context.agent, {
       records: () => [suspect],
       record: () => suspect,
       until: async () => Object.assign(suspect, { state: verdict }),
     });
+    const objection = { text: `needed while ${neededWhile}`, isPermanent: false };
     Object.assign(context.agent.options, {
-      controllers: [
-        { removalDisruption: () => ({ text: `judged as ${suspect.state}`, isPermanent: false }) },
-      ],
+      controllers: [{ removalDisruption: () => (suspect.state === neededWhile ? objection : undefined) }],
     });
     return await removeMember(context, { member: 'borea', force: false, rotate: '' });
   };
-  await assert.rejects(removal('dead'), { message: 'judged as dead; use --force to remove it anyway' });
-  await assert.rejects(removal('alive'), { message: 'judged as alive' });
-  await assert.rejects(removal('suspect'), /borea does not respond, but may still be online/);
+  await assert.rejects(removal('dead', 'suspect'), /needed while suspect; use --force/);
+  await assert.rejects(removal('dead'), /needed while dead; use --force/);
+  await assert.rejects(removal('alive'), { message: 'needed while alive' });
+  await assert.rejects(removal('alive', 'never'), /while it is online/);
+  await assert.rejects(removal('suspect', 'never'), /may still be online/);
+  await assert.rejects(removal('dead', 'never', 0), /may still be online/);
 });

@@ -54,7 +54,8 @@ test('while the copies are incomplete, a member that is not known to be gone can
         removalDisruption(viewOf({ ...whole, [reporter]: ['incomplete'] }, { a: state }), 'a')?.text ?? '',
         /the only copy of some files/,
       );
-  assert.equal(removalDisruption(viewOf(whole, { a: 'degraded' }), 'a'), undefined);
+  for (const state of ['degraded', 'suspect'] as const)
+    assert.equal(removalDisruption(viewOf(whole, { a: state }), 'a'), undefined);
   assert.equal(removalDisruption(viewOf({ ...whole, b: ['incomplete'] }, { a: 'dead' }), 'a'), undefined);
   const rebuilding = { ...whole, c: ['incomplete', 'rebuilding'] } as const;
   assert.match(
