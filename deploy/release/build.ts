@@ -24,6 +24,9 @@ import { type Environment, isOn, packageSettings, setting } from '../package/set
 import { sumOf, sumsIn } from '../package/sums.ts';
 import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn } from '../package/tools.ts';
 import { uvPackage } from '../package/uv.ts';
+import { publishedSources, slurmPackage } from '../slurm/package.ts';
+import { downloadSources } from '../slurm/sources.ts';
+import { resticPackage } from './debian.ts';
 import { downloadK3s, downloadTailscale } from './downloads.ts';
 import { k3sPackage, k3sReleaseUrl, ownKeyring, tailscaleKeyring } from './packages.ts';
 import { indexRepository } from './repository.ts';
@@ -61,6 +64,8 @@ function releaseSettings(environment: Environment) {
     ),
     targets: (environment.ARCH ? [environment.ARCH] : Object.keys(architectures)) as ArchitectureName[],
     hasImage: isOn(environment, 'IMAGE', '1'),
+    hasSlurm: isOn(environment, 'SLURM', '1'),
+    slurmCache: resolve(root, environment.SLURM_CACHE || 'build/slurm'),
   };
 }
 type Settings = ReturnType<typeof releaseSettings>;
@@ -68,14 +73,14 @@ type Settings = ReturnType<typeof releaseSettings>;
 const partsOf = (deb: string) => basename(deb).split('_');
 const byVersion = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 
-/** Returns the packages of the earlier releases in the output folder. They come from the web server, so never sign them unchecked. */
+/** Returns the packages and sources of the earlier releases, as paths in the output folder. They come from the web server, so never sign them unchecked. */
 async function earlierPackages({ out, version }: Settings, signer: Signer): Promise<readonly string[]> {
   if (!existsSync(out) || readdirSync(out).length === 0) return [];
   if (!signer.hasSigned(join(out, 'SHA256SUMS'), join(out, 'SHA256SUMS.sig')))
     throw new BuildError(
       `${out} is not empty, and contains no release that SIGNING_KEY has signed\nhint: choose another folder with OUT=`,
     );
-  const debs = [...sumsIn(out)].filter(([name]) => name.endsWith('.deb'));
+  const debs = [...sumsIn(out)].filter(([name]) => /\.deb$|^source\//.test(name));
   for (const [name, sum] of debs) {
     if (!existsSync(join(out, name)) || (await sumOf(join(out, name))) !== sum)
       throw new BuildError(`${join(out, name)} has changed since it was released`);
@@ -83,14 +88,18 @@ async function earlierPackages({ out, version }: Settings, signer: Signer): Prom
     if (what === 'clusteros' && byVersion(released, version) >= 0)
       throw new BuildError(`${out} already contains version ${released}\nhint: use a higher VERSION`);
   }
-  return debs.map(([name]) => join(out, name));
+  return debs.map(([name]) => name);
 }
 
-function removeOldVersions(pool: string): void {
+function removeOldVersions(folder: string): void {
+  const pool = join(folder, 'apt/pool');
   for (const debs of Map.groupBy(readdirSync(pool), deb => partsOf(deb)[0]).values()) {
     const kept = [...new Set(debs.map(deb => partsOf(deb)[1] ?? ''))].sort(byVersion).slice(-versionsKept);
     for (const deb of debs) if (!kept.includes(partsOf(deb)[1] ?? '')) rmSync(join(pool, deb));
   }
+  for (const source of globSync(join(folder, 'source/*')))
+    if (!readdirSync(pool).some(deb => deb.startsWith(`${basename(source)}_`)))
+      rmSync(source, { recursive: true });
 }
 
 function buildImage(
@@ -135,10 +144,14 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   const { suite } = distributions.debian;
   // Download first, so that a wrong address does not cost a build.
   const tailscale = settings.hasImage ? downloadTailscale(`${tailscaleUrl}/debian`, suite, work) : undefined;
+  const sources = settings.hasSlurm ? downloadSources(work) : undefined;
   for (const architecture of settings.targets) {
     await make(k3sPackage(await downloadK3s(settings.k3sUrl, architecture, work), architecture));
     await make(await uvPackage(architecture, join(root, 'build/uv')));
+    await make(resticPackage(architecture, work));
+    if (sources) await make(await slurmPackage(sources, architecture, settings.slurmCache));
   }
+  for (const [name, file] of sources ? publishedSources(sources) : []) cpSync(file, join(folder, name));
   for (const architecture of settings.targets) await buildPackages({ ...settings, architecture, out: pool });
   const keyring = await make(ownKeyring({ version, url: `${url}/apt`, keys: signer.keyring }));
   if (tailscale) {
@@ -148,8 +161,8 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
     buildImage(settings, folder, work, { TAILSCALE: tailscale.deb, KEYRING_DEBS: `${keyring},${second}` });
   }
   // A released file never changes, even if k3s has the same version again.
-  for (const deb of earlier) cpSync(deb, join(pool, basename(deb)));
-  removeOldVersions(pool);
+  for (const name of earlier) cpSync(join(settings.out, name), join(folder, name));
+  removeOldVersions(folder);
   await step('apt repository', () => indexRepository(join(folder, 'apt'), signer));
   const values = { URL: url, TAILSCALE_URL: tailscaleUrl, KEYS: signer.keyring.toString('base64') };
   const script = readFileSync(join(root, 'deploy/release/install.sh'), 'utf8');
@@ -158,7 +171,7 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
     script.replace(/@([A-Z_]+)@/g, (_, name: keyof typeof values) => values[name]),
   );
   writeFileSync(join(folder, 'clusteros.gpg'), signer.keyring);
-  const files = globSync(['*.*', 'apt/pool/*'], { cwd: folder }).sort();
+  const files = globSync(['*.*', 'apt/pool/*', 'source/*/*'], { cwd: folder }).sort();
   writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', files, { cwd: folder }));
   signer.sign('--detach-sign', join(folder, 'SHA256SUMS'), join(folder, 'SHA256SUMS.sig'));
 }
@@ -169,6 +182,7 @@ await endWithBuildError(async () => {
   requirePrograms({ gpg: 'gnupg', 'gpg-agent': 'gnupg', 'apt-ftparchive': 'apt-utils', curl: 'curl' });
   if (!url.startsWith('https:'))
     warn('URL does not use https, so anyone on the network can replace install.sh.');
+  if (!settings.hasSlurm) warn('With SLURM=0, only machines with the same release can form a cluster.');
   using signer = new Signer(settings.signingKey);
   // The web server must be able to read the files.
   process.umask(0o022);

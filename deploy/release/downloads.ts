@@ -1,8 +1,9 @@
 // Downloads the programs of other projects that a release contains, and checks them.
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { k3sFiles } from '../image/k3s.ts';
 import type { ArchitectureName } from '../package/architectures.ts';
+import { privateApt } from '../package/private-apt.ts';
 import { sumOf } from '../package/sums.ts';
 import { BuildError, run } from '../package/tools.ts';
 
@@ -30,23 +31,9 @@ export async function downloadK3s(
 /** Returns Tailscale's latest package, which apt has verified, and the key of its repository. @throws BuildError */
 export function downloadTailscale(url: string, suite: string, work: string) {
   const cwd = join(work, 'tailscale');
-  mkdirSync(join(cwd, 'lists/partial'), { recursive: true });
+  mkdirSync(cwd, { recursive: true });
   curl(`${url}/${suite}.noarmor.gpg`, '--output', join(cwd, 'key.gpg'));
-  writeFileSync(join(cwd, 'sources.list'), `deb [signed-by=${cwd}/key.gpg] ${url} ${suite} main\n`);
-  const places = [
-    `Etc::SourceList=${cwd}/sources.list`,
-    'Etc::SourceParts=-',
-    `State::Lists=${cwd}/lists`,
-    'State::Status=/dev/null',
-    `Cache=${cwd}`,
-  ];
-  const options = [
-    ...places.map(each => `-oDir::${each}`),
-    '-oAPT::Architecture=amd64',
-    '-oAPT::Sandbox::User=root',
-  ];
-  run('apt-get', ['update', '--error-on=any', ...options]);
-  run('apt-get', ['download', 'tailscale', ...options], { cwd });
+  privateApt(cwd, [`deb [signed-by=${cwd}/key.gpg] ${url} ${suite} main`], 'amd64')('download', 'tailscale');
   const [deb = ''] = globSync(join(cwd, '*.deb'));
   return { deb, keys: readFileSync(join(cwd, 'key.gpg')) };
 }

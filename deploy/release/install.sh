@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs ClusterOS on a Debian machine, and creates or joins a cluster. Run it without arguments for help.
+# Installs ClusterOS on a Debian or Ubuntu machine, and creates or joins a cluster. Run it without arguments for help.
 # The shell reads a whole { } group before it runs any of it, so a download that is cut off does nothing.
 {
 set -eu
@@ -18,7 +18,7 @@ usage: curl -fsSL $url/install.sh | sh -s COMMAND [OPTION...]
   client   install only the programs, for example on a laptop
   image    download the disk image into the current folder, and check its signature
 
-init and join take the options of "clusterctl init" and "clusterctl join", such as --dry-run.
+init and join take the options of "clusterctl init" and "clusterctl join", such as --dry-run and --yes.
 TEXT
 }
 
@@ -95,7 +95,7 @@ unpack_programs() {
 
 add_tailscale_source() {
   # shellcheck disable=SC1091
-  system=$(. /etc/os-release && echo "$ID/$VERSION_CODENAME")
+  system=$(. /etc/os-release && if [ -n "${UBUNTU_CODENAME-}" ]; then echo "ubuntu/$UBUNTU_CODENAME"; else echo "debian/${DEBIAN_CODENAME:-$VERSION_CODENAME}"; fi)
   keyring=/usr/share/keyrings/tailscale-archive-keyring.gpg
   curl -fsSL -o "$work/tailscale.gpg" "$tailscale_url/$system.noarmor.gpg" ||
     fail "cannot download Tailscale's key; nothing was changed" 'install Tailscale yourself (tailscale.com/download), and run the same line again'
@@ -107,13 +107,21 @@ add_tailscale_source() {
 install_packages() {
   # If dpkg cannot finish, --fix-broken fetches what it lacks.
   [ -z "$(dpkg --audit; ls /var/lib/dpkg/updates)" ] || step 'Finishing an interrupted installation.' dpkg --configure --pending --force-confold || true
-  step "Installing $*." apt-get install --yes --quiet --no-install-recommends --no-remove --fix-broken \
+  step "Installing $*." apt-get install --yes --quiet --no-install-recommends "$removal" --fix-broken \
     -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@" ||
     fail 'cannot install the packages' 'fix the problem above, and run the same line again'
   say 'The packages are installed.'
 }
 
-with_secrets() { CLUSTER_TICKET=$ticket TAILSCALE_AUTHKEY=$auth_key "$@"; }
+# The script itself comes through standard input, so questions need the terminal.
+with_secrets() { CLUSTER_TICKET=$ticket TAILSCALE_AUTHKEY=$auth_key "$@" <"$terminal"; }
+
+# Notes what is new on this machine, so that "clusterctl leave" can remove it again (src/setup/leave.ts).
+note_packages() {
+  apt-get install --simulate --no-install-recommends --fix-broken "$@" >"$work/plan" 2>&1 || return 0
+  install -d -m 750 /etc/clusteros
+  sed -n 's/^Inst \([^ ]*\) (.*/\1/p' "$work/plan" >>/etc/clusteros/installed-packages
+}
 
 set_up() {
   if [ -e /etc/apt/sources.list.d/clusteros.sources ] && systemctl --quiet is-active node-agent; then
@@ -121,23 +129,29 @@ set_up() {
     return
   fi
   if grep -qs '^deb cdrom:' /etc/apt/sources.list; then
-    fail 'apt would ask for the installation disc; nothing was changed' 'replace the cdrom line in /etc/apt/sources.list with a Debian mirror'
+    fail 'apt would ask for the installation disc; nothing was changed' 'replace the cdrom line in /etc/apt/sources.list with a mirror'
   fi
   read_sources
   unpack_programs
   say 'Checking this machine.'
-  missing=$(with_secrets env LD_LIBRARY_PATH="$work/root/usr/lib/$(uname -m)-linux-gnu" "$work/root/usr/bin/clusterctl" "$@" --dry-run)
-  step 'Checking the packages.' apt-get install --simulate --fix-broken --no-remove --no-install-recommends clusteros slurm-wlm munge ||
-    fail 'apt cannot install the packages; nothing was changed' 'fix the problem above, and run the same line again'
+  missing=$(with_secrets env LD_LIBRARY_PATH="$work/root/usr/lib/$(uname -m)-linux-gnu" "$work/root/usr/bin/clusterctl" "$@" --prepare)
+  missing="$missing "
   case " $* " in *' --dry-run '*) return ;; esac
   case $missing in *tailscale*) [ -e /etc/apt/sources.list.d/tailscale.list ] || add_tailscale_source ;; esac
   # Debian would start these daemons at once, and they would wait for settings that only the agent writes.
-  case $missing in *slurm-wlm*) step "Masking SLURM's own units." systemctl mask slurmd.service slurmctld.service ;; esac
-  # shellcheck disable=SC2016 # dpkg expands this
-  clock=$(dpkg-query --show --showformat='${db:Status-Status} ${Provides}\n' | grep -q '^installed .*time-daemon' || echo systemd-timesyncd)
+  case $missing in *'slurm-wlm '*) step "Masking SLURM's own units." systemctl mask slurmd.service slurmctld.service ;; esac
+  # A machine that had no SSH server must not begin to accept its owner's password from the network.
+  case $missing in *openssh-server*)
+    mkdir -p /etc/ssh/sshd_config.d
+    echo 'PasswordAuthentication no' >/etc/ssh/sshd_config.d/50-clusteros-keys-only.conf ;;
+  esac
+  # A name that ends in "-" is a package to remove, which the user has agreed to.
+  case $missing in *'- '*) removal=--no-auto-remove ;; esac
   # shellcheck disable=SC2086
-  install_packages clusteros clusteros-archive-keyring clusteros-uv libpam-systemd libpmix-dev logrotate mtools $clock $missing
-  with_secrets clusterctl "$@"
+  note_packages $missing
+  # shellcheck disable=SC2086
+  install_packages $missing
+  with_secrets clusterctl "$@" --prepared
 }
 
 main() {
@@ -145,6 +159,8 @@ main() {
   ticket=${CLUSTER_TICKET-} auth_key=${TAILSCALE_AUTHKEY-}
   unset CLUSTER_TICKET TAILSCALE_AUTHKEY
   umask 022
+  removal=--no-remove terminal=/dev/null
+  if [ -t 2 ] && (: </dev/tty) 2>/dev/null; then terminal=/dev/tty; fi
   case " $* " in
     *' --help '* | *' -h '*) usage; return ;;
     ' image ') download_image; return ;;
@@ -155,7 +171,7 @@ main() {
   [ "$(id -u)" = 0 ] || fail 'only root can install ClusterOS' 'run "sudo -i", and then the same line again'
   case $(has apt-get && dpkg --print-architecture) in
     amd64 | arm64) ;;
-    *) fail 'ClusterOS needs Debian on amd64 or arm64' 'install Debian 13, or use the ClusterOS image' ;;
+    *) fail 'ClusterOS needs Debian or Ubuntu on amd64 or arm64' 'install one of them, or use the ClusterOS image' ;;
   esac
   # The checks need this much for the package lists and the unpacked programs.
   [ "$(df --output=avail -m /var/cache | tail -n 1)" -ge 500 ] || fail 'the disk is almost full; nothing was changed' 'free at least 2 GiB in /var'
