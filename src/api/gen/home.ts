@@ -34,6 +34,8 @@ import type { ListVersionsResponse as _clusteros_v1_ListVersionsResponse, ListVe
 import type { MoveDiskRequest as _clusteros_v1_MoveDiskRequest, MoveDiskRequest__Output as _clusteros_v1_MoveDiskRequest__Output } from './clusteros/v1/MoveDiskRequest.ts';
 import type { MoveDiskResponse as _clusteros_v1_MoveDiskResponse, MoveDiskResponse__Output as _clusteros_v1_MoveDiskResponse__Output } from './clusteros/v1/MoveDiskResponse.ts';
 import type { PendingSection as _clusteros_v1_PendingSection, PendingSection__Output as _clusteros_v1_PendingSection__Output } from './clusteros/v1/PendingSection.ts';
+import type { RelocateHomeRequest as _clusteros_v1_RelocateHomeRequest, RelocateHomeRequest__Output as _clusteros_v1_RelocateHomeRequest__Output } from './clusteros/v1/RelocateHomeRequest.ts';
+import type { RelocateHomeResponse as _clusteros_v1_RelocateHomeResponse, RelocateHomeResponse__Output as _clusteros_v1_RelocateHomeResponse__Output } from './clusteros/v1/RelocateHomeResponse.ts';
 import type { RepairHomeRequest as _clusteros_v1_RepairHomeRequest, RepairHomeRequest__Output as _clusteros_v1_RepairHomeRequest__Output } from './clusteros/v1/RepairHomeRequest.ts';
 import type { RepairHomeResponse as _clusteros_v1_RepairHomeResponse, RepairHomeResponse__Output as _clusteros_v1_RepairHomeResponse__Output } from './clusteros/v1/RepairHomeResponse.ts';
 import type { RestoreClusterRequest as _clusteros_v1_RestoreClusterRequest, RestoreClusterRequest__Output as _clusteros_v1_RestoreClusterRequest__Output } from './clusteros/v1/RestoreClusterRequest.ts';
@@ -86,6 +88,8 @@ export interface ProtoGrpcType {
       MoveDiskRequest: MessageTypeDefinition<_clusteros_v1_MoveDiskRequest, _clusteros_v1_MoveDiskRequest__Output>
       MoveDiskResponse: MessageTypeDefinition<_clusteros_v1_MoveDiskResponse, _clusteros_v1_MoveDiskResponse__Output>
       PendingSection: MessageTypeDefinition<_clusteros_v1_PendingSection, _clusteros_v1_PendingSection__Output>
+      RelocateHomeRequest: MessageTypeDefinition<_clusteros_v1_RelocateHomeRequest, _clusteros_v1_RelocateHomeRequest__Output>
+      RelocateHomeResponse: MessageTypeDefinition<_clusteros_v1_RelocateHomeResponse, _clusteros_v1_RelocateHomeResponse__Output>
       RepairHomeRequest: MessageTypeDefinition<_clusteros_v1_RepairHomeRequest, _clusteros_v1_RepairHomeRequest__Output>
       RepairHomeResponse: MessageTypeDefinition<_clusteros_v1_RepairHomeResponse, _clusteros_v1_RepairHomeResponse__Output>
       RestoreClusterRequest: MessageTypeDefinition<_clusteros_v1_RestoreClusterRequest, _clusteros_v1_RestoreClusterRequest__Output>

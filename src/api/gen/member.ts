@@ -9,6 +9,8 @@ import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMembe
 import type { GetMemberRequest as _clusteros_v1_GetMemberRequest, GetMemberRequest__Output as _clusteros_v1_GetMemberRequest__Output } from './clusteros/v1/GetMemberRequest.ts';
 import type { GetMemberResponse as _clusteros_v1_GetMemberResponse, GetMemberResponse__Output as _clusteros_v1_GetMemberResponse__Output } from './clusteros/v1/GetMemberResponse.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
+import type { LeaveClusterRequest as _clusteros_v1_LeaveClusterRequest, LeaveClusterRequest__Output as _clusteros_v1_LeaveClusterRequest__Output } from './clusteros/v1/LeaveClusterRequest.ts';
+import type { LeaveClusterResponse as _clusteros_v1_LeaveClusterResponse, LeaveClusterResponse__Output as _clusteros_v1_LeaveClusterResponse__Output } from './clusteros/v1/LeaveClusterResponse.ts';
 import type { Link as _clusteros_v1_Link, Link__Output as _clusteros_v1_Link__Output } from './clusteros/v1/Link.ts';
 import type { LinkPair as _clusteros_v1_LinkPair, LinkPair__Output as _clusteros_v1_LinkPair__Output } from './clusteros/v1/LinkPair.ts';
 import type { ListMembersRequest as _clusteros_v1_ListMembersRequest, ListMembersRequest__Output as _clusteros_v1_ListMembersRequest__Output } from './clusteros/v1/ListMembersRequest.ts';
@@ -21,6 +23,8 @@ import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMe
 import type { RebootMemberResponse as _clusteros_v1_RebootMemberResponse, RebootMemberResponse__Output as _clusteros_v1_RebootMemberResponse__Output } from './clusteros/v1/RebootMemberResponse.ts';
 import type { RemoveMemberRequest as _clusteros_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _clusteros_v1_RemoveMemberRequest__Output } from './clusteros/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _clusteros_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _clusteros_v1_RemoveMemberResponse__Output } from './clusteros/v1/RemoveMemberResponse.ts';
+import type { RenameMemberRequest as _clusteros_v1_RenameMemberRequest, RenameMemberRequest__Output as _clusteros_v1_RenameMemberRequest__Output } from './clusteros/v1/RenameMemberRequest.ts';
+import type { RenameMemberResponse as _clusteros_v1_RenameMemberResponse, RenameMemberResponse__Output as _clusteros_v1_RenameMemberResponse__Output } from './clusteros/v1/RenameMemberResponse.ts';
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from './clusteros/v1/ResumeMemberRequest.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from './clusteros/v1/ServiceReport.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from './clusteros/v1/TagMemberRequest.ts';
@@ -45,6 +49,8 @@ export interface ProtoGrpcType {
       GetMemberResponse: MessageTypeDefinition<_clusteros_v1_GetMemberResponse, _clusteros_v1_GetMemberResponse__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       GpuHealth: EnumTypeDefinition
+      LeaveClusterRequest: MessageTypeDefinition<_clusteros_v1_LeaveClusterRequest, _clusteros_v1_LeaveClusterRequest__Output>
+      LeaveClusterResponse: MessageTypeDefinition<_clusteros_v1_LeaveClusterResponse, _clusteros_v1_LeaveClusterResponse__Output>
       Link: MessageTypeDefinition<_clusteros_v1_Link, _clusteros_v1_Link__Output>
       LinkPair: MessageTypeDefinition<_clusteros_v1_LinkPair, _clusteros_v1_LinkPair__Output>
       LinkState: EnumTypeDefinition
@@ -59,6 +65,8 @@ export interface ProtoGrpcType {
       RebootMemberResponse: MessageTypeDefinition<_clusteros_v1_RebootMemberResponse, _clusteros_v1_RebootMemberResponse__Output>
       RemoveMemberRequest: MessageTypeDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberRequest__Output>
       RemoveMemberResponse: MessageTypeDefinition<_clusteros_v1_RemoveMemberResponse, _clusteros_v1_RemoveMemberResponse__Output>
+      RenameMemberRequest: MessageTypeDefinition<_clusteros_v1_RenameMemberRequest, _clusteros_v1_RenameMemberRequest__Output>
+      RenameMemberResponse: MessageTypeDefinition<_clusteros_v1_RenameMemberResponse, _clusteros_v1_RenameMemberResponse__Output>
       ReportState: EnumTypeDefinition
       ResumeMemberRequest: MessageTypeDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_ResumeMemberRequest__Output>
       RotateKeys: EnumTypeDefinition

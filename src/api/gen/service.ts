@@ -12,6 +12,8 @@ import type { GetMemberRequest as _clusteros_v1_GetMemberRequest, GetMemberReque
 import type { GetMemberResponse as _clusteros_v1_GetMemberResponse, GetMemberResponse__Output as _clusteros_v1_GetMemberResponse__Output } from './clusteros/v1/GetMemberResponse.ts';
 import type { GetServiceRequest as _clusteros_v1_GetServiceRequest, GetServiceRequest__Output as _clusteros_v1_GetServiceRequest__Output } from './clusteros/v1/GetServiceRequest.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
+import type { LeaveClusterRequest as _clusteros_v1_LeaveClusterRequest, LeaveClusterRequest__Output as _clusteros_v1_LeaveClusterRequest__Output } from './clusteros/v1/LeaveClusterRequest.ts';
+import type { LeaveClusterResponse as _clusteros_v1_LeaveClusterResponse, LeaveClusterResponse__Output as _clusteros_v1_LeaveClusterResponse__Output } from './clusteros/v1/LeaveClusterResponse.ts';
 import type { Link as _clusteros_v1_Link, Link__Output as _clusteros_v1_Link__Output } from './clusteros/v1/Link.ts';
 import type { LinkPair as _clusteros_v1_LinkPair, LinkPair__Output as _clusteros_v1_LinkPair__Output } from './clusteros/v1/LinkPair.ts';
 import type { ListMembersRequest as _clusteros_v1_ListMembersRequest, ListMembersRequest__Output as _clusteros_v1_ListMembersRequest__Output } from './clusteros/v1/ListMembersRequest.ts';
@@ -27,6 +29,8 @@ import type { RecoverServiceRequest as _clusteros_v1_RecoverServiceRequest, Reco
 import type { RecoverServiceResponse as _clusteros_v1_RecoverServiceResponse, RecoverServiceResponse__Output as _clusteros_v1_RecoverServiceResponse__Output } from './clusteros/v1/RecoverServiceResponse.ts';
 import type { RemoveMemberRequest as _clusteros_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _clusteros_v1_RemoveMemberRequest__Output } from './clusteros/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _clusteros_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _clusteros_v1_RemoveMemberResponse__Output } from './clusteros/v1/RemoveMemberResponse.ts';
+import type { RenameMemberRequest as _clusteros_v1_RenameMemberRequest, RenameMemberRequest__Output as _clusteros_v1_RenameMemberRequest__Output } from './clusteros/v1/RenameMemberRequest.ts';
+import type { RenameMemberResponse as _clusteros_v1_RenameMemberResponse, RenameMemberResponse__Output as _clusteros_v1_RenameMemberResponse__Output } from './clusteros/v1/RenameMemberResponse.ts';
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from './clusteros/v1/ResumeMemberRequest.ts';
 import type { RoleServiceClient as _clusteros_v1_RoleServiceClient, RoleServiceDefinition as _clusteros_v1_RoleServiceDefinition } from './clusteros/v1/RoleService.ts';
 import type { ServicePart as _clusteros_v1_ServicePart, ServicePart__Output as _clusteros_v1_ServicePart__Output } from './clusteros/v1/ServicePart.ts';
@@ -58,6 +62,8 @@ export interface ProtoGrpcType {
       GetServiceRequest: MessageTypeDefinition<_clusteros_v1_GetServiceRequest, _clusteros_v1_GetServiceRequest__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       GpuHealth: EnumTypeDefinition
+      LeaveClusterRequest: MessageTypeDefinition<_clusteros_v1_LeaveClusterRequest, _clusteros_v1_LeaveClusterRequest__Output>
+      LeaveClusterResponse: MessageTypeDefinition<_clusteros_v1_LeaveClusterResponse, _clusteros_v1_LeaveClusterResponse__Output>
       Link: MessageTypeDefinition<_clusteros_v1_Link, _clusteros_v1_Link__Output>
       LinkPair: MessageTypeDefinition<_clusteros_v1_LinkPair, _clusteros_v1_LinkPair__Output>
       LinkState: EnumTypeDefinition
@@ -75,6 +81,8 @@ export interface ProtoGrpcType {
       RecoverServiceResponse: MessageTypeDefinition<_clusteros_v1_RecoverServiceResponse, _clusteros_v1_RecoverServiceResponse__Output>
       RemoveMemberRequest: MessageTypeDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberRequest__Output>
       RemoveMemberResponse: MessageTypeDefinition<_clusteros_v1_RemoveMemberResponse, _clusteros_v1_RemoveMemberResponse__Output>
+      RenameMemberRequest: MessageTypeDefinition<_clusteros_v1_RenameMemberRequest, _clusteros_v1_RenameMemberRequest__Output>
+      RenameMemberResponse: MessageTypeDefinition<_clusteros_v1_RenameMemberResponse, _clusteros_v1_RenameMemberResponse__Output>
       ReportState: EnumTypeDefinition
       ResumeMemberRequest: MessageTypeDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_ResumeMemberRequest__Output>
       RoleService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_RoleServiceClient> & { service: _clusteros_v1_RoleServiceDefinition }

@@ -5,9 +5,11 @@ import type { User as _clusteros_v1_User, User__Output as _clusteros_v1_User__Ou
 export interface AddUserRequest {
   'user'?: (_clusteros_v1_User | null);
   'dryRun'?: (boolean);
+  'force'?: (boolean);
 }
 
 export interface AddUserRequest__Output {
   'user': (_clusteros_v1_User__Output | null);
   'dryRun': (boolean);
+  'force': (boolean);
 }

@@ -8,6 +8,7 @@ export interface ConfigChange {
   'disruptions'?: readonly (string)[];
   'version'?: (number | string | Long);
   'pending'?: readonly (_clusteros_v1_PendingSection)[];
+  'idle'?: readonly (string)[];
 }
 
 export interface ConfigChange__Output {
@@ -15,4 +16,5 @@ export interface ConfigChange__Output {
   'disruptions': (string)[];
   'version': (number);
   'pending': (_clusteros_v1_PendingSection__Output)[];
+  'idle': (string)[];
 }

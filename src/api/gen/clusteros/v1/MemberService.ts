@@ -7,6 +7,8 @@ import type { AcceptGpusResponse as _clusteros_v1_AcceptGpusResponse, AcceptGpus
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from '../../clusteros/v1/DrainMemberRequest.ts';
 import type { GetMemberRequest as _clusteros_v1_GetMemberRequest, GetMemberRequest__Output as _clusteros_v1_GetMemberRequest__Output } from '../../clusteros/v1/GetMemberRequest.ts';
 import type { GetMemberResponse as _clusteros_v1_GetMemberResponse, GetMemberResponse__Output as _clusteros_v1_GetMemberResponse__Output } from '../../clusteros/v1/GetMemberResponse.ts';
+import type { LeaveClusterRequest as _clusteros_v1_LeaveClusterRequest, LeaveClusterRequest__Output as _clusteros_v1_LeaveClusterRequest__Output } from '../../clusteros/v1/LeaveClusterRequest.ts';
+import type { LeaveClusterResponse as _clusteros_v1_LeaveClusterResponse, LeaveClusterResponse__Output as _clusteros_v1_LeaveClusterResponse__Output } from '../../clusteros/v1/LeaveClusterResponse.ts';
 import type { ListMembersRequest as _clusteros_v1_ListMembersRequest, ListMembersRequest__Output as _clusteros_v1_ListMembersRequest__Output } from '../../clusteros/v1/ListMembersRequest.ts';
 import type { MemberList as _clusteros_v1_MemberList, MemberList__Output as _clusteros_v1_MemberList__Output } from '../../clusteros/v1/MemberList.ts';
 import type { MemberName as _clusteros_v1_MemberName, MemberName__Output as _clusteros_v1_MemberName__Output } from '../../clusteros/v1/MemberName.ts';
@@ -14,6 +16,8 @@ import type { RebootMemberRequest as _clusteros_v1_RebootMemberRequest, RebootMe
 import type { RebootMemberResponse as _clusteros_v1_RebootMemberResponse, RebootMemberResponse__Output as _clusteros_v1_RebootMemberResponse__Output } from '../../clusteros/v1/RebootMemberResponse.ts';
 import type { RemoveMemberRequest as _clusteros_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _clusteros_v1_RemoveMemberRequest__Output } from '../../clusteros/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _clusteros_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _clusteros_v1_RemoveMemberResponse__Output } from '../../clusteros/v1/RemoveMemberResponse.ts';
+import type { RenameMemberRequest as _clusteros_v1_RenameMemberRequest, RenameMemberRequest__Output as _clusteros_v1_RenameMemberRequest__Output } from '../../clusteros/v1/RenameMemberRequest.ts';
+import type { RenameMemberResponse as _clusteros_v1_RenameMemberResponse, RenameMemberResponse__Output as _clusteros_v1_RenameMemberResponse__Output } from '../../clusteros/v1/RenameMemberResponse.ts';
 import type { ResumeMemberRequest as _clusteros_v1_ResumeMemberRequest, ResumeMemberRequest__Output as _clusteros_v1_ResumeMemberRequest__Output } from '../../clusteros/v1/ResumeMemberRequest.ts';
 import type { TagMemberRequest as _clusteros_v1_TagMemberRequest, TagMemberRequest__Output as _clusteros_v1_TagMemberRequest__Output } from '../../clusteros/v1/TagMemberRequest.ts';
 import type { TagMemberResponse as _clusteros_v1_TagMemberResponse, TagMemberResponse__Output as _clusteros_v1_TagMemberResponse__Output } from '../../clusteros/v1/TagMemberResponse.ts';
@@ -47,6 +51,15 @@ export interface MemberServiceClient extends grpc.Client {
   getMember(argument: _clusteros_v1_GetMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_GetMemberResponse__Output>): grpc.ClientUnaryCall;
   getMember(argument: _clusteros_v1_GetMemberRequest, callback: grpc.requestCallback<_clusteros_v1_GetMemberResponse__Output>): grpc.ClientUnaryCall;
   
+  LeaveCluster(argument: _clusteros_v1_LeaveClusterRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  LeaveCluster(argument: _clusteros_v1_LeaveClusterRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  LeaveCluster(argument: _clusteros_v1_LeaveClusterRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  LeaveCluster(argument: _clusteros_v1_LeaveClusterRequest, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  leaveCluster(argument: _clusteros_v1_LeaveClusterRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  leaveCluster(argument: _clusteros_v1_LeaveClusterRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  leaveCluster(argument: _clusteros_v1_LeaveClusterRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  leaveCluster(argument: _clusteros_v1_LeaveClusterRequest, callback: grpc.requestCallback<_clusteros_v1_LeaveClusterResponse__Output>): grpc.ClientUnaryCall;
+  
   ListMembers(argument: _clusteros_v1_ListMembersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_MemberList__Output>): grpc.ClientUnaryCall;
   ListMembers(argument: _clusteros_v1_ListMembersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_MemberList__Output>): grpc.ClientUnaryCall;
   ListMembers(argument: _clusteros_v1_ListMembersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_MemberList__Output>): grpc.ClientUnaryCall;
@@ -73,6 +86,15 @@ export interface MemberServiceClient extends grpc.Client {
   removeMember(argument: _clusteros_v1_RemoveMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RemoveMemberResponse__Output>): grpc.ClientUnaryCall;
   removeMember(argument: _clusteros_v1_RemoveMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RemoveMemberResponse__Output>): grpc.ClientUnaryCall;
   removeMember(argument: _clusteros_v1_RemoveMemberRequest, callback: grpc.requestCallback<_clusteros_v1_RemoveMemberResponse__Output>): grpc.ClientUnaryCall;
+  
+  RenameMember(argument: _clusteros_v1_RenameMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  RenameMember(argument: _clusteros_v1_RenameMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  RenameMember(argument: _clusteros_v1_RenameMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  RenameMember(argument: _clusteros_v1_RenameMemberRequest, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  renameMember(argument: _clusteros_v1_RenameMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  renameMember(argument: _clusteros_v1_RenameMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  renameMember(argument: _clusteros_v1_RenameMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
+  renameMember(argument: _clusteros_v1_RenameMemberRequest, callback: grpc.requestCallback<_clusteros_v1_RenameMemberResponse__Output>): grpc.ClientUnaryCall;
   
   ResumeMember(argument: _clusteros_v1_ResumeMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_clusteros_v1_MemberName__Output>): grpc.ClientUnaryCall;
   ResumeMember(argument: _clusteros_v1_ResumeMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_clusteros_v1_MemberName__Output>): grpc.ClientUnaryCall;
@@ -106,11 +128,15 @@ export interface MemberServiceHandlers extends grpc.UntypedServiceImplementation
   
   GetMember: grpc.handleUnaryCall<_clusteros_v1_GetMemberRequest__Output, _clusteros_v1_GetMemberResponse>;
   
+  LeaveCluster: grpc.handleUnaryCall<_clusteros_v1_LeaveClusterRequest__Output, _clusteros_v1_LeaveClusterResponse>;
+  
   ListMembers: grpc.handleUnaryCall<_clusteros_v1_ListMembersRequest__Output, _clusteros_v1_MemberList>;
   
   RebootMember: grpc.handleUnaryCall<_clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberResponse>;
   
   RemoveMember: grpc.handleUnaryCall<_clusteros_v1_RemoveMemberRequest__Output, _clusteros_v1_RemoveMemberResponse>;
+  
+  RenameMember: grpc.handleUnaryCall<_clusteros_v1_RenameMemberRequest__Output, _clusteros_v1_RenameMemberResponse>;
   
   ResumeMember: grpc.handleUnaryCall<_clusteros_v1_ResumeMemberRequest__Output, _clusteros_v1_MemberName>;
   
@@ -124,9 +150,11 @@ export interface MemberServiceDefinition extends grpc.ServiceDefinition {
   AcceptGpus: MethodDefinition<_clusteros_v1_AcceptGpusRequest, _clusteros_v1_AcceptGpusResponse, _clusteros_v1_AcceptGpusRequest__Output, _clusteros_v1_AcceptGpusResponse__Output>
   DrainMember: MethodDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_MemberName, _clusteros_v1_DrainMemberRequest__Output, _clusteros_v1_MemberName__Output>
   GetMember: MethodDefinition<_clusteros_v1_GetMemberRequest, _clusteros_v1_GetMemberResponse, _clusteros_v1_GetMemberRequest__Output, _clusteros_v1_GetMemberResponse__Output>
+  LeaveCluster: MethodDefinition<_clusteros_v1_LeaveClusterRequest, _clusteros_v1_LeaveClusterResponse, _clusteros_v1_LeaveClusterRequest__Output, _clusteros_v1_LeaveClusterResponse__Output>
   ListMembers: MethodDefinition<_clusteros_v1_ListMembersRequest, _clusteros_v1_MemberList, _clusteros_v1_ListMembersRequest__Output, _clusteros_v1_MemberList__Output>
   RebootMember: MethodDefinition<_clusteros_v1_RebootMemberRequest, _clusteros_v1_RebootMemberResponse, _clusteros_v1_RebootMemberRequest__Output, _clusteros_v1_RebootMemberResponse__Output>
   RemoveMember: MethodDefinition<_clusteros_v1_RemoveMemberRequest, _clusteros_v1_RemoveMemberResponse, _clusteros_v1_RemoveMemberRequest__Output, _clusteros_v1_RemoveMemberResponse__Output>
+  RenameMember: MethodDefinition<_clusteros_v1_RenameMemberRequest, _clusteros_v1_RenameMemberResponse, _clusteros_v1_RenameMemberRequest__Output, _clusteros_v1_RenameMemberResponse__Output>
   ResumeMember: MethodDefinition<_clusteros_v1_ResumeMemberRequest, _clusteros_v1_MemberName, _clusteros_v1_ResumeMemberRequest__Output, _clusteros_v1_MemberName__Output>
   TagMember: MethodDefinition<_clusteros_v1_TagMemberRequest, _clusteros_v1_TagMemberResponse, _clusteros_v1_TagMemberRequest__Output, _clusteros_v1_TagMemberResponse__Output>
   WatchMembers: MethodDefinition<_clusteros_v1_WatchMembersRequest, _clusteros_v1_MemberList, _clusteros_v1_WatchMembersRequest__Output, _clusteros_v1_MemberList__Output>

@@ -1,0 +1,14 @@
+// Original file: proto/clusteros/v1/user.proto
+
+
+export interface CopyUserFilesRequest {
+  'name'?: (string);
+  'member'?: (string);
+  'id'?: (string);
+}
+
+export interface CopyUserFilesRequest__Output {
+  'name': (string);
+  'member': (string);
+  'id': (string);
+}

@@ -1,0 +1,16 @@
+// Original file: proto/clusteros/v1/user.proto
+
+
+export interface MemberAccount {
+  'member'?: (string);
+  'name'?: (string);
+  'uid'?: (number);
+  'formerHome'?: (string);
+}
+
+export interface MemberAccount__Output {
+  'member': (string);
+  'name': (string);
+  'uid': (number);
+  'formerHome': (string);
+}

@@ -1,0 +1,10 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface RelocateHomeRequest {
+  'dryRun'?: (boolean);
+}
+
+export interface RelocateHomeRequest__Output {
+  'dryRun': (boolean);
+}
