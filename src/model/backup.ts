@@ -164,3 +164,6 @@ export function standingFailure(view: ClusterView, failure: RecordKey, success: 
   const indexOf = (record: typeof failed) => (record ? view.serviceRecords.indexOf(record) : -1);
   return indexOf(failed) > indexOf(done) ? failed : undefined;
 }
+
+/** The program of the package clusteros-restic. It is preferred to the distribution's, which may be too old. */
+export const privateRestic = '/usr/lib/clusteros-restic/restic';

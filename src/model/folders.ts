@@ -4,3 +4,5 @@
 export const sharedFolder = '/cluster';
 export const homesFolder = `${sharedFolder}/home`;
 export const projectsFolder = `${sharedFolder}/projects`;
+
+export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);

@@ -4,9 +4,10 @@ import { sharedFolder } from './folders.ts';
 import type { Condition, ServiceReport } from './report.ts';
 import { hasCondition } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
+import { numberOf } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
-export { homesFolder, projectsFolder, sharedFolder } from './folders.ts';
+export { homesFolder, isShared, projectsFolder, sharedFolder } from './folders.ts';
 
 export const service = 'home';
 /** The folder for Kubernetes volumes. */
@@ -17,8 +18,6 @@ export const probeFolder = `${sharedFolder}/.health`;
 export const stagingFolder = `${sharedFolder}/.staging`;
 /** Keeps what a member had in its own /cluster before the shared storage was mounted there. */
 export const formerFolder = `${sharedFolder}.old`;
-
-export const isShared = (path: string): boolean => `${path}/`.startsWith(`${sharedFolder}/`);
 
 const storage = z
   .string()
@@ -102,6 +101,9 @@ export function storageReport({ reports }: ViewNode): ServiceReport | undefined 
 
 export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && each.role === 'mount');
+
+/** The free space that a member has for a copy, as it was when its agent last looked. */
+export const roomGibOf = (node: ViewNode): number => numberOf(node, 'home-room-gib');
 
 export const copyHas = (node: ViewNode, condition: Condition): boolean =>
   hasCondition(storageReport(node), condition);

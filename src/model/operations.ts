@@ -13,8 +13,19 @@ const specs = {
   recover: z.object({ snapshot: text }),
   /** `force`: even if that breaks something. `requeueAfterMs`: when the remaining work moves, from the start of the drain; absent for never. */
   reboot: z.object({ force: z.boolean(), requeueAfterMs: count.exactOptional() }),
-  /** Removes the member `name`, and then replaces the keys of `rotate`: `cluster` or a service. `waits`: until the services can spare it. */
-  remove: z.object({ name: text, waits: z.boolean(), rotate: z.array(text).readonly() }),
+  /**
+   * Removes the member `name`, and then replaces the keys of `rotate`: `cluster` or a service. `waits`: until the services can spare it.
+   * `leaves`: the member is drained first, and hands over everything that it has.
+   */
+  remove: z.object({
+    name: text,
+    waits: z.boolean(),
+    rotate: z.array(text).readonly(),
+    leaves: z.boolean().exactOptional(),
+  }),
+  rename: z.object({ name: text }),
+  /** Builds the replicated storage again. The node collects the files meanwhile. */
+  'relocate-storage': z.undefined().optional(),
   /** Moves the node's copy of the home folders to the disk `path`. */
   'move-disk': z.object({ path: text, force: z.boolean() }),
   /** Moves everybody's files from one storage to another. */
@@ -85,6 +96,14 @@ export function runningOperations<Kind extends OperationKind>(
 /** The index of the step that is running or has failed; -1 if all are done. */
 export const stepIndexOf = ({ steps }: Pick<Operation, 'steps'>): number =>
   steps.findIndex(({ state }) => state !== 'done');
+
+/** Whether the member is about to leave the cluster, or to give up its present name. */
+export const isDeparting = (
+  view: { readonly operations: readonly OperationView[] },
+  { id, name }: { readonly id: string; readonly name: string },
+): boolean =>
+  runningOperations(view, 'rename').some(({ node, spec }) => node === id && spec.name !== name) ||
+  runningOperations(view, 'remove').some(({ node, spec }) => node === id && spec.leaves);
 
 export const rebootSteps = ['wait', 'drain', 'reboot', 'check'] as const;
 export type RebootStep = (typeof rebootSteps)[number];

@@ -73,6 +73,8 @@ const status = z
     copyIds: list(safeText),
     /** Their addresses, in the same order. */
     copyIps: list(safeText),
+    /** People from a directory service who have no shared home yet. */
+    homesWanted: list(z.object({ name: safeText, uid: count })),
     /** The storage that the member has at /cluster. */
     storage: safeText,
     /** The version of the settings for which the member could switch to the next storage. */

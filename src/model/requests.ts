@@ -1,5 +1,6 @@
 // The requests that one member sends to another, for data that only one node needs, or that is too large for gossip or the log.
 import { z } from 'zod';
+import { accountName, accountShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, taskStatus, versionShape } from './backup.ts';
 import { shareShape } from './division.ts';
 import { homeUsage } from './home.ts';
@@ -11,6 +12,7 @@ import { finishedShape, hoursShape, workloadShape } from './workload.ts';
 
 const none = z.null();
 const text = z.string();
+const nodeName = text.regex(/^[a-z0-9][a-z0-9-]*$/);
 const count = z.int().min(0);
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
 const request = <Input extends z.ZodType, Output extends z.ZodType>(input: Input, output: Output) => ({
@@ -34,6 +36,9 @@ const slurm = {
   /** A munge credential, with which the asker compares its key and its clock. */
   'slurm.credential': request(none, text),
   'slurm.keyHash': request(none, text),
+  /** Starts a job on `node`. Answers with the problem; empty if the job has run. */
+  'slurm.runTrial': request(z.object({ node: nodeName, partition: text.regex(/^[\w-]*$/) }), text),
+  'slurm.knowsNode': request(z.object({ node: nodeName }), z.boolean()),
   'slurm.register': request(none, none),
   /** The last jobs that ended on the member. `atS` is the Unix time of the epilog. */
   'slurm.epilogs': request(none, list(z.object({ id: text, atS: count }))),
@@ -153,6 +158,19 @@ const machine = {
   'member.resume': request(z.object({ owner: text }), none),
   /** The member's wall clock, in milliseconds since the Unix epoch. */
   'member.clock': request(none, z.number()),
+  /** Whether the member can connect to this port of the asker. */
+  'health.connect': request(z.object({ port: z.int().min(1).max(65_535) }), z.boolean()),
+  /** The member's own people and groups, and the accounts with these names or IDs. */
+  'users.accounts': request(z.object({ keys: list(accountName) }), list(accountShape)),
+  /** The account that a person had before the cluster. `otherKeys` counts the lines of authorized_keys that have options. */
+  'users.former': request(
+    z.object({ name: accountName }),
+    z
+      .object({ uid: count, home: text, keys: list(text), otherKeys: count, keepsHome: z.boolean() })
+      .nullable(),
+  ),
+  /** Copies her former home into the shared one. The member starts at the first request with this `id`. */
+  'users.copyHome': request(z.object({ name: accountName, id: text }), taskStatus),
   'health.acceptGpus': request(none, none),
   'notify.test': request(none, none),
   /** Answers with null if the packages can be installed. */

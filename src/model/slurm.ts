@@ -128,6 +128,8 @@ export type SlurmSettings = z.infer<typeof slurmShape>;
 export type Accounting = z.infer<typeof accounting>;
 
 export const defaultSettings = slurmShape.parse({});
+/** With this line in `extra`, there is no fair share. */
+export const fifoLine = 'PriorityType=priority/basic';
 
 /** Parses `value`. Returns the settings with defaults filled in, or the reason why they are invalid. */
 export function settingsFrom(value: unknown): SlurmSettings | { readonly refused: string } {

@@ -1,5 +1,6 @@
 // The work on people's files that the agent hands to a process of its own (src/tasks), and what comes back.
 import { z } from 'zod';
+import { renumberingShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
 
 const text = z.string();
@@ -26,8 +27,12 @@ export type Shared = z.infer<typeof shared>;
 const repository = z.object({ address: text, password: text, environment: text, sshKey: text });
 export type Repository = z.infer<typeof repository>;
 
-/** `id` is the UID of a home or of a service's folder, and the GID of a project. */
-const wantedFolder = z.object({ path: text, kind: z.enum(['home', 'project', 'service']), id: count });
+/** `id` is the UID of a home or of a service's folder, and the GID of a project. A private home's owner has no group of her own. */
+const wantedFolder = z.object({
+  path: text,
+  kind: z.enum(['home', 'private-home', 'project', 'service']),
+  id: count,
+});
 export type WantedFolder = z.infer<typeof wantedFolder>;
 
 /** A path below the shared folders. Each character is one byte, because a name need not be UTF-8. */
@@ -43,6 +48,9 @@ export const tasks = {
   /** Counts the files in those of `folders` that are on the same file system as `disk`. Answers with the largest use of each kind. */
   measure: task({ disk: text, folders: list(text), firstUid: count }, z.object({ bytes: use, files: use })),
   'create-folders': task({ shared, folders: list(wantedFolder) }, z.object({ problems: list(text) })),
+  renumber: task(renumberingShape.shape, z.null()),
+  /** Copies the folder `from` into the home `to`, with the rights of `account`. */
+  'copy-home': task({ shared, account, from: text, to: text }, z.null()),
   /** Proves that root can write to a file system. */
   'try-mount': task({ storage: mountable }, z.null()),
   /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals. */

@@ -56,6 +56,12 @@ const user = z
       .max(sshKeysMax)
       .default([])
       .describe('Public SSH keys in authorized_keys format, without options.'),
+    renumber: z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether a member gives this UID to an account of the same name that it had before, and to its files.',
+      ),
     shares: limit
       .min(1)
       .optional()
@@ -224,7 +230,16 @@ export function changesBetween(before: UserSettings, after: UserSettings): reado
 
 /** Returns a human-readable description of each user and group. */
 function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string, string> {
-  const userText = ({ uid, home, shell, groups: its, sshKeys, name: _name, ...limits }: User) => {
+  const userText = ({
+    uid,
+    home,
+    shell,
+    groups: its,
+    sshKeys,
+    name: _name,
+    renumber: _renumber,
+    ...limits
+  }: User) => {
     const keys = sshKeys.map(each => {
       const [type, text = '', comment = ''] = each.split(' ');
       return comment || `${type} ...${text.slice(-8)}`;
@@ -249,6 +264,17 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
 export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
   return users && settingsOf({ settings: withoutUnknown(usersShape, users.settings) });
 }
+
+/** The users, and the groups, that the cluster once had. */
+export function removedUsers({ users, groups, issued }: UserSettings = noUsers) {
+  const present = accountsIn({ users, groups });
+  return Object.entries(issued)
+    .map(([id, name]) => ({ uid: Number(id), name }))
+    .filter(({ uid, name }) => !present.some(each => each.id === uid || each.name === name));
+}
+
+/** Exists for each user whose UID is known to be hers on this machine. SLURM's Prolog asks about all others. */
+export const verifiedFolder = '/run/clusteros-users';
 
 /** Finds a user or group that would get the ID, and so the files, of somebody else. */
 export function reusedId({ issued }: UserSettings, after: UserSettings): Refused | undefined {

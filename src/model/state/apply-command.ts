@@ -10,6 +10,7 @@ import type { Assignment, ClusterState, SavedRecord } from './cluster-state.ts';
 import { type Command, type CommandOf, nodeNameFrom } from './command.ts';
 import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
+import { renameNode } from './rename.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
 import { advanceUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
 
@@ -51,6 +52,8 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return admitNode(state, command, index);
     case 'remove':
       return removeMember(state, command, index);
+    case 'rename':
+      return renameNode(state, command, index);
     case 'drain':
       return addReason(state, command, index);
     case 'resume':
@@ -197,11 +200,11 @@ function removeMember(state: ClusterState, { node, atMs }: CommandOf<'remove'>, 
 
 function resumeNode(state: ClusterState, command: CommandOf<'resume'>): Change {
   const lifted = liftReasons(state, command);
-  // A removal can be cancelled only while it waits for the services.
+  // A removal or a rename can be cancelled only while it waits for the services.
   const isCancelled = (each: Operation) =>
     each.node === command.node &&
     each.outcome === 'running' &&
-    (each.kind === 'reboot' || (each.kind === 'remove' && stepIndexOf(each) === 0));
+    (each.kind === 'reboot' || (['remove', 'rename'].includes(each.kind) && stepIndexOf(each) === 0));
   if (command.owner !== undefined || !state.operations.some(isCancelled)) return lifted;
   const operations = endOperations(state, isCancelled, 'cancelled', command.atMs ?? 0);
   return { ...(typeof lifted !== 'string' && lifted), operations };

@@ -25,6 +25,8 @@ export interface AdmittedNode {
   readonly name: string;
   /** Log index of the entry that admitted the node. */
   readonly admittedAt: number;
+  /** Set once an operator has changed the name. */
+  readonly isRenamed?: true;
 }
 
 export interface Assignment {
@@ -212,7 +214,9 @@ const stateShape = z.object({
   clusterId: text,
   clusterName: text,
   founder: text,
-  nodes: table(z.object({ id: text, name: text, admittedAt: count })),
+  nodes: table(
+    z.object({ id: text, name: text, admittedAt: count, isRenamed: z.literal(true).exactOptional() }),
+  ),
   removed: table(count),
   recoveries: z.array(z.object({ formerId: text, node: text, index: count, atMs: count })),
   sessions: z.array(z.object({ client: text, seq: count, index: count, refused: text })),

@@ -33,6 +33,8 @@ const commands = {
    * `tags`: those from its node.yaml, which apply unless the configuration has some for that name.
    */
   admit: z.object({ node: text, name: text, replaces: text.optional(), tags: table(text).optional() }),
+  /** Gives a node another name, also in the configuration. */
+  rename: z.object({ node: text, name: text.refine(name => nodeNameFrom(name) === name) }),
   /** An operator forces a node to be a voter or a non-voter, or leaves the choice to the leader. */
   'override-voter': z.object({ node: text, override: z.enum(['always', 'never', 'none']) }),
   /** An operator sets the number of voters: 1, 3 or 5. */
@@ -147,6 +149,7 @@ const operatorCommandKinds = [
   'override-voter',
   'want-voters',
   'remove',
+  'rename',
   'drain',
   'resume',
 

@@ -10,7 +10,7 @@ export const reasonsOf = (drain: Drain | undefined): Reasons => drain?.reasons ?
 
 /** Whether the node is going to stop, so that its pods and exclusive roles must move. All other owners only keep new work away. */
 export const evacuates = (reasons: Reasons): boolean =>
-  ['operator', 'reboot', 'upgrade'].some(owner => owner in reasons);
+  ['operator', 'reboot', 'upgrade', 'leave'].some(owner => owner in reasons);
 
 const summaryOf = (reasons: Reasons) => Object.values(reasons).join('; ');
 

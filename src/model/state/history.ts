@@ -85,6 +85,8 @@ function actionText(command: Command, member: string): string {
         'check-backup': 'started reading the backups back',
         'restore-files': command.token === 0 ? 'started restoring files' : '',
         'move-storage': '',
+        'relocate-storage': 'started moving the shared folders to other members',
+        rename: `started renaming ${member}`,
         restore: 'started restoring the cluster from a backup',
         join: '',
         leave: '',

@@ -25,6 +25,7 @@ export function versionNeeded(command: Command): number {
     case 'raise-version':
     case 'record-events':
     case 'remove':
+    case 'rename':
     case 'replace-cluster-key':
     case 'replace-secret':
     case 'require-approval':
