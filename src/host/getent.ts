@@ -1,7 +1,9 @@
 // Looks up this machine's users and groups, in local files or in a directory service.
 
+import { type Account, accountShape, isPerson } from '../model/accounts.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { User } from '../model/users.ts';
+import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 import { commandTimeoutMs } from './limits.ts';
 
@@ -36,4 +38,32 @@ export async function idsOf(
   const names = wanted.map(({ name }) => name);
   const entries = await entriesOf(host, database, names);
   return new Map(entries.map(([name = '', , id]) => [name, Number(id)]));
+}
+
+/** Returns the lines of /etc/passwd or /etc/group, each split into its fields. */
+export async function localEntries(
+  host: Host,
+  database: 'passwd' | 'group',
+): Promise<readonly (readonly string[])[]> {
+  const lines = (await textOrEmpty(host, `/etc/${database}`)).split('\n');
+  return lines.filter(line => line !== '').map(line => line.split(':'));
+}
+
+/**
+ * Returns the people and their groups in this machine's own files, and the accounts with the names or IDs in `keys` from any source.
+ * @throws ServiceError
+ */
+export async function accountsOn(host: Host, keys: readonly string[]): Promise<readonly Account[]> {
+  const found = (['passwd', 'group'] as const).map(async database => {
+    const local = await localEntries(host, database);
+    const people = local.filter(([, , id]) => isPerson(Number(id)));
+    const all = new Map(
+      [...people, ...(await entriesOf(host, database, keys))].map(([name, , id]) => [name, id]),
+    );
+    return [...all].flatMap(([name, id]) => {
+      const isLocal = local.some(([its]) => its === name);
+      return accountShape.safeParse({ database, name, id: Number(id), isLocal }).data ?? [];
+    });
+  });
+  return (await Promise.all(found)).flat();
 }

@@ -5,7 +5,6 @@ import { textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 
 export const hostsFile = '/etc/hosts';
-// deploy/package/files/prerm uses the same three marks.
 const begin = '# BEGIN ClusterOS members. Changes in this block will be lost.\n';
 const end = '# END ClusterOS members.\n';
 const hidden = '#clusteros# ';

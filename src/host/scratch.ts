@@ -6,6 +6,7 @@ import { messageOf } from '../model/service-error.ts';
 import { Backoff } from './backoff.ts';
 import { textOf, textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
+import { commandTimeoutMs } from './limits.ts';
 import { entriesAt } from './owners.ts';
 import { SerialQueue } from './serial.ts';
 import { type Space, spaceAt } from './space.ts';
@@ -127,4 +128,19 @@ async function mountVolume(host: Host): Promise<void> {
       `cannot mount ${scratchImage}: if it is damaged, delete it (${messageOf(error).split('\n')[0]})`,
     );
   });
+}
+
+/** Unmounts the volume, and deletes it if it has no files. Resolves with what stays; empty if nothing does. @throws ServiceError */
+export async function releaseScratch(host: Host): Promise<string> {
+  await host.removeFile(scratchReadyFile);
+  if (!(await mountedVolume(host))) return '';
+  const files = await host.run('find', [scratchFolder, '!', '-type', 'd', '-print', '-quit'], {
+    timeoutMs: commandTimeoutMs,
+  });
+  await runUnconfined(host, ['umount', '--lazy', scratchFolder]);
+  await runUnconfined(host, ['rmdir', scratchFolder]);
+  if (files.exitCode !== 0 || files.stdout !== '')
+    return `the files of ${scratchFolder} stay in ${scratchImage}`;
+  await host.removeFile(scratchImage);
+  return '';
 }

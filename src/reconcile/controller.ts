@@ -93,8 +93,9 @@ export interface Controller extends Availability {
   /** Gives up the reason for draining this member, because an operator has resumed it. Rejects with an Error for the operator. */
   resume?(host: Host): Promise<void>;
   /**
-   * Stops all of the controller's processes on this node, and deletes its keys and settings. Called after the node has been removed from the
-   * cluster, when no pass is running. Resolves with a description of anything left behind, or with an empty string.
+   * Stops all of the controller's processes on this node, and deletes its keys and settings. Called when the node leaves the
+   * cluster, when no pass is running, and perhaps without an agent. Must leave alone what ClusterOS has not set up.
+   * Resolves with a description of anything left behind, or with an empty string.
    */
   withdraw?(host: Host): Promise<string>;
 }

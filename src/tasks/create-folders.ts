@@ -54,7 +54,7 @@ function create(top: string, { path, kind, id }: WantedFolder): void {
   try {
     mkdirSync(staged, { mode: 0o700 });
     if (kind === 'project') prepareProject(staged, id);
-    else prepareHome(staged, id, kind === 'home');
+    else prepareHome(staged, id, kind);
     renameSync(staged, target);
   } catch (error) {
     // With an NFS server, another member may have been faster.
@@ -64,13 +64,13 @@ function create(top: string, { path, kind, id }: WantedFolder): void {
   }
 }
 
-function prepareHome(folder: string, uid: number, hasSkeleton: boolean): void {
-  if (hasSkeleton && existsSync('/etc/skel')) run(['cp', '-RP', '/etc/skel/.', folder]);
+function prepareHome(folder: string, uid: number, kind: WantedFolder['kind']): void {
+  if (kind !== 'service' && existsSync('/etc/skel')) run(['cp', '-RP', '/etc/skel/.', folder]);
   // rename(2) replaces an empty folder. If a file is created in it meanwhile, the copies of replicated storage never agree again.
   if (readdirSync(folder).length === 0) writeFileSync(`${folder}/.keep`, '');
   run(['chmod', '-R', 'go=', folder]);
   // The owner's group can traverse the folder, because SLURM uses that group's permissions to read containers.
-  chmodSync(folder, 0o710);
+  chmodSync(folder, kind === 'private-home' ? 0o700 : 0o710);
   run(['chown', '-hR', `${uid}:${uid}`, folder]);
 }
 

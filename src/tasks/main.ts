@@ -2,6 +2,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../model/service-error.ts';
 import { type InputOf, type OutputOf, type TaskKind, taskFiles, tasks } from '../model/tasks.ts';
+import { copyHome, renumber } from './accounts.ts';
 import { backUp } from './backup.ts';
 import { extract, listBackups, listVersions } from './catalogue.ts';
 import { check } from './check.ts';
@@ -19,6 +20,8 @@ const runners: {
 } = {
   'create-folders': createFolders,
   measure,
+  renumber,
+  'copy-home': copyHome,
   'try-mount': tryMount,
   move,
   'find-damage': findDamage,

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { z } from 'zod';
 import { environmentFile, proxyIn } from '../host/proxy.ts';
+import { privateRestic } from '../model/backup.ts';
 import type { Account, Repository } from '../model/tasks.ts';
 import { type Command, stream, type Work } from './work.ts';
 
@@ -14,6 +15,7 @@ const openTimeoutMs = 45_000;
 export const pathMax = 4096 + 256;
 /** What a file of patterns cannot hold. */
 const unwritable = /[\uFFFD\n\r]|[\s\u0085]$/gu;
+const program = existsSync(privateRestic) ? privateRestic : 'restic';
 const missingRepositoryCode = 10;
 const sshOptions = ['-oBatchMode=yes', '-oStrictHostKeyChecking=accept-new', '-oServerAliveInterval=60'];
 
@@ -160,12 +162,12 @@ export class Restic {
     const onOutput = (line: string) => {
       version = /\d+\.\d+/.exec(line)?.[0] ?? '';
     };
-    await stream(['restic', 'version'], { onOutput }).catch(() => {
+    await stream([program, 'version'], { onOutput }).catch(() => {
       throw new Error('restic is not installed: run "clusterctl package add restic"');
     });
     const [major = 0, minor = 0] = version.split('.').map(Number);
     if (major === 0 && minor < 18)
-      throw new Error('restic is older than 0.18: use --member with a member that runs Debian 13');
+      throw new Error('restic is older than 0.18: run "apt-get install clusteros-restic" on that member');
   }
 
   #environment() {
@@ -180,7 +182,7 @@ export class Restic {
   }
 
   #command(account: Account | undefined): Command {
-    const restic = ['restic', '--json', '--retry-lock=10m', ...this.#sftpOption()];
+    const restic = [program, '--json', '--retry-lock=10m', ...this.#sftpOption()];
     // Without this capability, restic does not see the attributes that replicated storage keeps on its copies.
     if (!account) return ['setpriv', '--bounding-set=-sys_admin', ...restic];
     // restic must read the repository and its password, and start ssh as root. The user lacks these capabilities, so she can neither

@@ -1,43 +1,27 @@
-// Creates, updates and deletes ClusterOS accounts on this machine. Never touches other accounts, because they might be managed by an
-// administrator or a directory service such as LDAP.
-import { textOf, textOrEmpty } from '../../host/file-text.ts';
-import { idsOf } from '../../host/getent.ts';
+// Creates, updates and deletes ClusterOS accounts on this machine. Touches another account only if it is that of a cluster user
+// (adoption.ts), because it might be managed by an administrator or a directory service such as LDAP.
+import { idsOf, localEntries } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { User, UserSettings } from '../../model/users.ts';
-import { accountTimeoutMs, processEndMs } from './limits.ts';
+import { releaseAdopted, updateAdopted } from './adoption.ts';
+import { processEndMs } from './limits.ts';
+import { type Adoption, readRecord, runAccountTool as run } from './record.ts';
 
 /** Names of the groups that have the same ID on all machines, such as `video` (Debian policy, 9.2.2). */
 export async function systemGroups(host: Host): Promise<readonly string[]> {
-  return (await linesOf(host, '/etc/group'))
+  return (await localEntries(host, 'group'))
     .filter(([, , gid]) => Number(gid) < 100)
     .map(([name = '']) => name);
 }
 
-/** Returns the lines of a file such as /etc/passwd, each split into its fields. */
-async function linesOf(host: Host, path: string): Promise<readonly (readonly string[])[]> {
-  const text = await textOrEmpty(host, path);
-  return text
-    .split('\n')
-    .filter(line => line !== '')
-    .map(line => line.split(':'));
-}
-
-/**
- * Makes the accounts match the settings. Continues after an error, so that one account cannot block the others.
- * @param listFile file that lists the accounts that ClusterOS created; its folder must exist
- * @returns one message for each problem
- */
-export async function matchAccounts(
-  host: Host,
-  listFile: string,
-  { users, groups }: Pick<UserSettings, 'users' | 'groups'>,
-): Promise<readonly string[]> {
-  let saved = (await textOf(host, listFile)) ?? '{"users":{},"groups":{}}';
-  const created = JSON.parse(saved) as Record<'users' | 'groups', Record<string, number>>;
+/** Saves the record after each change, and collects the problems, so that one account cannot block the others. */
+async function openRecord(host: Host, listFile: string) {
+  const record = await readRecord(host, listFile);
+  let saved = JSON.stringify(record);
   const save = async () => {
-    if (saved === JSON.stringify(created)) return;
-    saved = JSON.stringify(created);
+    if (saved === JSON.stringify(record)) return;
+    saved = JSON.stringify(record);
     await host.writeFile(listFile, saved, { mode: 0o600 });
   };
   const problems: string[] = [];
@@ -45,25 +29,55 @@ export async function matchAccounts(
     await act().catch(error => problems.push(`cannot ${what}: ${messageOf(error)}`));
     await save();
   };
-  for (const [name, uid] of Object.entries(created.users))
-    if (!users.some(each => each.name === name && each.uid === uid))
+  return { record, save, problems, attempt };
+}
+type Work = Awaited<ReturnType<typeof openRecord>>;
+type Wanted = Pick<UserSettings, 'users' | 'groups'>;
+
+async function dropUnwanted(host: Host, { record, attempt }: Work, { users, groups }: Wanted): Promise<void> {
+  const isWanted = (name: string, uid: number) => users.some(each => each.name === name && each.uid === uid);
+  for (const [name, uid] of Object.entries(record.users))
+    if (!isWanted(name, uid))
       await attempt(`delete user ${name}`, async () => {
         await deleteUser(host, name, uid);
-        delete created.users[name];
+        delete record.users[name];
       });
-  for (const [name, gid] of Object.entries(created.groups))
+  for (const [name, adoption] of Object.entries(record.adopted))
+    if (!isWanted(name, adoption.uid))
+      await attempt(`release user ${name}`, async () => {
+        await releaseAdopted(host, name, adoption);
+        delete record.adopted[name];
+      });
+  for (const [name, gid] of Object.entries(record.groups))
     if (!groups.some(each => each.name === name && each.gid === gid))
       await attempt(`delete group ${name}`, async () => {
         if ((await localGroups(host)).get(name)?.gid === gid) await run(host, 'groupdel', [name]);
-        delete created.groups[name];
+        delete record.groups[name];
       });
+}
+
+/**
+ * Makes the accounts match the settings.
+ * @param listFile file that lists the accounts that ClusterOS created; its folder must exist
+ * @param hasHome whether a user's shared home is ready
+ * @returns one message for each problem
+ */
+export async function matchAccounts(
+  host: Host,
+  listFile: string,
+  { users, groups }: Wanted,
+  hasHome: (user: User) => boolean = () => false,
+): Promise<readonly string[]> {
+  const work = await openRecord(host, listFile);
+  const { record, save, problems, attempt } = work;
+  await dropUnwanted(host, work, { users, groups });
   const groupIds = await idsOf(host, 'group', groups);
   for (const { name, gid } of groups) {
     const its = groupIds.get(name);
     if (its === undefined)
       await attempt(`create group ${name}`, async () => {
         await run(host, 'groupadd', ['--gid', String(gid), name]);
-        created.groups[name] = gid;
+        record.groups[name] = gid;
       });
     // Accept any GID below 1000, because groups that Debian packages create, such as docker, have different IDs on each machine.
     else if (its !== gid && its >= 1000)
@@ -79,22 +93,30 @@ export async function matchAccounts(
       await attempt(`create user ${name}`, async () => {
         // Record the account before creating it, so that a crash cannot leave an unrecorded account. If the agent crashes between the two
         // steps, the next pass creates the account.
-        created.users[name] = uid;
+        record.users[name] = uid;
         await save();
         try {
           await createUser(host, user);
         } catch (error) {
           // useradd may have created the account even if it timed out.
-          if (!(await localUser(host, name))) delete created.users[name];
+          if (!(await localUser(host, name))) delete record.users[name];
           throw error;
         }
       });
-    else if (its !== uid)
+    else if (its !== uid && !user.renumber)
       problems.push(
-        `user ${name} already exists with UID ${its} instead of ${uid}: delete the user on this member, or use UID ${its} on all members`,
+        `user ${name} already exists with UID ${its} instead of ${uid}: to change it, give ${name} "renumber: true" in "clusterctl config edit"`,
       );
-    if (Object.hasOwn(created.users, name))
-      await attempt(`update user ${name}`, () => updateUser(host, user));
+    if (Object.hasOwn(record.users, name)) await attempt(`update user ${name}`, () => updateUser(host, user));
+    else if (its === uid) {
+      const adoption = Object.hasOwn(record.adopted, name)
+        ? (record.adopted[name] as Adoption)
+        : { uid, groups: [] };
+      record.adopted[name] = adoption;
+      await attempt(`adopt user ${name}`, () =>
+        updateAdopted(host, user, adoption, { hasHome: hasHome(user), save }),
+      );
+    }
   }
   return problems;
 }
@@ -105,7 +127,8 @@ async function createUser(host: Host, { name, uid, home, shell }: User): Promise
   if (gid === undefined) await run(host, 'groupadd', ['--gid', String(uid), name]);
   const options = ['--uid', String(uid), '--gid', name, '--no-create-home', '--home-dir', home];
   try {
-    await run(host, 'useradd', [...options, '--shell', shell, name]);
+    // Without PAM, sshd refuses even the keys of an account whose password is the default, "!".
+    await run(host, 'useradd', [...options, '--password', '*', '--shell', shell, name]);
   } catch (error) {
     if (gid === undefined && !(await localUser(host, name))) await run(host, 'groupdel', [name]);
     throw error;
@@ -134,25 +157,18 @@ async function deleteUser(host: Host, name: string, uid: number): Promise<void> 
 }
 
 async function localUser(host: Host, name: string) {
-  const entry = (await linesOf(host, '/etc/passwd')).find(([its]) => its === name);
+  const entry = (await localEntries(host, 'passwd')).find(([its]) => its === name);
   if (!entry) return undefined;
   const [, , uid, , , home = '', shell = ''] = entry;
   return { uid: Number(uid), home, shell };
 }
 
 async function localGroups(host: Host) {
-  const lines = await linesOf(host, '/etc/group');
+  const lines = await localEntries(host, 'group');
   return new Map(
     lines.map(([name = '', , gid, members = '']) => [
       name,
       { gid: Number(gid), members: members.split(',') },
     ]),
   );
-}
-
-/** @throws Error with the program's output if it fails */
-async function run(host: Host, program: string, args: readonly string[], expected: readonly number[] = [0]) {
-  const { exitCode, stdout, stderr } = await host.run(program, args, { timeoutMs: accountTimeoutMs });
-  if (!expected.includes(exitCode))
-    throw new Error(`${stderr}${stdout}`.trim().replace(/\s+/g, ' ') || `exit code ${exitCode}`);
 }

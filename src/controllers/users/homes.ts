@@ -31,7 +31,7 @@ export async function matchHomes(host: Host, users: readonly User[], hasShared: 
     'passwd',
     users.map(({ name }) => name),
   );
-  // An account that this machine had before keeps its own home.
+  // An account that this machine had before may have another home.
   const managed = users.filter(user =>
     accounts.some(([name, , , , , home]) => name === user.name && home === user.home),
   );

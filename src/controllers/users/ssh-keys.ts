@@ -5,18 +5,21 @@ import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { reloadSshd } from '../../host/sshd.ts';
 import type { User } from '../../model/users.ts';
+import { loginObstacle } from './sshd-rules.ts';
 
 const folder = '/etc/ssh/clusteros';
+const privilegeFolder = '/run/sshd';
 const configFolder = '/etc/ssh/sshd_config.d';
 /** sshd uses the first value it finds for a setting (sshd_config(5)), and Debian's sshd_config includes this folder first. */
 const configFile = `${configFolder}/50-clusteros-users.conf`;
 
 /**
- * Installs these users' keys and deletes all others. Does nothing if sshd is not installed. Resolves with one message for each problem.
+ * Installs these users' keys and deletes all others. Does nothing if sshd is not installed.
+ * @throws Error if sshd's settings are invalid
  */
-export async function matchSshKeys(host: Host, users: readonly User[]): Promise<readonly string[]> {
+export async function matchSshKeys(host: Host, users: readonly User[]): Promise<void> {
   const installed = await host.listFolder(folder);
-  if ((await host.which('sshd')) === undefined || (users.length === 0 && installed.length === 0)) return [];
+  if ((await host.which('sshd')) === undefined || (users.length === 0 && installed.length === 0)) return;
   await host.ensureFolder(folder, { mode: 0o755 });
   for (const name of installed)
     if (!users.some(each => each.name === name)) await host.removeFile(`${folder}/${name}`);
@@ -25,17 +28,41 @@ export async function matchSshKeys(host: Host, users: readonly User[]): Promise<
     if ((await textOf(host, `${folder}/${name}`)) !== text)
       await host.writeFile(`${folder}/${name}`, text, { mode: 0o644 });
   }
-  const places = await keyFiles(host);
-  if (places === undefined || places.includes(folder)) return [];
+  const places = keyFilesIn(await settingsFor(host));
+  if (places === undefined || places.includes(folder)) return;
   await host.ensureFolder(configFolder, { mode: 0o755 });
   const config = `${confMark}\nAuthorizedKeysFile ${places} ${folder}/%u\n`;
   await host.writeFile(configFile, config, { mode: 0o644 });
   await reloadSshd(host);
-  return (await keyFiles(host))?.includes(folder) === false
-    ? [
-        `sshd is ignoring the SSH keys managed by ClusterOS: add ${folder}/%u to AuthorizedKeysFile in /etc/ssh/sshd_config, then run "systemctl reload ssh"`,
-      ]
-    : [];
+}
+
+/** Names each user whose keys sshd would refuse, with the fix. @throws Error if sshd's settings are invalid */
+export async function loginProblems(host: Host, users: readonly User[]): Promise<readonly string[]> {
+  const withKeys = users.filter(({ sshKeys }) => sshKeys.length > 0);
+  if (withKeys.length === 0 || (await host.which('sshd')) === undefined) return [];
+  const found = new Map<string, string[]>();
+  for (const { name } of withKeys) {
+    const settings = await settingsFor(host, name);
+    if (settings === undefined) continue;
+    const { stdout } = await host.run('id', ['--groups', '--name', name], { timeoutMs: commandTimeoutMs });
+    const fix = keyFilesIn(settings)?.includes(folder)
+      ? loginObstacle(settings, name, stdout.trim().split(' '))
+      : `add ${folder}/%u to AuthorizedKeysFile`;
+    if (fix !== '') found.getOrInsert(fix, []).push(name);
+  }
+  return [...found].map(
+    ([fix, names]) =>
+      `sshd refuses ${names.join(', ')}: ${fix} in /etc/ssh/sshd_config, and run "systemctl reload ssh"`,
+  );
+}
+
+/** Changes when somebody edits sshd's settings. */
+export async function sshdFiles(host: Host): Promise<string> {
+  const paths = [
+    '/etc/ssh/sshd_config',
+    ...(await host.listFolder(configFolder)).map(name => `${configFolder}/${name}`),
+  ];
+  return (await Promise.all(paths.map(path => textOf(host, path)))).join();
 }
 
 /** Returns the users whose keys are already installed. */
@@ -44,13 +71,19 @@ export async function withSshKeys(host: Host, users: readonly User[]): Promise<r
   return users.filter(({ name }) => installed.includes(name));
 }
 
-/**
- * Returns the files in which sshd looks for keys. Returns undefined until host keys exist, because sshd needs them to print its settings.
- */
-async function keyFiles(host: Host): Promise<string | undefined> {
-  const { exitCode, stdout } = await host.run('sshd', ['-T'], { timeoutMs: commandTimeoutMs });
-  return exitCode === 0 ? (/^authorizedkeysfile (.*)$/m.exec(stdout)?.[1] ?? '') : undefined;
+/** Returns sshd's settings, for one user if `name` is given. Returns undefined until host keys exist, because sshd needs them for that. */
+async function settingsFor(host: Host, name?: string): Promise<string | undefined> {
+  // With ssh.socket, which is Ubuntu's default, this folder exists only once somebody has connected.
+  if (!(await host.sizeOf(privilegeFolder))) await host.ensureFolder(privilegeFolder, { mode: 0o755 });
+  const args = ['-T', ...(name === undefined ? [] : ['-C', `user=${name}`])];
+  const { exitCode, stdout, stderr } = await host.run('sshd', args, { timeoutMs: commandTimeoutMs });
+  if (exitCode === 0) return stdout;
+  if (stderr.includes('no hostkeys available')) return undefined;
+  throw new Error(`sshd cannot read its settings (${stderr.trim().split('\n')[0]}): correct them`);
 }
+
+const keyFilesIn = (settings: string | undefined) =>
+  settings === undefined ? undefined : (/^authorizedkeysfile (.*)$/m.exec(settings)?.[1] ?? '');
 
 /** Deletes the keys and the sshd setting that points to them. */
 export async function removeSshKeys(host: Host): Promise<void> {

@@ -1,11 +1,15 @@
 // The users controller: gives every member the same accounts, groups, SSH keys and home folders.
 
 import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
-import { withTheirId } from '../../host/getent.ts';
+import { accountsOn, withTheirId } from '../../host/getent.ts';
 import { isMounted } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { entriesAt } from '../../host/owners.ts';
-import { projectsFolder, storageInUse } from '../../model/home.ts';
+import { advancePlan, savePlan } from '../../host/renumber.ts';
+import { queuedJobs } from '../../integrations/slurm/controller/submitters.ts';
+import { planRenumbering } from '../../model/accounts.ts';
+import { counted } from '../../model/counted.ts';
+import { isShared, projectsFolder, storageInUse } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
@@ -19,32 +23,37 @@ import {
   settingsOf,
   takenIds,
   type User,
+  verifiedFolder,
   withProjectGroups,
 } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { readyReport } from '../../reconcile/reconciler.ts';
 import { matchAccounts, systemGroups } from './accounts.ts';
+import { adoptionRequests } from './adoption.ts';
 import { matchHomes } from './homes.ts';
 import { keyRefusal, refusalOf, warningsAbout } from './new-accounts.ts';
-import { matchSshKeys, removeSshKeys, withSshKeys } from './ssh-keys.ts';
+import { loginProblems, matchSshKeys, removeSshKeys, sshdFiles, withSshKeys } from './ssh-keys.ts';
 
 const service = 'users';
 /** Interval between passes while all is well. A pass runs sshd, and several programs for each user. */
 const accountsRestMs = 120_000;
 
-/** Changes when somebody edits the accounts on this machine. */
+/** Changes when somebody edits the accounts, or who may log in, on this machine. */
 const accountFiles = async (host: Host) =>
-  `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}`;
+  `${await textOf(host, '/etc/passwd')}${await textOf(host, '/etc/group')}${await sshdFiles(host)}`;
 
-export function usersController({ configDir }: Pick<Context, 'configDir'>) {
+export function usersController({ configDir, view: currentView }: Pick<Context, 'configDir' | 'view'>) {
   // This file lists the accounts that ClusterOS created on this machine. It is kept outside the data folder, because installing from a USB
   // stick copies the accounts but not that folder.
   const listFile = `${configDir}/accounts.json`;
   return {
     name: service,
     settings,
+    requests: adoptionRequests(listFile, currentView),
     async withdraw(host) {
+      await markVerified(host, []);
       await removeSshKeys(host);
       if (await textOf(host, listFile)) await matchSudo(host, []);
       return (await matchAccounts(host, listFile, noUsers)).join('; ');
@@ -54,7 +63,7 @@ export function usersController({ configDir }: Pick<Context, 'configDir'>) {
         name: 'accounts',
         restMs: () => accountsRestMs,
         watch: accountFiles,
-        pass: (host, view) => pass(host, view, listFile),
+        pass: (host, view) => pass(host, view, { listFile, planFile: `${configDir}/renumber.json` }),
       },
     ],
   } satisfies Controller;
@@ -76,23 +85,59 @@ const settings: SettingsValidator = {
       })));
     if (refusal) return refusal;
     const changes = [...changesBetween(before, after), ...warningsAbout(before, after)];
-    if (changes.some(each => each.includes('group sudo')) && !(await host.which('sudo')))
-      changes.push('sudo is not installed: run "clusterctl package add sudo"');
     return {
       settings: { ...after },
       changes,
-      disruptions: [...removalsIn(before, after), ...takenIds(before, after)],
+      disruptions: [...(await removalsIn(host, before, after)), ...takenIds(before, after)],
     };
   },
 };
 
-function removalsIn(before: UserSettings, after: UserSettings): readonly string[] {
+async function removalsIn(host: Host, before: UserSettings, after: UserSettings): Promise<readonly string[]> {
+  const removes = before.users.some(({ name }) => !after.users.some(each => each.name === name));
+  const jobs = removes && (await host.which('squeue')) ? await queuedJobs(host).catch(() => undefined) : [];
   return before.users.flatMap(({ name, uid, home }) => {
     const kept = after.users.find(each => each.name === name);
     if (kept && kept.uid !== uid) return `take the files of UID ${uid} away from ${name}`;
     if (kept) return kept.home === home ? [] : `leave the files of ${name} in ${home}`;
-    return `remove ${name} from all members and terminate the user's processes. The user's home folder and queued jobs will be kept`;
+    const count = jobs?.filter(each => each.uid === uid).length;
+    return [
+      `remove ${name} from all members and terminate the user's processes. The home folder is kept, and so is an account that a machine had before`,
+      ...(count === 0
+        ? []
+        : [`cancel ${count === undefined ? 'all jobs' : counted(count, 'job')} of ${name}`]),
+    ];
   });
+}
+
+async function markVerified(host: Host, users: readonly User[]): Promise<void> {
+  const gone = (await host.listFolder(verifiedFolder)).map(uid => [`${verifiedFolder}/${uid}`, undefined]);
+  await keepFiles(
+    host,
+    Object.fromEntries([...gone, ...users.map(({ uid }) => [`${verifiedFolder}/${uid}`, ''])]),
+  );
+}
+
+/** Gives the users who have agreed to it their UID. Resolves with what that waits for; empty if nothing. @throws Error */
+async function renumber(host: Host, users: readonly User[], planFile: string): Promise<string> {
+  const willing = users.filter(user => user.renumber);
+  const waiting = await advancePlan(host, planFile);
+  if (waiting !== '' || willing.length === 0) return waiting;
+  const accounts = await accountsOn(
+    host,
+    willing.map(({ uid }) => String(uid)),
+  );
+  // Nobody has agreed to a change of the account that has the ID now, so that is only reported.
+  const plans = willing.map(user => ({ user, ...planRenumbering(accounts, [user]) }));
+  const own = plans.filter(
+    ({ user, changes, fixed }) => fixed.length === 0 && changes.every(({ name }) => name === user.name),
+  );
+  await savePlan(
+    host,
+    planFile,
+    own.flatMap(({ changes }) => changes),
+  );
+  return await advancePlan(host, planFile);
 }
 
 /** The accounts have no password, so sudo must not ask for one. */
@@ -109,55 +154,77 @@ async function hasHomes(host: Host, view: ClusterView): Promise<boolean> {
   return (storageInUse(view) ?? 'none') === 'none' || isMounted(host);
 }
 
-async function pass(host: Host, view: ClusterView, listFile: string): Promise<readonly ServiceReport[]> {
+type Files = Readonly<Record<'listFile' | 'planFile', string>>;
+
+/** Makes the accounts, their keys and their homes match. Resolves with the users who have their UID here, and with what is still open. */
+async function matchAll(host: Host, view: ClusterView, wanted: UserSettings, { listFile, planFile }: Files) {
+  // An account with the same name but a different ID belongs to a different user. A backup of 0.2.0 may list slurm.
+  const present = () =>
+    withTheirId(
+      host,
+      wanted.users.filter(({ uid }) => !isSystemId(uid)),
+    );
+  // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
+  await matchSshKeys(host, await withSshKeys(host, await present())).catch(() => {});
+  const problems: string[] = [];
+  const noted = (error: unknown) => void problems.push(messageOf(error));
+  const renumbering = (await renumber(host, wanted.users, planFile).catch(noted)) ?? '';
+  const folders = new Set([
+    ...wanted.projects.map(({ name }) => `${projectsFolder}/${name}`),
+    ...wanted.users.map(({ home }) => home).filter(isShared),
+  ]);
+  // The accounts must follow the settings even while the shared folders hang.
+  const entries = (await hasHomes(host, view)) ? await entriesAt(host, [...folders]).catch(noted) : undefined;
+  const hasHome = ({ home, uid }: User) => storageInUse(view) !== 'none' && entries?.get(home)?.uid === uid;
+  // A UID that differs is a problem unless it is just being changed.
+  const all = withProjectGroups(wanted).map(user => ({
+    ...user,
+    renumber: user.renumber && renumbering !== '',
+  }));
+  problems.push(...(await matchAccounts(host, listFile, { ...wanted, users: all }, hasHome)));
+  const users = await present();
+  await markVerified(host, users);
+  await matchSudo(host, users);
+  const homes = await matchHomes(host, users, entries !== undefined);
+  // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
+  const known = await withSshKeys(host, users);
+  const mayLogIn = (user: User) =>
+    !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
+  await matchSshKeys(host, users.filter(mayLogIn));
+  const lacksFolders = homes.missing.length > 0 || (entries?.size ?? -1) < folders.size;
+  return { users, problems: [...problems, ...homes.problems], renumbering, lacksFolders };
+}
+
+async function pass(host: Host, view: ClusterView, files: Files): Promise<readonly ServiceReport[]> {
   const decided = view.settings[service];
   // No operator has ever added a user.
   if (!decided) return [];
-  const report = { service, role: 'accounts', token: 0, step: '', reason: '', detail: '' } as const;
-  const failing = (reason: string, detail: string): ServiceReport => ({
-    ...report,
-    state: 'failing',
-    step: 'accounts',
-    reason,
-    detail: oneLine(detail),
-  });
+  const report = (change: Partial<ServiceReport>) => [
+    { ...readyReport(service, 'accounts'), ...change, detail: oneLine(change.detail ?? '') },
+  ];
+  const failing = (reason: string, detail: string) =>
+    report({ state: 'failing', step: 'accounts', reason, detail });
   const wanted = settingsIn(view);
   if (!wanted)
-    return [
-      failing(
-        'settings-unreadable',
-        'the user settings were written by a newer version of ClusterOS: upgrade ClusterOS on this member',
-      ),
-    ];
+    return failing(
+      'settings-unreadable',
+      'the user settings were written by a newer version of ClusterOS: upgrade ClusterOS on this member',
+    );
   try {
-    // An account with the same name but a different ID belongs to a different user. A backup of 0.2.0 may list slurm.
-    const present = () =>
-      withTheirId(
-        host,
-        wanted.users.filter(({ uid }) => !isSystemId(uid)),
-      );
-    // Delete removed users' keys first, so that those users cannot log in again. The second `matchSshKeys` call reports any problems.
-    await matchSshKeys(host, await withSshKeys(host, await present()));
-    const problems = [
-      ...(await matchAccounts(host, listFile, { ...wanted, users: withProjectGroups(wanted) })),
-    ];
-    const users = await present();
-    await matchSudo(host, users);
-    const hasShared = await hasHomes(host, view);
-    const homes = await matchHomes(host, users, hasShared);
-    const projects = wanted.projects.map(({ name }) => `${projectsFolder}/${name}`);
-    // A user gets keys once the home folder is known to be theirs, and keeps them while the home folders are unavailable.
-    const known = await withSshKeys(host, users);
-    const mayLogIn = (user: User) =>
-      !homes.missing.includes(user) ? !homes.foreign.includes(user) : known.includes(user);
-    problems.push(...homes.problems, ...(await matchSshKeys(host, users.filter(mayLogIn))));
-    const isWaiting =
-      !hasShared || homes.missing.length > 0 || (await entriesAt(host, projects)).size < projects.length;
-    if (problems.length > 0) return [failing('accounts-differ', problems.join('; '))];
-    if (isWaiting)
-      return [{ ...report, state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' }];
-    return [{ ...report, state: 'ready', settingsVersion: decided.version }];
+    const { users, problems, renumbering, lacksFolders } = await matchAll(host, view, wanted, files);
+    if (problems.length > 0) return failing('accounts-differ', problems.join('; '));
+    if (renumbering !== '') return report({ state: 'starting', step: 'accounts', detail: renumbering });
+    if (lacksFolders)
+      return report({ state: 'starting', step: 'home', detail: 'waiting for the folders in /cluster' });
+    const refusals = await loginProblems(host, users);
+    if (refusals.length === 0) return report({ settingsVersion: decided.version });
+    // Waiting does not help, so the command that has added the user ends at once.
+    return report({
+      reason: 'login-refused',
+      detail: refusals.join('; '),
+      status: { rejectedVersion: decided.version },
+    });
   } catch (error) {
-    return [failing('unexpected', messageOf(error))];
+    return failing('unexpected', messageOf(error));
   }
 }

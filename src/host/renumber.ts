@@ -1,0 +1,52 @@
+// Gives accounts of this machine other IDs, one at a time. The plan is on disk, so that it continues after a power cut.
+import { z } from 'zod';
+import { idText, type Renumbering, renumberingShape } from '../model/accounts.ts';
+import { textOf } from './file-text.ts';
+import { localEntries } from './getent.ts';
+import type { Host } from './host.ts';
+import { commandTimeoutMs } from './limits.ts';
+import { Task } from './tasks.ts';
+
+/** The plan that must be complete before a new machine gets the cluster's files and keys. */
+export const joinPlanIn = (configDir: string) => `${configDir}/renumber-before-joining.json`;
+
+/** `attempt` counts the failures of the first change. */
+const planShape = z.object({ changes: z.array(renumberingShape), attempt: z.int() });
+
+export const savePlan = (host: Host, file: string, changes: readonly Renumbering[], attempt = 0) =>
+  changes.length === 0
+    ? host.removeFile(file)
+    : host.writeFile(file, JSON.stringify({ changes, attempt }), { mode: 0o600 });
+
+/** Whether a change has to wait, because its user has processes. They would keep the old UID. */
+export async function isInUse(host: Host, { database, name, from }: Renumbering): Promise<boolean> {
+  if (database !== 'passwd') return false;
+  const isDue = (await localEntries(host, database)).some(
+    ([its, , id]) => its === name && Number(id) === from,
+  );
+  return (
+    isDue &&
+    (await host.run('pgrep', ['--uid', String(from)], { timeoutMs: commandTimeoutMs })).exitCode === 0
+  );
+}
+
+const attemptsMax = 3;
+
+/**
+ * Starts or follows the next change. Resolves with what the plan waits for; empty once it is complete.
+ * @throws Error if a change keeps failing
+ */
+export async function advancePlan(host: Host, file: string): Promise<string> {
+  const text = await textOf(host, file);
+  const { changes, attempt } = planShape.parse(text ? JSON.parse(text) : { changes: [], attempt: 0 });
+  const [next, ...rest] = changes;
+  if (!next) return '';
+  const what = `the ${idText(next)} of ${next.name}`;
+  if (await isInUse(host, next)) return `waiting for ${next.name} to log out, to change ${what}`;
+  const status = await new Task(host, 'renumber').ensure(JSON.stringify([next, attempt]), async () => next);
+  if (status.state === 'running') return `changing ${what}: ${status.text}`;
+  if (status.state !== 'done' && attempt >= attemptsMax)
+    throw new Error(`cannot change ${what} (${status.text}): change it by hand, and delete ${file}`);
+  await (status.state === 'done' ? savePlan(host, file, rest) : savePlan(host, file, changes, attempt + 1));
+  return await advancePlan(host, file);
+}
