@@ -2,11 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import { Backoff } from '../../host/backoff.ts';
+import { sizeOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { endTasks } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import {
   candidatesIn,
+  privateRestic,
   recordOf,
   runnerIn,
   secretKeys,
@@ -18,7 +20,7 @@ import {
 } from '../../model/backup.ts';
 import { isHere } from '../../model/drains.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
-import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -80,9 +82,9 @@ export function backupsController(parts: Parts) {
   return {
     name: service,
     settings: settingsValidator,
-    capabilities: async host => ((await host.which('restic')) ? ['restic'] : []),
-    withdraw: async host =>
-      isOnLoopback(await parts.view()) ? '' : endTasks(host).then(() => '', messageOf),
+    capabilities: async host =>
+      (await host.which('restic')) || (await sizeOf(host, privateRestic)) > 0 ? ['restic'] : [],
+    withdraw: host => endTasks(host).then(() => '', messageOf),
     requests: {
       ...restoreRequests(viewAt),
       'backup.save': async (host, request) => runner.save(host, await viewAt(host, request.version), request),

@@ -1,5 +1,5 @@
 // Keeps the homes, the projects and the folders of services in /cluster. Only root may create one, because a user who owns
-// /cluster/home/NAME can run code as NAME at the next login. The cluster's own list decides, and never the accounts of one machine.
+// /cluster/home/NAME can run code as NAME at the next login. The cluster's own list and a directory service decide, and never the local accounts of one machine.
 import { Backoff } from '../../host/backoff.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
@@ -77,8 +77,8 @@ export class Entries {
    * Creates what is missing, unless that is the coordinator's work. /cluster must be ready. Resolves with a message for each problem.
    * @throws Waiting for the coordinator's turn; ServiceError if the folders do not respond
    */
-  async keep(host: Host, view: ClusterView): Promise<readonly string[]> {
-    const wanted = wantedFolders(view);
+  async keep(host: Host, view: ClusterView, more: readonly WantedFolder[] = []): Promise<readonly string[]> {
+    const wanted = [...wantedFolders(view), ...more];
     if (wanted.length === 0) return [];
     const look = () => entriesAt(host, [...parents, ...wanted.map(({ path }) => path)]);
     let entries = await look();

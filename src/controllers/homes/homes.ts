@@ -13,17 +13,17 @@ import {
   sharedFolder,
 } from '../../model/home.ts';
 import type { Refused } from '../../model/schema.ts';
-import { serviceErrorFrom } from '../../model/service-error.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
-import type { ClusterView } from '../../model/view.ts';
+import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { unmountHome } from './mount.ts';
+import { detachHome } from './mount.ts';
 import { MountRole } from './mount-role.ts';
 import { homeRequests } from './requests.ts';
 
-type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp' | 'view' | 'counterparts' | 'record'>;
+type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp' | 'view' | 'counterparts' | 'record' | 'flag'>;
 
 export function homesController(parts: Parts) {
   const storage = replicatedStorage(parts);
@@ -33,17 +33,21 @@ export function homesController(parts: Parts) {
     name: service,
     settings: settingsValidator,
     requests: homeRequests(parts.view, storage),
+    decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...storage.decide(view)],
     async withdraw(host) {
-      try {
-        await unmountHome(host);
-        await storage.withdraw(host);
-        return '';
-      } catch (error) {
-        return serviceErrorFrom(error).message;
-      }
+      // The storage must stop whatever happens to the mount, because the firewall is removed next.
+      const problem = await detachHome(host).then(() => '', messageOf);
+      return await storage.withdraw(host).then(() => problem, messageOf);
     },
     roleGroups: [new MountRole(parts, storage), ...storage.roleGroups],
   } satisfies Controller;
+}
+
+/** Shares the folders of a new cluster, in which nobody has files yet. */
+function replicatedFromStart({ settings, nodes }: ClusterView): Decision[] {
+  const isAble = nodes.some(node => node.capabilities.includes('home-storage') && !isLaptop(node));
+  if (settings[service] || settings.users || !isAble) return [];
+  return [{ kind: 'configure', service, settings: { ...noStorage, storage: 'replicated' } }];
 }
 
 /** Returns the move that takes the files to the storage `to`; undefined if none is needed. Pure. */

@@ -18,6 +18,7 @@ import { type ClusterView, isOnLoopback } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
+import { directoryHomes, peopleWithoutHome, visitorsOn } from './directory.ts';
 import { Entries } from './entries.ts';
 import { checkSwitch, MountMemory, mount, unmountHome } from './mount.ts';
 import { Mover } from './mover.ts';
@@ -34,6 +35,7 @@ export class MountRole implements RoleGroup {
   readonly #entries: Entries;
   readonly #mover: Mover;
   #hasWarning = false;
+  #awaitsHomes = false;
 
   constructor(parts: Pick<Context, 'counterparts' | 'record'>, storage: ReplicatedStorage) {
     this.#entries = new Entries(storage);
@@ -41,7 +43,7 @@ export class MountRole implements RoleGroup {
   }
 
   restMs(): number {
-    return this.#hasWarning ? warningRestMs : mountRestMs;
+    return this.#hasWarning || this.#awaitsHomes ? warningRestMs : mountRestMs;
   }
 
   async watch(host: Host): Promise<string> {
@@ -51,7 +53,7 @@ export class MountRole implements RoleGroup {
     const fill = size
       ? Math.round((50 * ((await host.roomIn(storageFacts.copyFolder)) ?? 0)) / size.bytes)
       : 0;
-    return `${fill} ${(await presentMount(host))?.type} ${client === undefined || (await isClient(host, client))}`;
+    return `${fill} ${await visitorsOn(host)} ${(await presentMount(host))?.type} ${client === undefined || (await isClient(host, client))}`;
   }
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
@@ -85,7 +87,13 @@ export class MountRole implements RoleGroup {
     const space = isLocal ? {} : spaceReport(view, await spaceInHome(host));
     const moving = await this.#mover.advance(host, view);
     const { movedVersion } = this.#mover;
-    const problems = await this.#entries.keep(host, view);
+    const homesWanted = isLocal || move || moving ? [] : await peopleWithoutHome(host, view);
+    const problems = await this.#entries.keep(
+      host,
+      view,
+      isLocal || move ? [] : directoryHomes(view, homesWanted),
+    );
+    this.#awaitsHomes = homesWanted.length > 0;
     const warning = problems.length > 0 && { reason: 'home-unsafe', detail: problems.join('; ') };
     if (move || moving)
       return {
@@ -95,7 +103,7 @@ export class MountRole implements RoleGroup {
     return {
       state: isLocal && !warning ? 'released' : 'ready',
       settingsVersion,
-      status: { storage },
+      status: { storage, ...(homesWanted.length > 0 && { homesWanted }) },
       ...space,
       ...warning,
     };

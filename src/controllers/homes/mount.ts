@@ -40,6 +40,18 @@ export async function unmountHome(host: Host): Promise<void> {
   await host.removeFile(homeMountUnit);
 }
 
+/** Unmounts the shared folders of a machine that is no member any more, even if they are in use, and removes an empty mount point. */
+export async function detachHome(host: Host): Promise<void> {
+  if (!(await isGenerated(host, homeMountUnit))) return;
+  if (await presentMount(host))
+    await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', sharedFolder]);
+  await unmountHome(host);
+  await host.run('pkill', ['--uid', '0', '--full', storageFacts.clientPattern], {
+    timeoutMs: commandTimeoutMs,
+  });
+  await host.run('rmdir', [sharedFolder], { timeoutMs: commandTimeoutMs });
+}
+
 /** @param isUp whether the storage is mounted already @throws Waiting, ServiceError */
 export async function mountableOf(
   host: Host,

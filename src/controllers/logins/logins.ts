@@ -3,7 +3,7 @@
 import { textOf } from '../../host/file-text.ts';
 import { withTheirId } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
-import { scratchOf } from '../../host/scratch.ts';
+import { releaseScratch, scratchOf } from '../../host/scratch.ts';
 import { hasSystemd } from '../../host/systemd.ts';
 import { loginCapability } from '../../model/division.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
@@ -64,16 +64,17 @@ export function loginsController({
     },
   };
   const cleanUp = async (host: Host) => {
-    if (isOnLoopback(await currentView()) || !(await hasSystemd(host))) return;
+    if (!(await hasSystemd(host))) return '';
     await keepVariables(host, []);
     await removeLimits(host);
+    return await releaseScratch(host);
   };
   return {
     name: service,
 
     capabilities: async host => ((await hasSystemd(host)) ? [loginCapability] : []),
     decide: decideDrains,
-    withdraw: host => cleanUp(host).then(() => '', messageOf),
+    withdraw: host => cleanUp(host).catch(messageOf),
     async resume() {
       isOverruled = true;
     },

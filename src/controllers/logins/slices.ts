@@ -8,7 +8,6 @@ import { sharesOf } from '../../model/division.ts';
 import { hasOwner } from '../../model/tags.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 
-// deploy/package/files/prerm deletes the same files.
 const rootUnit = 'clusteros-root-login.service';
 const dropIn = (slice: string) => `/etc/systemd/system/${slice}.slice.d/40-clusteros.conf`;
 const files = {

@@ -14,9 +14,10 @@ import { Coordinator } from './coordinator.ts';
 import { copiesGroup } from './copies.ts';
 import { storageFacts } from './facts.ts';
 import { glusterPortTimeoutMs, glusterTimeoutMs } from './limits.ts';
-import { certificateKey, clientPattern, glusterdPort, volumeName } from './names.ts';
+import { certificateKey, clientPattern, files, glusterdPort, volumeName } from './names.ts';
+import { endStorage } from './owner.ts';
 import { decideHome, homeDisruptions, homeWork, removalDisruption } from './placement.ts';
-import { capabilities, endStorage, storageGroup } from './storage-role.ts';
+import { capabilities, storageGroup } from './storage-role.ts';
 
 /**
  * Returns the addresses from which to fetch the volume, in order. The client waits for each in turn, and a machine that is off never
@@ -89,6 +90,11 @@ export function replicatedStorage({
   };
 }
 export type ReplicatedStorage = ReturnType<typeof replicatedStorage>;
+
+/** Whether the machine serves volumes of its own. The certificate that the members use would cut their clients off. */
+export const hasOwnStorage = async (host: Host) =>
+  (await host.listFolder(`${files.state}/vols`)).length > 0 &&
+  (await host.listFolder(files.private)).length === 0;
 
 export const changeTimeoutS = glusterTimeoutMs / 1000;
 

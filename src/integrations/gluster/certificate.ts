@@ -1,13 +1,14 @@
 // The certificate that GlusterFS uses to prove that a machine belongs to the cluster. All members create the same certificate from a key in
 // the cluster state.
 import 'reflect-metadata';
-import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { basename } from 'node:path';
 import { X509CertificateGenerator } from '@peculiar/x509';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { keepOriginal, restoreOriginal } from '../../host/originals.ts';
+import { hasOriginal, keepOriginal, restoreOriginal } from '../../host/originals.ts';
 import { SerialQueue } from '../../host/serial.ts';
-import { systemctl } from '../../host/systemd.ts';
+import { runUnconfined, systemctl } from '../../host/systemd.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { certificateKey, files } from './names.ts';
@@ -21,11 +22,12 @@ const queue = new SerialQueue();
 /** @throws Waiting until the leader has created the key */
 export function ensureCertificate(host: Host, view: ClusterView): Promise<void> {
   return queue.run(async () => {
+    await linkCertificate(host);
     if (await hasCertificate(host, view)) return;
     const { key, certificate } = await credentialsIn(view);
     await host.ensureFolder('/var/lib/glusterd', { mode: 0o755 });
     // Another program may have a certificate for GlusterFS here. An interrupted attempt has already left our key.
-    if ((await textOf(host, files.key)) !== key)
+    if ((await textOf(host, files.key)) !== key && !(await hasOwnCertificate(host)))
       for (const path of certificateFiles) await keepOriginal(host, path);
     await host.writeFile(files.secureAccess, '', { mode: 0o600 });
     await host.writeFile(files.key, key, { mode: 0o600 });
@@ -44,9 +46,50 @@ export async function hasCertificate(host: Host, view: ClusterView): Promise<boo
 
 const certificateFiles = [files.authority, files.certificate, files.key];
 
-/** Puts back the certificate that the machine had before it joined, if it had one. */
+const subject = 'CN=ClusterOS home folders';
+/** Some builds, such as Debian 12's, look for the three files here. */
+const otherFolder = '/usr/lib/ssl';
+
+/** Whether the installed certificate is one of ClusterOS, even if it is from an earlier storage or cluster. */
+export async function hasOwnCertificate(host: Host): Promise<boolean> {
+  const text = await textOf(host, files.authority);
+  try {
+    return text !== undefined && new X509Certificate(text).subject === subject;
+  } catch {
+    return false;
+  }
+}
+
+export async function missingLinks(host: Host): Promise<readonly string[]> {
+  const present = await host.listFolder(otherFolder);
+  return certificateFiles.filter(path => present.length > 0 && !present.includes(basename(path)));
+}
+
+async function linkCertificate(host: Host): Promise<void> {
+  const missing = await missingLinks(host);
+  if (missing.length === 0) return;
+  await runUnconfined(host, ['ln', '--symbolic', ...missing, otherFolder]);
+  await systemctl(host, 'try-restart', 'glusterd');
+}
+
+/** Deletes the certificate, and puts back the one that the machine had before it joined. */
 export async function restoreCertificate(host: Host): Promise<void> {
-  for (const path of certificateFiles) await restoreOriginal(host, path);
+  if (!(await hasOwnCertificate(host))) return;
+  if ((await host.listFolder(otherFolder)).length > 0)
+    await runUnconfined(host, [
+      'find',
+      otherFolder,
+      '-maxdepth',
+      '1',
+      '-lname',
+      '/etc/ssl/glusterfs.*',
+      '-delete',
+    ]);
+  if (!(await hasOriginal(host, files.authority))) await host.removeFile(files.secureAccess);
+  for (const path of certificateFiles.toReversed()) {
+    await host.removeFile(path);
+    await restoreOriginal(host, path);
+  }
 }
 
 async function credentialsIn({ secret }: ClusterView) {
@@ -55,7 +98,7 @@ async function credentialsIn({ secret }: ClusterView) {
   const key = createPrivateKey({ key: Buffer.concat([keyStart, seed]), format: 'der', type: 'pkcs8' });
   const certificate = await X509CertificateGenerator.createSelfSigned({
     serialNumber: '01',
-    name: 'CN=ClusterOS home folders',
+    name: subject,
     notBefore: new Date('1970-01-01T00:00:00Z'),
     // The certificate never expires, because the storage would stop working if it did. Removed members are blocked by IP address instead.
     notAfter: new Date('9999-12-31T23:59:59Z'),

@@ -12,11 +12,14 @@ export const volumeName = 'home';
 export const glusterdPort = 24_007;
 /** Matches the command line of the GlusterFS client that serves /cluster (pgrep(1)). */
 export const clientPattern = '^[^ ]*/glusterfs .* /cluster$';
+export const serverPattern = `^[^ ]*/glusterfsd? .*--volfile-id (${volumeName}[.]|shd/${volumeName} )`;
 export const files = {
   /** Only root can enter this folder. GlusterFS follows links in a copy as root, so a user must never be able to change a copy directly. */
   private: '/srv/clusteros',
   /** Has the ID of the member whose copy this is. */
   owner: '/srv/clusteros/member',
+  /** Has the log index at which the storage was last built again, if it ever was. */
+  generation: '/srv/clusteros/generation',
   /** Exists once the copy has had all files. */
   complete: '/srv/clusteros/complete',
   /** Keeps what a repair has taken out of the copy. */

@@ -6,6 +6,7 @@ import { isCurrent, isEvacuating, isHere, quorumDisruptions } from '../../model/
 import {
   copyHas,
   mountReport,
+  roomGibOf,
   service,
   storageMembers,
   storageReport,
@@ -13,11 +14,11 @@ import {
 } from '../../model/home.ts';
 import { joinsOf } from '../../model/joins.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
-import { isLaptop } from '../../model/tags.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { storageFacts } from './facts.ts';
 import { coordinatorAwayMs } from './limits.ts';
 import { certificateKey, coordinatorRole, files, storageParts } from './names.ts';
+import { fittingMembers } from './versions.ts';
 
 export const coordinatorIn = ({ assignments }: ClusterView): Assignment | undefined =>
   assignments.find(each => each.service === service && each.role === coordinatorRole);
@@ -63,7 +64,8 @@ export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Dis
  */
 function removalRefusal(view: ClusterView, own: ViewNode): string {
   const members = storageMembers(view);
-  if (members.length === 1) return `${own.name} has the only copy of the shared folders, in ${files.copy}`;
+  if (members.length === 1)
+    return `${own.name} has the only copy of the shared folders, in ${files.copy}: run "clusterctl leave" on it, which moves them first`;
   // If this member is down, do not require the others to be ready, because they might report problems until this member is replaced.
   const others = members.filter(
     each =>
@@ -73,7 +75,7 @@ function removalRefusal(view: ClusterView, own: ViewNode): string {
       (isGone(own) || storageReport(each)?.state === 'ready'),
   );
   if (others.length < 2)
-    return `${own.name} has one of the last two copies of the shared folders: wait until a third member has a copy`;
+    return `${own.name} has one of the last two copies of the shared folders: wait until a third member has a copy, or run "clusterctl leave" on it`;
   if (isGone(own) || copyHas(own, 'rebuilding')) return '';
   const [disruption] = homeDisruptions(view, own);
   return disruption
@@ -84,7 +86,7 @@ function removalRefusal(view: ClusterView, own: ViewNode): string {
 export function removalDisruption(view: ClusterView, node: string): Disruption | undefined {
   const members = storageMembers(view);
   const own = members.find(({ id }) => id === node);
-  const text = own ? removalRefusal(view, own) : '';
+  const text = own && usesReplicas(view) ? removalRefusal(view, own) : '';
   const working = members.filter(each => !isGone(each) && storageReport(each)?.state !== 'failing');
   return text === '' ? undefined : { text, isPermanent: working.length < storageFacts.copies };
 }
@@ -123,22 +125,13 @@ export function decideHome(view: ClusterView): Decision[] {
     ? []
     : [{ kind: 'secret', ...certificateKey }];
   const present = storageMembers(view);
-  const able = view.nodes.filter(
-    node =>
-      node.state === 'alive' &&
-      !isEvacuating(node) &&
-      !isLaptop(node) &&
-      node.capabilities.includes('home-storage') &&
-      !present.includes(node),
-  );
+  const able = fittingMembers(view).filter(node => !present.includes(node));
   // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
   // up to date.
   const wanted = present.length + able.length >= storageFacts.copies ? storageFacts.copies : 1;
   const [first] = present;
   const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
   const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);
-  const roomOf = ({ capabilities }: ViewNode) =>
-    Number(capabilities.find(each => each.startsWith('home-room-gib='))?.split('=')[1] ?? 0);
   // Only a storage member can restore, and the backups may be on a disk of one member.
   const hasBackups = ({ name }: ViewNode) =>
     Number(name === backupPlace.safeParse(view.settings.backup?.settings).data?.member);
@@ -149,7 +142,7 @@ export function decideHome(view: ClusterView): Decision[] {
         hasBackups(b) - hasBackups(a) ||
         isWireless(a) - isWireless(b) ||
         isElsewhere(a) - isElsewhere(b) ||
-        roomOf(b) - roomOf(a) ||
+        roomGibOf(b) - roomGibOf(a) ||
         (a.id < b.id ? -1 : 1),
     )
     .slice(0, Math.max(0, wanted - present.length));

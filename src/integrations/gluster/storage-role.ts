@@ -1,6 +1,6 @@
 // Runs the role `storage` on a member, and says what the leader must know about its copy.
 import type { Host } from '../../host/host.ts';
-import { systemctl } from '../../host/systemd.ts';
+import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { isEvacuating } from '../../model/drains.ts';
 import { service, storageMembers } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
@@ -15,10 +15,11 @@ import { Comparison, hasPendingHeals } from './comparison.ts';
 import type { Coordinator } from './coordinator.ts';
 import { wantsToStopCopy } from './disk.ts';
 import { files, storageParts } from './names.ts';
-import { withFormerCopy } from './owner.ts';
+import { retireOldCopy, withFormerCopy } from './owner.ts';
 import { brickPid, Processes, storagePids } from './processes.ts';
 import { observeSpace } from './space.ts';
 import { hideCopy, missingStorageStep, observeCopy } from './storage.ts';
+import { withVersionAdvice } from './versions.ts';
 
 /** Interval between passes of the storage role while all is well. A pass runs three gluster commands, which cost 0.7 s of CPU time. */
 const storageRestMs = 600_000;
@@ -59,6 +60,7 @@ export function storageGroup(retry: Retry, fence: Fence, coordinator: Coordinato
           },
         ];
       }
+      await retireOldCopy(host, view);
       if (!assignment) return [];
       const observed = await observeCopy(host);
       const missing = missingCopies(view);
@@ -87,16 +89,22 @@ export function storageGroup(retry: Retry, fence: Fence, coordinator: Coordinato
         isYoung ||
         storageMembers(view).some(isEvacuating) ||
         (await wantsToStopCopy(host));
-      return [await withFormerCopy(host, last)];
+      return [await withFormerCopy(host, withVersionAdvice(view, last))];
     },
   };
 }
 
-/** Returns the `home-storage` capability and the free space, or an empty list if this machine cannot store home folders. */
+/** Returns the `home-storage` capability, the free space and the major version, or an empty list if this machine cannot store home folders. */
 export async function capabilities(host: Host): Promise<string[]> {
   if ((await host.which('glusterd')) === undefined) return [];
   const bytes = (await host.roomIn(files.private)) ?? (await host.roomIn('/srv')) ?? 0;
-  return ['home-storage', `home-room-gib=${Math.floor(bytes / 2 ** 30)}`];
+  const { stdout } = await host.run('glusterd', ['--version'], { timeoutMs: versionQueryTimeoutMs });
+  const [, major] = /^glusterfs (\d+)\./.exec(stdout) ?? [];
+  return [
+    'home-storage',
+    `home-room-gib=${Math.floor(bytes / 2 ** 30)}`,
+    ...(major ? [`home-version=${major}`] : []),
+  ];
 }
 
 /**
@@ -112,13 +120,4 @@ function missingCopies(view: ClusterView): string {
     .sort()
     .join(' and ');
   return `files in /cluster cannot be changed because the copies on ${names} are unavailable: start at least one of these machines`;
-}
-
-/** Stops GlusterFS on a removed member, but keeps its copy of the files. */
-export async function endStorage(host: Host): Promise<void> {
-  if ((await host.which('glusterd')) === undefined) return;
-  await systemctl(host, 'disable', '--now', 'glusterd');
-  await host.removeFile(files.glusterdDropIn);
-  // Stopping glusterd does not stop the processes that serve files, so stop them separately.
-  await host.run('pkill', ['--exact', 'glusterfsd'], { timeoutMs: 10_000 });
 }

@@ -10,7 +10,7 @@ import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { action, failure, type Step, waiting } from '../../reconcile/step.ts';
 import { copiesOn, missingRenumbering, ownStorageId, whoWouldMissAChange } from './addresses.ts';
-import { ensureCertificate, hasCertificate } from './certificate.ts';
+import { ensureCertificate, hasCertificate, missingLinks } from './certificate.ts';
 import { newVolumeOptions, volumeOptions } from './consistency.ts';
 import type { Coordinator } from './coordinator.ts';
 import { allowStop, isDiskMissing, isMovingCopy, mountDisk, wantsToStopCopy } from './disk.ts';
@@ -96,7 +96,7 @@ export async function missingStorageStep(
   if (await isDiskMissing(host)) return action('volume', `mount ${files.private}`, mountDisk);
   const claim = await missingOwnerStep(host, view);
   if (claim) return claim;
-  if (!(await hasCertificate(host, view)))
+  if (!(await hasCertificate(host, view)) || (await missingLinks(host)).length > 0)
     return action('certificate', 'create the certificate', () => ensureCertificate(host, view));
   if (!(await host.listFolder(dirname(files.copy))).includes(basename(files.copy)))
     return action('volume', `create ${files.copy}`, async () => {
