@@ -7,11 +7,12 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
+import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
-import type { ClusterView, ViewNode } from '../../model/view.ts';
+import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { otherAddressesMax } from './limits.ts';
@@ -24,9 +25,9 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
     name: service,
     settings,
     async withdraw(host) {
-      if (group.isOnLoopback) return '';
       return await removeTable(host)
         .then(() => releasePorts(host))
+        .then(() => keepUfw(host, []))
         .then(() => '', messageOf);
     },
     roleGroups: [group],
@@ -50,8 +51,6 @@ const settings: SettingsValidator = {
 
 class FirewallRole implements RoleGroup {
   readonly name = service;
-  /** An agent that listens on localhost, such as one in a test, has no cluster network and leaves the machine's firewall alone. */
-  isOnLoopback = false;
   readonly #agentPorts: Context['ports'];
   readonly #table = new Table();
   /** The interface disappears while tailscaled restarts, so keep its name. */
@@ -64,15 +63,16 @@ class FirewallRole implements RoleGroup {
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);
-    this.isOnLoopback = /^(127\.|::1$|localhost$)/.test(view.self.ip);
-    if (!own || this.isOnLoopback) return [];
+    if (!own || isOnLoopback(view)) return [];
     const others = host.addresses().filter(each => each !== own.ip);
     const status = { addresses: others.toSorted().slice(0, otherAddressesMax) };
     const report = { service, role: service, token: 0, step: '', reason: '', detail: '', status };
     const [ofAgent, ofServices] = [agentPorts(own, this.#agentPorts), servicePorts(view, own)];
+    let policy: Policy;
     let script: string;
     try {
-      script = rulesetText(await this.#policy(host, view, own, [...ofAgent, ...ofServices]));
+      policy = await this.#policy(host, view, own, [...ofAgent, ...ofServices]);
+      script = rulesetText(policy);
       await this.#table.keep(host, script);
     } catch (error) {
       const { reason, message: detail } = serviceErrorFrom(error);
@@ -86,6 +86,13 @@ class FirewallRole implements RoleGroup {
       settingsVersion: view.settings[service]?.version ?? 0,
     } as const;
     try {
+      const ports = [...ofAgent, ...ofServices]
+        .filter(({ from }) => from === 'tailnet')
+        .map(({ number }) => number);
+      await keepUfw(
+        host,
+        rulesFor({ ...policy, members: policy.members.filter(ip => !host.interfaceWith(ip)), ports }),
+      );
       // An agent that was started from a shell could not start there again if its own ports were reserved.
       const isService = (await textOrEmpty(host, '/proc/self/cgroup')).includes('/node-agent.service');
       await reservePorts(host, [...(isService ? ofAgent : []), ...ofServices]);

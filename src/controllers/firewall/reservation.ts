@@ -7,7 +7,7 @@ import { workerPort } from '../../integrations/slurm/names.ts';
 
 /** Without cgroup support in SLURM, jobs run in the unit of slurmd, which itself needs one of the ports. */
 const slurmdUnits = 'clusteros-slurmd-';
-/** The units in which users can start programs: logins, logins without logind, scheduled commands, and jobs. prerm has the same list. */
+/** The units in which users can start programs: logins, logins without logind, scheduled commands, and jobs. */
 const userUnits = [
   'user.slice',
   'ssh.service',

@@ -12,6 +12,7 @@ import { acceptGpus, gpusCheck, gresCheck } from './checks/gpus.ts';
 import { homeCheck } from './checks/home.ts';
 import { memoryCheck } from './checks/memory.ts';
 import { mungeCheck } from './checks/munge.ts';
+import { connectRequest, reachCheck } from './checks/reach.ts';
 import { scriptChecks } from './checks/scripts.ts';
 import { slurmUserCheck } from './checks/slurm-user.ts';
 import { CheckRunner } from './runner.ts';
@@ -21,8 +22,9 @@ export function healthController({
   dataDir,
   configDir,
   peers,
+  counterparts,
   view: currentView,
-}: Pick<Context, 'dataDir' | 'configDir' | 'peers' | 'view'>) {
+}: Pick<Context, 'counterparts' | 'dataDir' | 'configDir' | 'peers' | 'view'>) {
   const builtIn = [
     homeCheck,
     mungeCheck,
@@ -36,16 +38,15 @@ export function healthController({
     gpusCheck(dataDir),
     gresCheck,
     accountingCheck(),
+    reachCheck(counterparts),
   ];
   const runner = new CheckRunner(async host => [...builtIn, ...(await scriptChecks(host, configDir))]);
   const upkeep = upkeepGroup(peers, currentView);
-  let isActive = false;
   const onMember = (group: RoleGroup, rest: Partial<RoleGroup>): RoleGroup => ({
     ...rest,
     name: group.name,
     async pass(host, view, onReport) {
-      isActive = !isOnLoopback(view);
-      return isActive && view.nodes.some(({ id }) => id === view.self.id)
+      return !isOnLoopback(view) && view.nodes.some(({ id }) => id === view.self.id)
         ? group.pass(host, view, onReport)
         : [];
     },
@@ -54,9 +55,12 @@ export function healthController({
     name: service,
 
     decide: decideHealth,
-    withdraw: async host => (isActive ? endUpkeep(host).then(() => '', messageOf) : ''),
+    withdraw: host => endUpkeep(host).then(() => '', messageOf),
     resume: host => runner.overrule(host),
-    requests: { 'health.acceptGpus': async host => acceptGpus(host, await currentView(), dataDir) },
+    requests: {
+      ...connectRequest(currentView),
+      'health.acceptGpus': async host => acceptGpus(host, await currentView(), dataDir),
+    },
     roleGroups: [onMember(runner, { isRestless: () => runner.isRestless() }), onMember(upkeep, upkeep)],
   } satisfies Controller;
 }

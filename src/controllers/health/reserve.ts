@@ -5,8 +5,8 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { hasSystemd, runUnconfined } from '../../host/systemd.ts';
 import { folders } from '../../integrations/slurm/names.ts';
 
-/** Sets the mount option resgid (ext4(5)), unless the lab has. It lasts until the next boot, so nothing on the disk changes. */
-export async function shareRootReserve(host: Host): Promise<void> {
+/** Sets the mount option resgid (ext4(5)), unless the lab has. It lasts until the next boot, so nothing on the disk changes. Without `isMember`, undoes that. */
+export async function shareRootReserve(host: Host, isMember: boolean): Promise<void> {
   if (!(await hasSystemd(host))) return;
   const args = [
     '--noheadings',
@@ -18,7 +18,8 @@ export async function shareRootReserve(host: Host): Promise<void> {
   const { stdout } = await host.run('findmnt', args, { timeoutMs: commandTimeoutMs });
   // A file system that has become read-only after an error must stay so.
   const [, options = '', target] = /^ext4 (rw\S*) (\/[\w/.-]*)$/m.exec(stdout) ?? [];
-  if (target === undefined || options.includes('resgid=')) return;
+  if (target === undefined || options.includes('resgid=') === isMember) return;
   const gid = (await entriesOf(host, 'group', ['slurm']))[0]?.[2];
-  if (gid) await runUnconfined(host, ['mount', '-o', `remount,resgid=${gid}`, target]);
+  if (gid && (isMember || options.split(',').includes(`resgid=${gid}`)))
+    await runUnconfined(host, ['mount', '-o', `remount,resgid=${isMember ? gid : 0}`, target]);
 }

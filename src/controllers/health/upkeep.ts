@@ -15,6 +15,7 @@ import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { maintain, readyReport } from '../../reconcile/reconciler.ts';
 import { shareRootReserve } from './reserve.ts';
+import { keepSandboxes } from './sandboxes.ts';
 
 const upkeepRestMs = 60_000;
 const options = { timeoutMs: commandTimeoutMs };
@@ -27,8 +28,17 @@ export function upkeepGroup(peers: readonly string[], currentView: () => Promise
       run: (host: Host, view: ClusterView) => keepHostNames(host, view, peers),
     },
     { problem: 'users cannot open the AMD GPUs', warns: true, run: openAmdCards },
+    {
+      problem: 'confined programs cannot use the shared homes',
+      warns: true,
+      run: (host: Host) => keepSandboxes(host, true),
+    },
     { problem: 'cannot limit the size of the logs', warns: true, run: trimLogs },
-    { problem: 'a full disk would stop SLURM', warns: true, run: shareRootReserve },
+    {
+      problem: 'a full disk would stop SLURM',
+      warns: true,
+      run: (host: Host) => shareRootReserve(host, true),
+    },
     { problem: 'jobs can fail when their user logs out', warns: true, run: keepSemaphores },
     { problem: 'cannot prevent suspend', warns: true, run: keepAwake },
   ] as const;
@@ -67,6 +77,8 @@ export async function endUpkeep(host: Host): Promise<void> {
   await writeHosts(host, []);
   await host.removeFile(amdRules);
   if (!(await hasSystemd(host))) return;
+  await keepSandboxes(host, false);
+  await shareRootReserve(host, false);
   if (await isActive(host, inhibitorUnit)) await systemctl(host, 'stop', inhibitorUnit);
   if (!(await isGenerated(host, logindConf))) return;
   await host.removeFile(logindConf);
@@ -116,7 +128,6 @@ async function reloadLogind(host: Host): Promise<void> {
   if (await isActive(host, unit)) await systemctl(host, 'kill', '--signal=HUP', unit);
 }
 
-/** deploy/package/files/prerm also uses this name. */
 const inhibitorUnit = 'clusteros-awake.service';
 
 /** Holds an inhibitor lock (systemd-inhibit(1)) until the member is drained for maintenance. The lock outlives the agent, as jobs do. */

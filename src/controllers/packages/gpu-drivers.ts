@@ -10,6 +10,7 @@ import { chooseDriver, type Driver, type DriverChoice, toolkit } from '../../int
 import { gpusOnPci } from '../../integrations/gpu/pci.ts';
 import { sharesOf } from '../../model/division.ts';
 import type { PackageSettings, Source } from '../../model/packages.ts';
+import type { System } from '../../model/releases.ts';
 import { ruleFor } from '../../model/shares.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 
@@ -31,10 +32,19 @@ Pin-Priority: 1
 async function presentDriver(host: Host, ours: readonly string[]): Promise<Driver> {
   const modules = [...(await installedOn(host)).keys()].filter(name => /^nvidia-.*dkms/.test(name));
   const own = modules.find(name => ours.includes(name));
-  if (own) return own.includes('open') ? 'open' : 'debian';
+  if (own) return own.includes('open') ? 'open' : 'closed';
   const isForeign =
-    (await host.which('nvidia-smi')) !== undefined && !ours.some(name => name.includes('nvidia-kernel'));
+    (await host.which('nvidia-smi')) !== undefined && !ours.some(name => /^nvidia-.*dkms/.test(name));
   return modules.length > 0 || isForeign ? 'own' : 'none';
+}
+
+/** The kernel's headers must follow the same package as the kernel itself, such as linux-image-generic-hwe-24.04. */
+async function kernelFlavourOf(host: Host, { release }: System): Promise<string | undefined> {
+  const flavour = release?.kernelFlavour.exec(await textOrEmpty(host, '/proc/sys/kernel/osrelease'))?.[1];
+  const followed = [...(await installedOn(host)).keys()].filter(name =>
+    name.startsWith(`linux-image-${flavour}`),
+  );
+  return followed.sort().at(-1)?.slice('linux-image-'.length) ?? flavour;
 }
 
 /** Chooses this machine's driver, and prepares apt for it. @throws ServiceError */
@@ -47,20 +57,21 @@ export async function prepareDrivers(
 ): Promise<DriverChoice & { readonly sources: readonly Source[] }> {
   const rule = ruleFor(view, node);
   const architecture = (await ask(host, 'dpkg', '--print-architecture')).trim();
-  const release = await textOrEmpty(host, '/proc/sys/kernel/osrelease');
+  const system = await systemOf(host);
   const choice = chooseDriver({
     gpus: (await gpusOnPci(host)).filter(
       each => rule.gpus !== 'none' && (!each.isIntegrated || rule.integratedGpus),
     ),
     present: await presentDriver(host, ours),
-    system: await systemOf(host),
-    kernelFlavour: /-((?:cloud-|rt-)?a\w+64\S*)/.exec(release)?.[1] ?? architecture,
+    system,
+    kernelFlavour: (await kernelFlavourOf(host, system)) ?? architecture,
     hasDesktop: await hasDesktop(host),
     isForPods: sharesOf(view, node)?.pods.gpus === true,
   });
   if (choice.packages.length === 0) return { ...choice, sources: [] };
-  const uris = await enableNonFree(host);
-  const isWanted = choice.driver === 'open' || choice.packages.includes(toolkit);
+  const uris = await enableComponents(host, system.release?.gpu.components ?? []);
+  const hasNvidiasDriver = choice.driver === 'open' && system.release?.gpu.open?.isFromNvidia === true;
+  const isWanted = hasNvidiasDriver || choice.packages.includes(toolkit);
   const isNeeded = isWanted && !uris.some(uri => uri.startsWith(url));
   if (isNeeded && key === undefined)
     return {
@@ -69,7 +80,7 @@ export async function prepareDrivers(
       sources: [],
       note: 'the key of NVIDIA\'s repository is missing: run "clusterctl gpu enable" again',
     };
-  await keepFiles(host, { [pinFile]: isNeeded && choice.driver !== 'open' ? pinText : undefined });
+  await keepFiles(host, { [pinFile]: isNeeded && !hasNvidiasDriver ? pinText : undefined });
   const source = {
     name: 'nvidia-driver',
     url: `${url}/${architecture === 'arm64' ? 'sbsa' : 'x86_64'}`,
@@ -80,10 +91,11 @@ export async function prepareDrivers(
 }
 
 /** Adds the components with drivers and firmware to this machine's Debian mirrors. Resolves with the addresses of its own sources. */
-async function enableNonFree(host: Host): Promise<readonly string[]> {
+async function enableComponents(host: Host, components: readonly string[]): Promise<readonly string[]> {
   const format = '--format=$(REPO_URI)|$(RELEASE)|$(COMPONENT)|$(SOURCESENTRY)|$(ORIGIN)';
   const list = () => ask(host, 'apt-get', 'indextargets', format, 'Identifier: Packages');
-  const stale = (await list()).includes('|Debian\n') ? undefined : await refresh(host);
+  const stale =
+    components.length === 0 || (await list()).includes('|Debian\n') ? undefined : await refresh(host);
   const targets = (await list())
     .split('\n')
     .filter(line => !/clusteros-(non-free|added-nvidia-driver)/.test(line));
@@ -93,7 +105,7 @@ async function enableNonFree(host: Host): Promise<readonly string[]> {
   if (mirrors.length === 0 && stale) throw stale;
   const lines = new Set<string>();
   for (const [uri, suite, , entry = ''] of mirrors) {
-    const missing = ['contrib', 'non-free', 'non-free-firmware'].filter(
+    const missing = components.filter(
       each => !targets.some(line => line.startsWith(`${uri}|${suite}|${each}|`)),
     );
     // apt refuses two entries for one mirror with different keys.
@@ -114,3 +126,7 @@ async function enableNonFree(host: Host): Promise<readonly string[]> {
     });
   return targets.map(line => line.split('|')[0] ?? '');
 }
+
+/** Deletes the files with which `prepareDrivers` has changed what apt installs. */
+export const forgetDrivers = (host: Host) =>
+  keepFiles(host, { [componentsFile]: undefined, [pinFile]: undefined });

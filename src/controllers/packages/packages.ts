@@ -6,25 +6,36 @@ import { Installer } from '../../integrations/apt/install.ts';
 import { matchSources } from '../../integrations/apt/sources.ts';
 import { counted } from '../../model/counted.ts';
 import { isHere, keepReason, reasonsOf } from '../../model/drains.ts';
-import { lacksPackages, namesFor, service, settingsIn } from '../../model/packages.ts';
+import { lacksPackages, namesFor, packagesShape, service, settingsIn } from '../../model/packages.ts';
+import { mpiPackages } from '../../model/releases.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import { type ClusterView, type Decision, isOnLoopback } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
-import { prepareDrivers } from './gpu-drivers.ts';
+import { forgetDrivers, prepareDrivers } from './gpu-drivers.ts';
 import { settingsValidator, simulateInstall } from './settings-check.ts';
 
-type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'wallMs'>;
+type Parts = Pick<Context, 'configDir' | 'counterparts' | 'detectSoftware' | 'wallMs' | 'flag'>;
 
 export function packagesController(parts: Parts) {
   return {
     name: service,
     settings: settingsValidator(parts.counterparts),
-    decide: decideDrains,
+    decide: view => [...(parts.flag('mpi') ? mpiFromStart(view) : []), ...decideDrains(view)],
+    async withdraw(host) {
+      await forgetDrivers(host);
+      return (await matchSources(host, [])).join('; ');
+    },
     requests: { 'packages.simulate': simulateInstall },
     roleGroups: [listGroup(parts), softwareGroup(parts)],
   } satisfies Controller;
+}
+
+/** Puts MPI on the list of a new cluster. */
+function mpiFromStart(view: ClusterView): Decision[] {
+  if (view.settings[service]) return [];
+  return [{ kind: 'configure', service, settings: packagesShape.parse({ packages: mpiPackages }) }];
 }
 
 /** Keeps jobs away from a member that has missed a change of the list, until it has caught up. */

@@ -2,7 +2,7 @@
 import type { Host } from '../../host/host.ts';
 import { refresh } from '../../integrations/apt/apt.ts';
 import { partOf } from '../../integrations/apt/guarded.ts';
-import { missingOn, planInstall } from '../../integrations/apt/install.ts';
+import { missingOn, namesOn, planInstall } from '../../integrations/apt/install.ts';
 import { sourceProblem } from '../../integrations/apt/sources.ts';
 import { isHere } from '../../model/drains.ts';
 import { type Entry, namesFor, packagesShape, settingsFrom, settingsIn } from '../../model/packages.ts';
@@ -21,7 +21,7 @@ export async function simulateInstall(
   host: Host,
   request: RequestOf<'packages.simulate'>,
 ): Promise<AnswerTo<'packages.simulate'>> {
-  const names = await missingOn(host, request.names);
+  const names = await missingOn(host, await namesOn(host, request.names));
   const attempt = () => planInstall(host, names).then(() => undefined, serviceErrorFrom);
   if (!(await attempt())) return null;
   const stale = await refresh(host);

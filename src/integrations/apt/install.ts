@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { systemOf } from '../../host/os-release.ts';
+import { localNames } from '../../model/releases.ts';
 import { messageOf, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import {
   aptGet,
@@ -34,6 +36,10 @@ export async function missingOn(host: Host, names: readonly string[]): Promise<r
   const installed = await installedOn(host);
   return names.filter(name => installed.get(name)?.state !== 'installed');
 }
+
+/** Translates the names of the cluster's list, which are those of Debian 13. */
+export const namesOn = async (host: Host, names: readonly string[]) =>
+  localNames(names, await systemOf(host), (await installedOn(host)).has('clusteros-slurm'));
 
 /** A driver recommends a whole desktop. */
 const flagsFor = (isDriver: boolean) => (isDriver ? ['--no-install-recommends'] : []);
@@ -78,12 +84,17 @@ export class Installer {
     return (await this.#owned()).listed;
   }
 
+  /** The same, with what apt has installed for them. */
+  async all(): Promise<readonly string[]> {
+    return (await this.#owned()).all;
+  }
+
   /**
    * Installs the packages, and removes what is no longer wanted. Resolves with one message for each problem.
    * @param drivers packages for the GPUs, each of which needs those before it
    */
   async match(packages: readonly string[], drivers: readonly string[] = []): Promise<readonly string[]> {
-    const wanted = [...new Set([...packages, ...drivers])];
+    const wanted = [...new Set([...(await namesOn(this.#host, packages)), ...drivers])];
     const host = this.#host;
     const unwanted = (await this.#owned()).listed.filter(name => !wanted.includes(name));
     if (unwanted.length === 0 && (await missingOn(host, wanted)).length === 0) return [];

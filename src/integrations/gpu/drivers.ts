@@ -1,16 +1,16 @@
 // Chooses the packages that make a machine's GPUs work. Pure.
+import type { System } from '../../model/releases.ts';
 import { generationOf, type PciGpu } from './pci.ts';
 
-/** `open`: the open modules from NVIDIA's repository. `debian`: Debian's driver 550. `own`: one that somebody installed by hand. */
-export type Driver = 'open' | 'debian' | 'own' | 'none';
+/** `open` and `closed`: see `Release.gpu`. `own`: one that somebody installed by hand. */
+export type Driver = 'open' | 'closed' | 'own' | 'none';
 
 export interface GpuMachine {
   readonly gpus: readonly Pick<PciGpu, 'vendor' | 'model'>[];
   /** The NVIDIA driver that is there already. */
   readonly present: Driver;
-  /** Such as `debian 13`. */
-  readonly system: string;
-  /** Such as `amd64` or `cloud-amd64`. */
+  readonly system: System;
+  /** Such as `amd64` or `generic-hwe-24.04`. */
   readonly kernelFlavour: string;
   readonly hasDesktop: boolean;
   readonly isForPods: boolean;
@@ -26,11 +26,6 @@ export interface DriverChoice {
 
 export const toolkit = 'nvidia-container-toolkit';
 
-const driverPackages = {
-  open: ['nvidia-kernel-open-dkms', 'nvidia-driver-cuda'],
-  debian: ['nvidia-kernel-dkms', 'libcuda1', 'nvidia-smi', 'nvidia-persistenced'],
-};
-
 export function chooseDriver({
   gpus,
   present,
@@ -41,14 +36,15 @@ export function chooseDriver({
 }: GpuMachine): DriverChoice {
   const kinds = gpus.filter(({ vendor }) => vendor === 'nvidia').map(generationOf);
   const usable = kinds.filter(each => each !== 'unsupported');
-  if (system !== 'debian 13')
+  const { gpu } = system.release ?? {};
+  if (!gpu || system.name !== system.release?.name)
     return {
       driver: present,
       packages: [],
-      note: gpus.length > 0 ? 'GPU drivers are installed only on Debian 13' : '',
+      note: gpus.length > 0 ? `ClusterOS installs no GPU drivers on ${system.name}` : '',
     };
   const others = [
-    ...(gpus.some(({ vendor }) => vendor === 'amd') ? ['firmware-amd-graphics', 'libdrm-common'] : []),
+    ...(gpus.some(({ vendor }) => vendor === 'amd') ? gpu.amd : []),
     ...(isForPods && usable.length > 0 ? [toolkit] : []),
   ];
   if (present === 'own')
@@ -59,21 +55,22 @@ export function chooseDriver({
       packages: others,
       note: kinds.length > 0 ? 'the NVIDIA card is too old for any current driver' : '',
     };
-  // Only Debian's driver runs old and newer cards together. It does not know Blackwell, which is then the better card.
-  const best = usable.includes('closed-only') && !usable.includes('open-only') ? 'debian' : 'open';
-  const driver = present === 'none' ? best : present;
+  // Only the closed driver runs old and newer cards together. It does not know Blackwell, which is then the better card.
+  const best = usable.includes('closed-only') && !usable.includes('open-only') ? 'closed' : 'open';
+  const driver = gpu.open ? (present === 'none' ? best : present) : 'closed';
+  const { compute, desktop } = gpu[driver] ?? gpu.closed;
+  const forBlackwell = gpu.open ? `drain the member, and purge ${compute[0]}` : 'move to the next release';
   const notes = {
     open: `NVIDIA's open driver${usable.includes('closed-only') ? ', which cannot run the card that is older than Turing' : ''}`,
-    debian: usable.includes('open-only')
-      ? "Debian's NVIDIA driver, which cannot run the Blackwell card: drain the member, and purge nvidia-kernel-dkms"
-      : "Debian's NVIDIA driver, which needs a build of PyTorch for CUDA 12",
+    closed: usable.includes('open-only')
+      ? `NVIDIA's closed driver, which cannot run the Blackwell card: ${forBlackwell}`
+      : "NVIDIA's closed driver, which needs a build of PyTorch for CUDA 12",
   };
-  // The kernel module turns nouveau off, so a desktop needs NVIDIA's graphics libraries too.
   const packages = [
     `linux-headers-${kernelFlavour}`,
     'mokutil',
-    ...driverPackages[driver],
-    ...(hasDesktop ? ['nvidia-driver'] : []),
+    ...compute,
+    ...(hasDesktop ? [desktop] : []),
   ];
   return { driver, packages: [...packages, ...others], note: notes[driver] };
 }

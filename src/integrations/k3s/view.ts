@@ -1,9 +1,10 @@
 // Kubernetes-specific queries on the cluster view: role holders, eligible members and running operations. Pure.
+
 import { isEvacuating, isHere } from '../../model/drains.ts';
 import { hasJoined, reportOf } from '../../model/joins.ts';
 import { type K3sSettings, service, settingsIn } from '../../model/k3s.ts';
 import type { OperationKind } from '../../model/operations.ts';
-import { runningOperations } from '../../model/operations.ts';
+import { isDeparting, runningOperations } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
@@ -53,8 +54,8 @@ export function readyServers(view: ClusterView): readonly ViewNode[] {
 }
 
 /** The role that an operator chose for a member; undefined if the choice is left to the leader. */
-export function wantedRole(view: ClusterView, { name }: ViewNode): K3sSettings['roles'][string] | undefined {
-  return settingsIn(view).roles[name];
+export function wantedRole(view: ClusterView, member: ViewNode): K3sSettings['roles'][string] | undefined {
+  return isDeparting(view, member) ? 'none' : settingsIn(view).roles[member.name];
 }
 
 /** True if the member is allowed to be a server. False if an operator has chosen another role for it. */

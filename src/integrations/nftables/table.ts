@@ -6,7 +6,6 @@ import { hasSystemd, systemctl } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { table } from './ruleset.ts';
 
-/** deploy/package/files/prerm also uses these names. */
 const unit = 'clusteros-firewall.service';
 const unitFile = `/etc/systemd/system/${unit}`;
 const rulesFile = '/etc/clusteros/firewall.nft';

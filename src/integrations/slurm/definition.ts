@@ -15,6 +15,7 @@ export const slurm: Definition = {
   flags: {
     accounting:
       'Enable job accounting when SLURM starts for the first time, if `slurmdbd` and MariaDB are installed.',
+    fifo: 'With `accounting`, let jobs start in the order of their submission, without fair share.',
   },
   copiedState: {
     role: 'controller',
@@ -27,6 +28,8 @@ export const slurm: Definition = {
       ...context,
       fencingFile: `${context.dataDir}/fencing.json`,
       takenFile: `${context.dataDir}/slurm-taken`,
+      trialFile: `${context.dataDir}/slurm-trial`,
       startsAccounting: context.flag('accounting'),
+      startsFifo: context.flag('fifo'),
     }),
 };

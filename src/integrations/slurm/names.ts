@@ -40,6 +40,8 @@ export const files = {
   containerScript: '/etc/slurm/clusteros-container',
   /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
+  /** Each line has a UID whose jobs the script refuses, and the reason. */
+  refusedUsers: '/etc/slurm/clusteros-refused-users',
   /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
   /** Dump of the accounting database. It is in the state folder, so standby nodes copy it too. */

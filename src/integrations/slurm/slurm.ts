@@ -63,7 +63,9 @@ import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
 import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
+import { registeredNode } from './worker/registration.ts';
 import { StuckSteps } from './worker/stuck-steps.ts';
+import { runTrial, Trial } from './worker/trial.ts';
 import { missingWorkerStep } from './worker/worker.ts';
 
 export interface SlurmOptions
@@ -76,6 +78,10 @@ export interface SlurmOptions
   readonly trustedMs?: Context['trustedMs'];
   /** Whether a new cluster records jobs for sacct(1) by default. */
   readonly startsAccounting?: boolean;
+  /** Whether it then does without fair share. */
+  readonly startsFifo?: boolean;
+  /** File that records that a job has run on this node. Without it, a worker is ready as soon as it is registered. */
+  readonly trialFile?: string;
 }
 
 /** State shared by the role groups. */
@@ -114,7 +120,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     settings: settingsValidator,
     capabilities: slurmCapabilities,
     decide: view => [
-      ...(options.startsAccounting ? accountingFromStart(view) : []),
+      ...(options.startsAccounting ? accountingFromStart(view, options.startsFifo) : []),
       ...decideSlurm(view, failoverMs(view)),
     ],
     workLeft: slurmWork,
@@ -140,6 +146,8 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.credential': credentialFor,
       'slurm.keyHash': runningKeyHash,
       'slurm.register': registerAgain,
+      'slurm.runTrial': runTrial,
+      'slurm.knowsNode': async (host, { node }) => Boolean((await registeredNode(host, node))?.member),
       'slurm.epilogs': recentEpilogs,
       'slurm.saveState': host => parts.accounting.run(() => saveState(host)),
       'slurm.queueUsers': async () => queueUsers.users,
@@ -246,6 +254,7 @@ function workerGroup(parts: Parts): RoleGroup {
   const checkUsers = { problem: 'cannot check the user IDs', run: userWatch(counterparts) };
   const listJobs = { problem: 'cannot list the running jobs', warns: true, run: jobsLeft } as const;
   const stuck = new StuckSteps();
+  const trial = parts.trialFile === undefined ? undefined : new Trial(parts.trialFile, counterparts);
   const endStuck: MaintenanceStep = {
     problem: 'the node gets no jobs',
     warns: true,
@@ -272,9 +281,12 @@ function workerGroup(parts: Parts): RoleGroup {
     // Until slurmctld has drained the node, an empty list of jobs says nothing.
     if (drains && foreignDrain.holds())
       return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];
-    return [
-      withConfinement(view, ready.reason === '' ? await maintain([checkUsers], host, view, ready) : ready),
-    ];
+    const tried =
+      trial && !drains && ready.reason === ''
+        ? await trial.after(host, view, ready, foreignDrain.node)
+        : ready;
+    if (tried !== ready || ready.reason !== '') return [withConfinement(view, tried)];
+    return [withConfinement(view, await maintain([checkUsers], host, view, ready))];
   };
   return {
     name: 'worker',

@@ -8,7 +8,8 @@ import { endAccounting } from './accounting/accounting.ts';
 import { forgetContent } from './accounting/database.ts';
 import { drainMark } from './commands.ts';
 import { isOurs } from './config/generated-files.ts';
-import { munged, pidOf, slurmctld, slurmd, stopDaemon } from './daemons/daemons.ts';
+import { removeOperatorConf } from './config/node-conf.ts';
+import { munged, runningName, slurmctld, slurmd, stopDaemon } from './daemons/daemons.ts';
 import { accountingUnits, unmaskUnits } from './daemons/packaged-units.ts';
 import { slurmQueryTimeoutMs, stepsEndPollMs, stepsEndTimeoutMs } from './limits.ts';
 import { files, folders } from './names.ts';
@@ -33,6 +34,7 @@ export async function withdrawSlurm(host: Host): Promise<string> {
   );
   // Delete slurm.conf last, because an interrupted clean-up is only retried while the file exists.
   for (const path of [...others, files.slurmConf]) if (await isGenerated(path)) await host.removeFile(path);
+  await removeOperatorConf(host);
   for (const path of [files.mungeKey, files.accountingConf, files.slurmConf])
     await restoreOriginal(host, path);
   await unmaskUnits(host);
@@ -45,9 +47,7 @@ export async function withdrawSlurm(host: Host): Promise<string> {
  * with the steps that are still running after the timeout.
  */
 async function endSteps(host: Host): Promise<readonly string[]> {
-  const pid = await pidOf(host, slurmd);
-  const command = pid === undefined ? '' : await textOrEmpty(host, `/proc/${pid}/cmdline`);
-  const name = /\0-N\0([^\0]+)/.exec(command)?.[1];
+  const name = await runningName(host);
   if (name === undefined) return [];
   // Each job step has a socket named after its node, job ID and step ID, such as node1_17.0. After a crash, the folder can still contain
   // sockets with an earlier node name.

@@ -54,7 +54,7 @@ import type { Registration } from './registration.ts';
 
 const programs = [
   ['slurmdbd', 'slurmdbd'],
-  ['mariadbd', 'mariadb-server'],
+  ['mariadbd', 'mariadb-server-core'],
   ['mariadb-dump', 'mariadb-client'],
 ] as const;
 

@@ -2,6 +2,7 @@
 // are authenticated by UID, so no password is needed. No MariaDB program runs as root: the accounts mysql and slurm control the socket
 // and the dump, and a server or a dump can make the client read files and run commands.
 import { textOrEmpty } from '../../../host/file-text.ts';
+import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { readScript } from '../../../host/scripts.ts';
@@ -51,6 +52,7 @@ max_allowed_packet=16M
 /** Starts the database and grants access to the slurm user. @throws ServiceError with the reason from the database's log */
 export async function startDatabase(host: Host): Promise<void> {
   await protectFolders(host);
+  await ensureAccount(host);
   await host.ensureFolder(folders.accounting, { mode: 0o755, owner: 'root' });
   // The options file is written only after the database has been created, so a missing file means that there is no database yet.
   if ((await host.readFile(conf)) === undefined) await makeDatabase(host);
@@ -71,6 +73,26 @@ export async function startDatabase(host: Host): Promise<void> {
   const access = `CREATE DATABASE IF NOT EXISTS ${schema}; CREATE USER IF NOT EXISTS slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON ${schema}.* TO slurm@localhost;`;
   await ask(host, 'mysql', 'giving slurmdbd access to the database', ['--execute', access]);
 }
+
+/** Only the package mariadb-server creates the account, and it would also start a server that nobody uses. */
+async function ensureAccount(host: Host): Promise<void> {
+  if ((await entriesOf(host, 'passwd', ['mysql']))[0]?.[0] === 'mysql') return;
+  const options = [
+    '--system',
+    '--user-group',
+    '--no-create-home',
+    '--home-dir=/nonexistent',
+    '--shell=/bin/false',
+  ];
+  await outputOf(host, 'creating the account mysql', ['useradd', ...options, 'mysql']);
+}
+
+/** The rules that the database needs in an AppArmor profile of mariadbd (apparmor.d(5)). */
+export const databaseRules = [
+  `${folders.accounting}/{,**} rwk`,
+  `${runFolder}/{,**} rwk`,
+  `${mariadbd.log} rw`,
+];
 
 /** Creates an empty database. First removes any files left by an interrupted attempt. */
 async function makeDatabase(host: Host): Promise<void> {

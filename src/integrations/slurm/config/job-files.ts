@@ -3,6 +3,7 @@ import { confMark } from '../../../host/file-text.ts';
 import { homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { cacheVariables, scratchFolder, scratchReadyFile, tmpdirsName } from '../../../model/scratch.ts';
+import { verifiedFolder } from '../../../model/users.ts';
 import { storageFacts } from '../../gluster/facts.ts';
 import { epilogsKept } from '../limits.ts';
 import { files, folders } from '../names.ts';
@@ -44,6 +45,7 @@ const prolog = withVariables(
     mounting_file: mountingFile,
     file_system: storageFacts.fileSystem,
     client_pattern: storageFacts.clientPattern,
+    verified: verifiedFolder,
   },
   confMark,
 );

@@ -79,6 +79,12 @@ async function ensureOperatorConf(host: Host): Promise<void> {
   await host.writeFile(files.operatorConf, operatorConfText, { mode: 0o644 });
 }
 
+/** Deletes local.conf, unless an operator has changed it. */
+export async function removeOperatorConf(host: Host): Promise<void> {
+  if ((await textOrEmpty(host, files.operatorConf)) === operatorConfText)
+    await host.removeFile(files.operatorConf);
+}
+
 const operatorConfText = `# Lines of slurm.conf(5) for this machine only. ClusterOS reads this file and never changes it. To change the settings
 # of all machines, run "clusterctl config edit".
 `;

@@ -51,7 +51,7 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
 }
 
 /**
- * Returns a machine's features, sorted. They include hardware features such as `arch_x86_64` and `link_wired`, and an
+ * Returns a machine's features, sorted. They include hardware features such as `arch_x86_64`, the release, such as `os_ubuntu_24.04`, and an
  * operator's tags (for example, rack=a1 becomes rack_a1). There is also one feature for each partition that selects the machine by its
  * tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become `_`.
  */
@@ -61,7 +61,7 @@ export function featuresOf(
 ): readonly string[] {
   const facts = capabilities.flatMap(each => {
     const [key = '', value = ''] = each.split('=', 2);
-    if (key === 'arch' || key === 'link') return [`${key}_${value}`];
+    if (['arch', 'link', 'os'].includes(key)) return [`${key}_${value}`];
     // The worker adds the vendors of the cards that it offers. It offers none of Intel's.
     return each.startsWith('gpu=intel') ? ['gpu_intel'] : [];
   });

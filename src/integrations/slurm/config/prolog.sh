@@ -1,8 +1,17 @@
 #!/bin/sh
 # SLURM's Prolog. It holds a job back while the agent mounts the shared folders again. If that takes too long, SLURM requeues the job
 # and drains the node. The script never touches /cluster or /scratch, where it could hang, and ends before BatchStartTimeout.
-: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${mounting_file:?}" "${file_system:?}" "${client_pattern:?}"
+: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${mounting_file:?}" "${file_system:?}" "${client_pattern:?}" "${verified:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
+# A local account may be another person than the one who has this UID on the member that has submitted the job.
+if [ "${SLURM_JOB_UID:-0}" -ge 100 ] && [ ! -e "$verified/$SLURM_JOB_UID" ] && grep -q "^[^:]*:[^:]*:$SLURM_JOB_UID:" /etc/passwd; then
+  clash=$(clusterctl user find "$SLURM_JOB_UID" 2>&1 >/dev/null)
+  case $clash in *"UID $SLURM_JOB_UID is "*)
+    scontrol update JobId="$SLURM_JOB_ID" Comment="$(echo "$clash" | head -n 1)"
+    scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"
+    exit 1 ;;
+  esac
+fi
 # shellcheck disable=SC2174
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 "$gpu_jobs" && echo "$SLURM_JOB_GPUS" >"$gpu_jobs/$SLURM_JOB_ID"; }
 grep -qs "^$generated" "$mount_unit" || exit 0

@@ -2,8 +2,15 @@
 
 import type { Host } from '../../../host/host.ts';
 import { counted } from '../../../model/counted.ts';
+import { accountingPackages } from '../../../model/releases.ts';
 import type { Refused } from '../../../model/schema.ts';
-import { changesBetween, defaultSettings, type SlurmSettings, settingsFrom } from '../../../model/slurm.ts';
+import {
+  changesBetween,
+  defaultSettings,
+  fifoLine,
+  type SlurmSettings,
+  settingsFrom,
+} from '../../../model/slurm.ts';
 import { hasTags } from '../../../model/tags.ts';
 import type { ClusterView, Decision } from '../../../model/view.ts';
 import type { SettingsValidator } from '../../../reconcile/controller.ts';
@@ -48,11 +55,11 @@ async function refusalOf(
   const own = ownKeyIn(settings);
   if (own !== undefined)
     return { refused: `${own} is managed by ClusterOS and cannot be set`, path: ['extra'] };
-  const isComing = ['slurmdbd', 'mariadb-server'].every(name => packages.includes(name));
+  const isComing = packages.includes('slurmdbd') && packages.some(name => name.startsWith('mariadb-server'));
   const unable = settings.accounting.enabled && !isComing ? withoutAccounting(view) : [];
   if (unable.length > 0)
     return {
-      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add slurmdbd mariadb-server"`,
+      refused: `slurmdbd or MariaDB is not installed on ${unable.join(', ')}; run "clusterctl package add ${accountingPackages.join(' ')}"`,
       path: ['accounting'],
     };
   const controllers = [{ hostName: 'localhost', ip: '127.0.0.1' }];
@@ -75,10 +82,11 @@ function withoutAccounting(view: ClusterView): readonly string[] {
  * Turns on accounting before SLURM starts for the first time, if every controller candidate can run it and no operator has changed the
  * settings.
  */
-export function accountingFromStart(view: ClusterView): Decision[] {
+export function accountingFromStart(view: ClusterView, isFifo = false): Decision[] {
   const isNew = !controllerAssignment(view) && !view.settings[service];
   if (!isNew || controllerCandidates(view).length === 0 || withoutAccounting(view).length > 0) return [];
-  const settings = { ...defaultSettings, accounting: { ...defaultSettings.accounting, enabled: true } };
+  const accounting = { ...defaultSettings.accounting, enabled: true };
+  const settings = { ...defaultSettings, accounting, extra: isFifo ? [fifoLine] : [] };
   return [{ kind: 'configure', service, settings }];
 }
 

@@ -13,6 +13,7 @@ import { offerUnrecorded } from '../unsaved-jobs/resubmit.ts';
 import { unrecordedMutex } from '../unsaved-jobs/set-aside.ts';
 import { endedAllocations, endedJobs } from './ended-jobs.ts';
 import { keepNodes } from './node-states.ts';
+import { submitterWatch } from './submitters.ts';
 
 export function controllerMaintenance(parts: {
   readonly counterparts: Counterparts;
@@ -46,6 +47,7 @@ export function controllerMaintenance(parts: {
         if (copies.problem() !== '') throw new Error(copies.problem());
       },
     },
+    { problem: 'cannot check who may submit jobs', warns: true, run: submitterWatch(counterparts) },
     {
       problem: 'cannot check the user IDs',
       // Skip this check if an earlier step has set `detail`. A report can describe only one problem, and the earlier steps find more urgent

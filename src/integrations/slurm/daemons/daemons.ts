@@ -63,6 +63,14 @@ export async function isReplaced(host: Host, daemon: Daemon): Promise<boolean> {
   );
 }
 
+/** The node name with which slurmd was started; undefined if it is not running. */
+export async function runningName(host: Host): Promise<string | undefined> {
+  const pid = await pidOf(host, slurmd);
+  return pid === undefined
+    ? undefined
+    : /\0-N\0([^\0]+)/.exec(await textOrEmpty(host, `/proc/${pid}/cmdline`))?.[1];
+}
+
 /** Returns a text that changes when one of the daemons starts or exits. */
 export async function pidsOf(host: Host, daemons: readonly Daemon[]): Promise<string> {
   return (await Promise.all(daemons.map(each => pidOf(host, each)))).join();

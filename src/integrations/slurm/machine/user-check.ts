@@ -5,6 +5,7 @@ import { entriesOf } from '../../../host/getent.ts';
 import type { Host } from '../../../host/host.ts';
 import type { ServiceReport } from '../../../model/report.ts';
 import type { AnswerTo } from '../../../model/requests.ts';
+import { removedUsers, settingsIn } from '../../../model/users.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { squeue } from '../commands.ts';
@@ -15,7 +16,7 @@ import { every } from './interval.ts';
 /** Resolves with the report fields that describe a problem, if any. Rejects with a ServiceError if the users cannot be checked. */
 type Check = (host: Host, view: ClusterView) => Promise<Partial<ServiceReport>>;
 
-const fix = 'give each user the same UID on all nodes';
+const fix = 'run "clusterctl user add" for each of them';
 
 /** On the controller: the users who have jobs in the queue, and their user names on this machine. */
 export class QueueUsers {
@@ -23,14 +24,17 @@ export class QueueUsers {
   users: AnswerTo<'slurm.queueUsers'> = [];
 
   /** Finds owners of queued jobs who have no account on this machine. */
-  readonly check: Check = async (host, { wallMs }) => {
-    if (this.#isDue(wallMs)) {
+  readonly check: Check = async (host, view) => {
+    if (this.#isDue(view.wallMs)) {
       // For a very long queue, the output is truncated, so the last line may be incomplete.
       const listed = (await squeue(host, '--format', '%U')).match(/\d+(?=\s*\n)/g) ?? [];
       const uids = [...new Set(listed)].sort((a, b) => Number(a) - Number(b)).slice(0, queueUsersMax);
       const names = new Map((await entriesOf(host, 'passwd', uids)).map(([name, , uid]) => [uid, name]));
       this.users = uids.map(uid => ({ uid, name: names.get(uid) ?? '' }));
     }
+    // Their jobs have just been cancelled.
+    const removed = removedUsers(settingsIn(view)).map(({ uid }) => String(uid));
+    this.users = this.users.filter(({ uid }) => !removed.includes(uid));
     const unknown = this.users.filter(({ name }) => name === '').map(({ uid }) => uid);
     if (unknown.length === 0) return {};
     const detail = `slurmctld will not start jobs for users that do not exist on this machine (UID ${someOf(unknown)})`;
@@ -40,14 +44,23 @@ export class QueueUsers {
 
 /** On a worker: returns a function that compares the owners of queued jobs with this machine's users. */
 export function userWatch(counterparts: Counterparts): Check {
-  const isDue = every(userCheckMs);
+  let isDue = every(userCheckMs);
   let found: readonly string[] = [];
+  let usersVersion: number | undefined;
   return async (host, view) => {
+    // The users controller reports on the users of the cluster, also while it is still creating or deleting one.
+    if (usersVersion !== view.settings.users?.version) [found, isDue] = [[], every(userCheckMs)];
+    usersVersion = view.settings.users?.version;
     const controller = controllerNode(view);
     if (!controller || controller.id === view.self.id) return {};
     if (isServing(view) && isDue(view.wallMs)) {
       const answer = await counterparts.ask(controller, 'slurm.queueUsers', null);
-      if (answer !== undefined) found = await differences(host, answer, [controller.name, view.self.name]);
+      if (answer !== undefined)
+        found = await differences(
+          host,
+          answer.filter(({ uid }) => !(uid in (settingsIn(view)?.issued ?? {}))),
+          [controller.name, view.self.name],
+        );
     }
     if (found.length === 0) return {};
     return { reason: 'uid-differs', detail: `SLURM starts jobs by UID, but ${someOf(found)}: ${fix}` };

@@ -58,6 +58,8 @@ end
 
 -- A user may have three quarters of the places that the others leave, so there is always room for the next one.
 local function refusal_of(job)
+  local barred = (content("${files.refusedUsers}") or ""):match(string.format("\\n%.0f ([^\\n]*)", job.user_id))
+  if barred then return barred end
   if counted.jobs ~= slurm.jobs then count() end
   local user, tasks = job.user_id, tasks_in(job.array_inx)
   local own, bytes = counted.tasks[user] or 0, (counted.bytes[user] or 0) + #(job.script or "")

@@ -110,7 +110,7 @@ async function awaitRegistration(host: Host, name: string): Promise<void> {
 }
 
 /** Returns slurmctld's record for this node, or undefined if there is none. @throws ServiceError when slurmctld does not respond */
-async function registeredNode(host: Host, name: string): Promise<SlurmNode | undefined> {
+export async function registeredNode(host: Host, name: string): Promise<SlurmNode | undefined> {
   const unknown = /not found|Invalid node name/i;
   return nodesFrom(await scontrol(host, ['--oneliner', 'show', 'node', name], unknown))[0];
 }

@@ -18,6 +18,7 @@ import { keepOriginals } from '../config/originals.ts';
 import {
   isReplaced,
   pidOf,
+  runningName,
   slurmctld,
   slurmd,
   startDaemon,
@@ -76,6 +77,10 @@ export async function missingWorkerStep(
     return action('slurmd', 'restart slurmd, whose package has been replaced', async () => {
       await stopDaemon(host, slurmd);
     });
+  if (isRunning && ((await runningName(host)) ?? view.self.name) !== view.self.name)
+    return action('slurmd', 'restart slurmd with the new name of this member', () =>
+      stopDaemon(host, slurmd),
+    );
   const blocker = isRunning ? undefined : await startBlocker(host, view, controller);
   if (blocker || !own) return blocker;
   const offer = await offerOf(host, view, own, ledger);

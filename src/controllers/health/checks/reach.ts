@@ -1,0 +1,37 @@
+// Lets another member connect to this one. The agents also work behind a firewall, because they dial out, but jobs do not.
+import { withListener } from '../../../host/listener.ts';
+import { networkOf } from '../../../integrations/slurm/config/job-files.ts';
+import { firewallAdvice } from '../../../integrations/ufw/ufw.ts';
+import { isHere } from '../../../model/drains.ts';
+import type { Counterparts, RequestHandlers } from '../../../reconcile/counterparts.ts';
+import type { Context } from '../../../reconcile/definition.ts';
+import type { HealthCheck } from '../check.ts';
+
+/** TCP repeats its request after one second and after three. */
+const connectTimeoutMs = 4000;
+
+export function reachCheck(counterparts: Counterparts): HealthCheck {
+  let turn = 0;
+  return {
+    name: 'firewall',
+    effect: 'drain',
+    async run(host, { nodes, self }) {
+      const others = nodes.filter(each => each.id !== self.id && isHere(each));
+      const other = others[turn++ % others.length];
+      if (!other) return '';
+      const ask = (port: number) => counterparts.ask(other, 'health.connect', { port }, 2 * connectTimeoutMs);
+      // Without an answer, the network is at fault, and the membership reports that.
+      if ((await withListener(self.ip, ask)) !== false) return '';
+      const network = networkOf(nodes.map(({ ip }) => ip));
+      return await firewallAdvice(host, host.interfaceWith(self.ip) ?? '', network);
+    },
+  };
+}
+
+export const connectRequest = (currentView: Context['view']): RequestHandlers => ({
+  async 'health.connect'(host, { port }, asker) {
+    const node = (await currentView()).nodes.find(({ id }) => id === asker);
+    if (!node) throw new Error('the asker is not a member yet');
+    return await host.accepts(node.ip, port, connectTimeoutMs);
+  },
+});
