@@ -82,15 +82,12 @@ export async function capabilitiesOf(
   return [...new Set(found.flat())].sort();
 }
 
-/**
- * SLURM and Kubernetes identify a member by its name, so a member cannot be renamed.
- * @throws StartError if the configured name differs from the member's existing name
- */
+/** @throws StartError if somebody has changed the configured name, which counts only until the member is admitted */
 function checkName({ id, name, nameIsSet = false }: CoreOptions, { nodes }: ClusterState): void {
-  const present = nodes[id]?.name;
+  const present = nodes[id]?.isRenamed ? undefined : nodes[id]?.name;
   // Ignore a numeric suffix, because the leader appends one if a name is already taken.
   if (!nameIsSet || !present || [present, present.replace(/-\d+$/, '')].includes(nodeNameFrom(name))) return;
   throw usageError(
-    `the setting "name" is ${name}, but this member is already named ${present} and cannot be renamed. To use the new name, run "clusterctl member remove ${present}" on another member, move this node's data folder aside, and start the agent again`,
+    `the setting "name" is ${name}, but this member is already named ${present}. Change the setting back, start the agent, and run "clusterctl member rename ${present} ${nodeNameFrom(name)}"`,
   );
 }

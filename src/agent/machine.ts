@@ -3,6 +3,7 @@
 
 import type { Host } from '../host/host.ts';
 import { versionQueryTimeoutMs } from '../host/limits.ts';
+import { systemOf } from '../host/os-release.ts';
 import { gpusOnPci } from '../integrations/gpu/pci.ts';
 import { machineIdentity } from '../integrations/tailscale/enrolment.ts';
 import { gpuQueryTimeoutMs, machineCapabilitiesMax, machineCapabilityLengthMax } from './limits.ts';
@@ -37,6 +38,13 @@ export async function machineCapabilities(host: Host): Promise<string[]> {
     ['memory-mib', Math.floor(Number(/^MemTotal:\s+(\d+) kB/m.exec(meminfo)?.[1] ?? 0) / 1024)],
     ['arch', arch],
     ['kernel', kernel],
+    [
+      'os',
+      await systemOf(host).then(
+        ({ name, release }) => release && name,
+        () => undefined,
+      ),
+    ],
     ['machine', machine],
     ['link', link],
     ['gpus', gpus.length],

@@ -95,6 +95,14 @@ withSettings(program.command('recover'))
     await recover(await configOf(flags), { dryRun, yes }, line => console.log(line));
   });
 
+withSettings(program.command('withdraw'))
+  .description("Stop the cluster's services on this machine, and remove their settings")
+  .action(async flags => {
+    const { withdraw } = await import('./commands/withdraw.ts');
+    for (const text of await withdraw(await configOf(flags))) console.error(text);
+    await endProcess();
+  });
+
 withSettings(program.command('wifi'))
   .summary('Change or apply the WiFi settings on this machine')
   .description(

@@ -14,6 +14,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'home',
+    flags: { replicated: 'Share the home folders from the start, if GlusterFS is installed.' },
     create: async context => (await import('../controllers/homes/homes.ts')).homesController(context),
   },
   {
@@ -35,6 +36,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'packages',
+    flags: { mpi: 'Put Open MPI on the package list of a cluster that has no list yet.' },
     create: async context =>
       (await import('../controllers/packages/packages.ts')).packagesController(context),
   },

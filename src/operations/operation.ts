@@ -107,3 +107,18 @@ export async function whoHasFilesToMove({ view, poll }: OperationContext): Promi
     if (await poll(node, 'home.hasFilesToMove', null)) return `${node.name}: ${mountReport(node)?.detail}`;
   return undefined;
 }
+
+/** Describes what a departing member still is in Kubernetes; undefined once it is out. @throws StepFailure if no member can take over */
+export function kubernetesObstacle(
+  { assignments, operations, nodes }: ClusterView,
+  node: ViewNode,
+): string | undefined {
+  const roles = [...assignments, ...operations.filter(({ outcome }) => outcome === 'running')];
+  if (!roles.some(each => each.service === 'k3s' && each.node === node.id)) return undefined;
+  if (nodes.some(each => each.id !== node.id && each.capabilities.includes('k3s-node')))
+    return `waiting for ${node.name} to leave Kubernetes`;
+  throw new StepFailure(
+    'needed',
+    `${node.name} is the only Kubernetes server: install k3s on another member first`,
+  );
+}

@@ -1,12 +1,13 @@
 // Removes a member permanently, and then replaces the keys that it still has.
 
-import type { Services } from '../model/availability.ts';
-import { type Disruption, isHere } from '../model/drains.ts';
+import { type Services, workLeft } from '../model/availability.ts';
+import { type Disruption, isEvacuating, isHere } from '../model/drains.ts';
 import { type OperationOf, rebootsIn, stepOf } from '../model/operations.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import type { OperationContext, Sequence } from './operation.ts';
-import { StepFailure } from './operation.ts';
+import { kubernetesObstacle, opening, StepFailure } from './operation.ts';
 import { isBeingUpgraded, rebootTimeoutMs } from './reboot/reboot.ts';
+import { collectorIn, relocateStorage } from './relocate-storage.ts';
 
 /** Time that the leader needs to catch up a learner and make it a voter. */
 const voterReplacedMs = 20_000;
@@ -31,6 +32,29 @@ function serviceObstacle(
   return disruption?.text;
 }
 
+/** Moves the work and the data of a member that leaves. Resolves with what is still there. @throws StepFailure */
+async function handOver(
+  context: OperationContext,
+  operation: OperationOf<'remove'>,
+): Promise<string | undefined> {
+  const { services, commit } = context;
+  const view = context.view();
+  const node = view.nodes.find(({ id }) => id === operation.node);
+  if (!node) return undefined;
+  if (!isEvacuating(node)) return 'draining the member';
+  const work = kubernetesObstacle(view, node) ?? workLeft(view, services, node)[0]?.text;
+  const relocation = view.operations.findLast(each => each.kind === 'relocate-storage');
+  const step = relocation?.steps.find(({ state }) => state !== 'done')?.detail;
+  if (relocation?.outcome === 'running') return `moving the shared folders: ${step || 'starting'}`;
+  if (work !== undefined || !removalDisruption(view, services, node.id)?.isPermanent) return work;
+  if (relocation && relocation.id > operation.id)
+    throw new StepFailure('needed', `the shared folders have not moved: ${step}`);
+  const collector = collectorIn(view);
+  if (!collector) throw new StepFailure('needed', 'no other member can store the shared folders');
+  await commit(opening(relocateStorage, collector.id, undefined, Math.round(view.wallMs)));
+  return 'moving the shared folders';
+}
+
 /** Says why the other voters may not be a majority; undefined if they are, or must do without this one already. */
 function voterObstacle(view: ClusterView, voters: readonly string[], node: string): string | undefined {
   if (!view.nodes.some(each => each.id === node && isHere(each))) return undefined;
@@ -50,7 +74,9 @@ export const removeMember: Sequence<'remove'> = {
     {
       name: 'wait',
       limitMs: 24 * 3_600_000,
-      run: async (context, operation) => serviceObstacle(context, operation),
+      run: async (context, operation) =>
+        (operation.spec.leaves ? await handOver(context, operation) : undefined) ??
+        serviceObstacle(context, operation),
     },
     {
       // The others stop listening to a removed voter at once, so it is replaced first, or they must be a majority without it.

@@ -67,10 +67,10 @@ export async function serveAdmin(admin: AdminContext, path: string): Promise<() 
 }
 
 /** Answers every request on the admin socket with `why`. Resolves with a function that stops this. @throws StartError */
-export async function refuseAll(path: string, why: string): Promise<() => void> {
+export async function refuseAll(path: string, why: string, reason = 'disk-full'): Promise<() => void> {
   const server = new Server();
   const refuse = (call: EventEmitter, answer?: (error: Error) => void) => {
-    const refusal = rejected('disk-full', why);
+    const refusal = rejected(reason, why);
     return answer ? answer(refusal) : call.emit('error', refusal);
   };
   server.addService(apiMethods, Object.fromEntries(Object.keys(requests).map(method => [method, refuse])));

@@ -12,6 +12,7 @@ import {
   sections,
   withDefaults,
 } from '../../model/config.ts';
+import { type Circumstances, idleAfter } from '../../model/effects.ts';
 import { tagsIn } from '../../model/members.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
@@ -153,6 +154,8 @@ interface ChangeOptions {
   readonly blame?: Blame;
   /** Set if the change prepares a restore. */
   readonly isRestored?: boolean;
+  /** What the change does on the members, as far as only the caller knows that. */
+  readonly besides?: Pick<Plan, 'changes' | 'disruptions'>;
   /** Set to reply without waiting for the members. */
   readonly noWait?: true;
   /** Runs right after the commit, with the configuration from before it. */
@@ -181,8 +184,22 @@ async function planDocument(
   });
   const [mistake] = plan.refusals;
   if (mistake) throw blame({ ...mistake, path: documentPath(mistake.section, mistake.path ?? []) });
-  return plan;
+  const { changes = [], disruptions = [] } = options.besides ?? {};
+  return {
+    ...plan,
+    changes: [...plan.changes, ...changes],
+    disruptions: [...plan.disruptions, ...disruptions],
+  };
 }
+
+const circumstancesOf = async (
+  { host, tailnetTag }: AdminContext,
+  { nodes }: ClusterView,
+): Promise<Circumstances> => ({
+  hasTailnet: tailnetTag !== undefined,
+  hasSudo: (await host.which('sudo')) !== undefined,
+  hasK3s: nodes.some(({ capabilities }) => capabilities.includes('k3s-node')),
+});
 
 /** Applies `edit` to the configuration. @throws Refusal, and then nothing has changed */
 export async function changeConfig(
@@ -201,8 +218,9 @@ export async function changeConfig(
     if (version !== undefined && version !== configVersion(view)) throw stale();
     const after = configFrom(edit(presentConfig(view)), options.blame ?? blameField);
     const { command, changes, disruptions } = await planDocument(admin, view, after, options);
+    const idle = idleAfter(presentConfig(view), after, await circumstancesOf(admin, view));
     if (dryRun || changes.length === 0)
-      return { changes, disruptions, version: configVersion(view), pending: [] };
+      return { changes, disruptions, version: configVersion(view), pending: [], idle };
     if (disruptions.length > 0 && !force)
       throw rejected(
         'disruptive',
@@ -226,7 +244,13 @@ export async function changeConfig(
         () => pendingOf(agent, changed).every(({ section }) => isRejected(agent, section)),
         waitLimitMs(admin, changeFollowedMsMax),
       );
-    return { changes, disruptions, version: configVersion(agent.state), pending: pendingOf(agent, changed) };
+    return {
+      changes,
+      disruptions,
+      version: configVersion(agent.state),
+      pending: pendingOf(agent, changed),
+      idle,
+    };
   }
 }
 

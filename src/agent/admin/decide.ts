@@ -28,6 +28,7 @@ export const refusalTexts = {
   'moved-meanwhile': 'the role has moved in the meantime: check its current location and try again',
   'upgrade-running': 'an upgrade is in progress: run "clusterctl upgrade status"',
   'no-upgrade': 'no upgrade is in progress',
+  'name-taken': 'another member has this name',
   'not-drained': 'the node is not drained',
   'already-running': 'the same operation is already running: run "clusterctl operations" to see its progress',
   'settings-changed-meanwhile':

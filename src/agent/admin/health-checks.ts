@@ -212,6 +212,8 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
       if (name === 'backup') return check(name, 'ok', all[0]?.detail ?? '');
       const count = (state: string) => all.filter(each => each.state === state).length;
       const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
+      const copies = name === 'home' ? all.filter(({ role }) => role === 'storage') : [];
+      if (copies.length === 1) others.push(`; only ${copies[0]?.member} has a copy of the files`);
       return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);
     }
     // Report a cause that several members share only once.

@@ -14,7 +14,9 @@ import {
   storageReport,
 } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
+import type { ViewNode } from '../../model/view.ts';
 import { moveDisk as sequence } from '../../operations/move-disk.ts';
+import { collectorIn, relocateStorage } from '../../operations/relocate-storage.ts';
 import { repair } from '../../operations/repair.ts';
 import { askFirst, askMember, onlineMember } from './ask.ts';
 import { openOperation } from './decide.ts';
@@ -74,4 +76,21 @@ export const repairHome: Handler<'RepairHome'> = async (admin, { path, dryRun })
   });
   if (dryRun || paths.length === 0) return { paths: shown(paths) };
   return { paths: shown(paths), operation: await openOperation(admin, repair, first.id, { paths }) };
+};
+
+/** Continues "This will". */
+export const relocationText = ({ name }: ViewNode) =>
+  `start no job until the running ones have ended, everybody has logged out, and the files in ${sharedFolder} have moved to new copies by way of ${name}`;
+
+export const relocateHome: Handler<'RelocateHome'> = async (admin, { dryRun }) => {
+  const view = admin.agent.view();
+  const [running] = runningOperations(view, 'relocate-storage');
+  if (running) return { effects: ['wait for the move that has begun'], operation: running.id };
+  const collector = collectorIn(view);
+  if (settingsIn(view)?.storage !== 'replicated' || settingsIn(view)?.move)
+    throw rejected('no-role', 'the shared folders are not replicated, or are moving already');
+  if (!collector)
+    throw rejected('needed', 'no member can store the shared folders: resume one that is drained');
+  const operation = dryRun ? 0 : await openOperation(admin, relocateStorage, collector.id, undefined);
+  return { effects: [relocationText(collector)], operation };
 };

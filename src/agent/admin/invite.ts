@@ -7,7 +7,11 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { controllerNode, ownNode, slurmUidOf } from '../../integrations/slurm/plan/candidates.ts';
 import { releaseOf, versionOf } from '../../integrations/slurm/plan/versions.ts';
 import { isHere } from '../../model/drains.ts';
+import { settingsIn as homeSettingsIn } from '../../model/home.ts';
 import { settingsIn as k3sSettingsIn } from '../../model/k3s.ts';
+import { settingsIn as packageSettingsIn } from '../../model/packages.ts';
+import { mpiPackages } from '../../model/releases.ts';
+import { settingsOf as slurmSettingsOf } from '../../model/slurm.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { ticketPrefix } from '../identity/cluster-key.ts';
@@ -40,6 +44,11 @@ function factsOf(view: ClusterView): ClusterFacts {
     users: accounts.map(({ name, uid }) => [name, uid]),
     ranges: [clusterCidr, serviceCidr],
     hasKubernetes: view.assignments.some(({ service }) => service === 'k3s'),
+    extras: {
+      storage: homeSettingsIn(view)?.storage ?? 'none',
+      hasAccounting: slurmSettingsOf(view.settings.slurm).accounting.enabled,
+      hasMpi: mpiPackages.every(name => packageSettingsIn(view)?.packages.some(each => each.name === name)),
+    },
   };
 }
 

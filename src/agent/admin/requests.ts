@@ -12,6 +12,7 @@ import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../model/access.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
 import { sendAll } from '../send-all.ts';
+import { copyUserFiles, findAccounts } from './adoption.ts';
 import { askMember, onlineMember } from './ask.ts';
 import { drainMember, rebootMember, resumeMember } from './availability.ts';
 import { checkBackup, getBackupStatus, getPassword, setRepository, startBackup } from './backups.ts';
@@ -19,10 +20,11 @@ import { authorise, type Caller } from './caller.ts';
 import { createTicket, rotateClusterKey } from './cluster-key.ts';
 import { applyConfig, getConfig } from './config.ts';
 import { getRunResult, getSupportFiles, readLog, runCommand } from './console.ts';
+import { leaveCluster, renameMember } from './departures.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { healthOf } from './health-checks.ts';
-import { checkDisk, getDiskMove, homeUsageOf, moveDisk, repairHome } from './homes.ts';
+import { checkDisk, getDiskMove, homeUsageOf, moveDisk, relocateHome, repairHome } from './homes.ts';
 import { invite } from './invite.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
@@ -93,6 +95,8 @@ export const requests: {
   MoveService: ['operator', moveService],
   ChangeVoting: ['administrator', changeVoting],
   RemoveMember: ['administrator', removeMember],
+  LeaveCluster: ['administrator', leaveCluster],
+  RenameMember: ['administrator', renameMember],
   ExportState: ['administrator', backup],
   ImportState: ['administrator', restore],
   RotateServiceKey: ['administrator', rotateKey],
@@ -103,6 +107,8 @@ export const requests: {
   ApplyConfig: ['administrator', applyConfig],
   AddUser: ['administrator', addUser],
   RemoveUser: ['administrator', removeUser],
+  FindAccounts: ['administrator', findAccounts],
+  CopyUserFiles: ['administrator', copyUserFiles],
   AddPackages: ['administrator', addPackages],
   RemovePackages: ['administrator', removePackages],
   SetRepository: ['administrator', setRepository],
@@ -110,6 +116,7 @@ export const requests: {
   StartBackup: ['administrator', startBackup],
   CheckBackup: ['administrator', checkBackup],
   RepairHome: ['administrator', repairHome],
+  RelocateHome: ['administrator', relocateHome],
   GetBackupStatus: ['administrator', getBackupStatus],
   RestoreCluster: ['administrator', restoreCluster],
   CheckDisk: ['administrator', checkDisk],

@@ -3,6 +3,7 @@
 import { status } from '@grpc/grpc-js';
 import type { User } from '../../api/gen/clusteros/v1/User.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { planAdoption } from './adoption.ts';
 import { changeConfig, presentConfig } from './config.ts';
 import type { Handler } from './handler.ts';
 import { notFound, Refusal } from './refusal.ts';
@@ -11,19 +12,29 @@ export const listUsers: Handler<'ListUsers'> = async ({ agent }) => ({
   users: presentConfig(agent.state).users as User[],
 });
 
-export const addUser: Handler<'AddUser'> = (admin, { user, dryRun }) => {
-  // proto-loader adds a field such as `_uid` for each optional field that is set.
-  const added = Object.fromEntries(Object.entries(user ?? {}).filter(([key]) => !key.startsWith('_')));
-  const edit = (config: ClusterConfig) => {
-    if (config.users.some(({ name }) => name === user?.name))
+export const addUser: Handler<'AddUser'> = async (admin, { user, ...options }) => {
+  const { name = '', sshKeys = [], uid, home } = user ?? {};
+  const refuseIfKnown = (config: ClusterConfig) => {
+    if (config.users.some(each => each.name === name))
       throw new Refusal(
         status.ALREADY_EXISTS,
         'user-exists',
-        `user ${user?.name} already exists: run "clusterctl user list"`,
+        `user ${name} already exists: run "clusterctl user list"`,
       );
-    return { ...config, users: [...config.users, added] };
   };
-  return changeConfig(admin, edit, { dryRun });
+  refuseIfKnown(presentConfig(admin.agent.state));
+  const { fields, lastId, ...besides } = await planAdoption(admin, { name, sshKeys, uid, home });
+  // proto-loader adds a field such as `_uid` for each optional field that is set.
+  const added = Object.fromEntries(Object.entries(user ?? {}).filter(([key]) => !key.startsWith('_')));
+  const edit = (config: ClusterConfig) => {
+    refuseIfKnown(config);
+    return {
+      ...config,
+      lastId: Math.max(config.lastId, lastId),
+      users: [...config.users, { ...added, ...fields }],
+    };
+  };
+  return await changeConfig(admin, edit, { ...options, besides });
 };
 
 export const removeUser: Handler<'RemoveUser'> = (admin, { name, ...options }) => {

@@ -68,7 +68,11 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
 }
 
 /** Returns the controllers that are not disabled. @throws StartError if a required integration is not installed */
-export async function enabledControllers(config: Config, parts: AgentParts): Promise<Controller[]> {
+export async function enabledControllers(
+  config: Config,
+  parts: AgentParts,
+  needsSoftware = true,
+): Promise<Controller[]> {
   const controllers: Controller[] = [];
   const clock = new ClockCheck({
     file: join(config.values.dataDir, 'clock'),
@@ -80,7 +84,7 @@ export async function enabledControllers(config: Config, parts: AgentParts): Pro
     const setting = `integrations.${name}.enabled` as const;
     if (config.values[setting] === false) continue;
     const controller = await create(contextOf(name, config, parts, clock));
-    if (software && config.values[setting] === true) {
+    if (needsSoftware && software && config.values[setting] === true) {
       const found = await controller.capabilities?.(realHost());
       if (!found?.some(capability => capability.startsWith(`${name}-`)))
         throw usageError(

@@ -46,6 +46,7 @@ import { enabledControllers, openCopies } from './controllers.ts';
 import { findings } from './doctor.ts';
 import { waitForRoom } from './full-disk.ts';
 import { foundingMarker } from './init.ts';
+import { renumberFirst } from './renumber-first.ts';
 import { systemdNotifierFrom } from './systemd-notify.ts';
 
 const nowMs = () => performance.now();
@@ -67,6 +68,7 @@ export async function start(config: Config): Promise<number> {
   const log = openLog(values.name);
   const systemd = systemdNotifierFrom(process.env, why => log.warn({ event: 'supervisor.silent' }, why));
   await waitForRoom(values, log, text => systemd.status(text));
+  await renumberFirst(values, log, text => systemd.status(text));
   const node = await openNode(config, log);
   const { identity } = node;
   const { bind, follows, tailnet } = await findAddress(config, node, text => systemd.status(text));

@@ -22,6 +22,8 @@ const factsShape = z.object({
   /** The address ranges of Kubernetes. */
   ranges: z.array(z.cidrv4()),
   hasKubernetes: z.boolean(),
+  /** What a member needs packages for. */
+  extras: z.object({ storage: z.string(), hasAccounting: z.boolean(), hasMpi: z.boolean() }).optional(),
 });
 const invitationShape = z.object({
   /** The ticket's secret, in base64. */

@@ -6,11 +6,13 @@ import { SerialQueue } from '../../host/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { decidePhases } from '../../model/availability.ts';
 import type { ServiceReport } from '../../model/report.ts';
+import { messageOf } from '../../model/service-error.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
-import type { ClusterView, Decision } from '../../model/view.ts';
+import { type ClusterView, type Decision, isOnLoopback } from '../../model/view.ts';
 import { decideStorageMove } from '../../operations/move-storage.ts';
 import { decideReboots } from '../../operations/reboot/reboot.ts';
+import { decideDepartures } from '../../operations/rename-member.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
 import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
@@ -129,6 +131,7 @@ export class ServiceReconciler {
       ...decidePhases(view, controllers),
       ...decideReboots(view, controllers),
       ...decideStorageMove(view),
+      ...decideDepartures(view),
       ...decideUpgrade(view, controllers),
     ];
   }
@@ -137,8 +140,9 @@ export class ServiceReconciler {
   async withdraw(): Promise<void> {
     const { options, environment, log } = this.#context;
     await this.#closeExecutors();
+    if (isOnLoopback(this.view())) return;
     for (const controller of options.controllers) {
-      const stayed = await controller.withdraw?.(environment.host);
+      const stayed = await controller.withdraw?.(environment.host).catch(messageOf);
       if (stayed === undefined) continue;
       const message = `stopped the cluster's ${controller.name} service and removed its configuration`;
       if (stayed === '') log.report('service.withdrawn', message);

@@ -102,6 +102,8 @@ function reportNodes(log: EventLog, before: ClusterState, after: ClusterState): 
   for (const { id, name, admittedAt } of nodes) {
     const details = { member: name, fields: { id, index: admittedAt } };
     if (!before.nodes[id]) log.report('node.admitted', `${name} was admitted to the cluster`, details);
+    const formerName = before.nodes[id]?.name ?? name;
+    if (formerName !== name) log.report('node.renamed', `${formerName} is now named ${name}`, details);
     const reason = after.drains[id]?.reason;
     const former = before.drains[id]?.reason;
     if (reason !== undefined && reason !== former)
@@ -169,6 +171,8 @@ function reportOperation(
     remove: `remove ${member}`,
     'move-disk': `move the home folders on ${member} to another disk`,
     'move-storage': 'move the shared folders to another storage',
+    'relocate-storage': 'move the shared folders to other members',
+    rename: `rename ${member}`,
     repair: 'repair the shared folders',
     backup: 'make a backup',
     'check-backup': 'read the backups back',

@@ -28,6 +28,7 @@ export const events = {
   'node.admitted': ['info', 'A node became a member.'],
   'node.unapproved': ['warn', 'A new machine is waiting for approval.'],
   'node.replaced': ['info', 'A reinstalled machine replaced its previous installation.'],
+  'node.renamed': ['info', 'An operator gave a member another name.'],
   'node.removed': ['info', 'An operator removed a member.'],
   'node.drained': ['info', 'A member stopped accepting new work; the message contains the reasons.'],
   'node.resumed': ['info', 'A drained member is accepting work again.'],

@@ -25,8 +25,8 @@ export const changesK3sMinor = ({ name, from, to }: Change): boolean =>
 export function brokenRule({ name, from, to }: Change, all: readonly Change[]): string {
   if (from === '') return '';
   if (name === 'base-files' && Number.parseInt(from, 10) !== Number.parseInt(to, 10))
-    return 'its apt sources lead to another release of the distribution: see "Move from Debian 12 to 13" in software.md';
-  if (/^slurm(d|ctld|dbd)$/.test(name) && releaseOf(from) !== releaseOf(to))
+    return 'its apt sources lead to another release of the distribution: see "Move to the next release" in software.md';
+  if (/^(slurm(d|ctld|dbd)|clusteros-slurm)$/.test(name) && releaseOf(from) !== releaseOf(to))
     return `SLURM would change from release ${releaseOf(from)} to ${releaseOf(to)}, which cannot be undone: see "Upgrade by hand" in software.md`;
   if (name !== 'clusteros-k3s') return '';
   const [before, after] = [versionFrom(`v${from}`), versionFrom(`v${to}`)];

@@ -26,7 +26,7 @@ export const guardFiles = {
 };
 
 export const platformOf = async (host: Host) =>
-  `${await systemOf(host)} ${(await ask(host, 'dpkg', '--print-architecture')).trim()}`;
+  `${(await systemOf(host)).name} ${(await ask(host, 'dpkg', '--print-architecture')).trim()}`;
 
 /** The running kernel, and the newest installed one of the same flavour. They are equal if the running kernel is not from /boot. */
 export async function kernelsOf(host: Host): Promise<{ running: string; newest: string }> {

@@ -19,8 +19,7 @@ const isManaged = async (host: Host, view: ClusterView) =>
 export function upgradeController(context: Pick<Context, 'dataDir' | 'retry' | 'wallMs' | 'view'>) {
   const steps = new MemberSteps(context);
   const cleanUp = async (host: Host) => {
-    if (!(await isManaged(host, await context.view()))) return;
-    await steps.end(host);
+    if (await hasSystemd(host)) await steps.end(host);
     for (const path of Object.keys(guardFiles)) await host.removeFile(path);
   };
   return {

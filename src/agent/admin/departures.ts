@@ -1,0 +1,82 @@
+// Starts the operations with which a member leaves the cluster, or gives up its name.
+import { counted } from '../../model/counted.ts';
+import { isEvacuating, isHere } from '../../model/drains.ts';
+import { runningOperations } from '../../model/operations.ts';
+import { nodeNameFrom } from '../../model/state/command.ts';
+import type { ClusterView, ViewNode } from '../../model/view.ts';
+import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
+import { collectorIn } from '../../operations/relocate-storage.ts';
+import { removalDisruption, removeMember } from '../../operations/remove-member.ts';
+import { renameMember as renaming } from '../../operations/rename-member.ts';
+import { onlineMember } from './ask.ts';
+import { openOperation, refusalTexts } from './decide.ts';
+import type { Handler } from './handler.ts';
+import { relocationText } from './homes.ts';
+import { invalid, rejected } from './refusal.ts';
+
+/** The effect on Kubernetes, if there is one. @throws Refusal if no member can take over */
+function kubernetesEffects(view: ClusterView, node: ViewNode): readonly string[] {
+  try {
+    return kubernetesObstacle(view, node)
+      ? [`move the pods of ${node.name}, without the volumes on its own disk`]
+      : [];
+  } catch (error) {
+    throw error instanceof StepFailure ? rejected(error.reason, error.message) : error;
+  }
+}
+
+export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) => {
+  const { agent } = admin;
+  const view = agent.view();
+  const node = view.nodes.find(({ id }) => id === view.self.id);
+  const others = view.nodes.filter(each => each !== node);
+  if (!node || others.length === 0) {
+    const { jobs = [] } = await admin.workload();
+    return {
+      isLast: true,
+      effects: [`end the cluster${jobs.length > 0 ? ` and its ${counted(jobs.length, 'job')}` : ''}`],
+    };
+  }
+  const [running] = runningOperations(view, 'remove').filter(each => each.node === node.id);
+  if (running) return { operation: running.id, effects: [`wait for the removal of ${node.name}`] };
+  if (!others.some(each => isHere(each) && !isEvacuating(each)))
+    throw rejected(
+      'needed',
+      'no other member can take over: start or resume one, remove those that are lost, or add --force',
+    );
+  const effects = [
+    `wait for the running jobs of ${node.name}, and remove it from the cluster`,
+    ...kubernetesEffects(view, node),
+  ];
+  const homes = agent.options.controllers.filter(({ name }) => name === 'home');
+  if (removalDisruption(view, homes, node.id)?.isPermanent) {
+    const collector = collectorIn({ ...view, nodes: others });
+    if (!collector)
+      throw rejected('needed', 'no other member can store the shared folders: let the others leave first');
+    effects.push(relocationText(collector));
+  }
+  const spec = { name: node.name, waits: true, rotate: [], leaves: true };
+  return { effects, operation: dryRun ? 0 : await openOperation(admin, removeMember, node.id, spec) };
+};
+
+export const renameMember: Handler<'RenameMember'> = async (admin, { member, name, dryRun }) => {
+  const view = admin.agent.view();
+  const node = onlineMember(admin, member);
+  if (nodeNameFrom(name) !== name || name === 'localhost' || name === 'all')
+    throw invalid(
+      'bad-name',
+      `invalid name "${name}": use up to 63 lowercase letters, digits and "-", as in a host name`,
+    );
+  const isTaken =
+    view.nodes.some(each => each.name === name) ||
+    runningOperations(view, 'rename').some(each => each.node !== node.id && each.spec.name === name);
+  if (isTaken) throw rejected('name-taken', `a member is named ${name} already`);
+  // Its plan lists the members by name.
+  if (view.upgrade && !['done', 'aborted'].includes(view.upgrade.state))
+    throw rejected('upgrade-running', refusalTexts['upgrade-running']);
+  const effects = [
+    `wait for the running jobs of ${node.name}, and rename it to ${name}. Jobs that ask for the old name cannot start any more`,
+    ...kubernetesEffects(view, node),
+  ];
+  return { effects, operation: dryRun ? 0 : await openOperation(admin, renaming, node.id, { name }) };
+};
