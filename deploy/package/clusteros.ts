@@ -70,9 +70,9 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       Depends:
         'libatomic1, libc6 (>= 2.28), libgcc-s1 (>= 4.2), libstdc++6 (>= 5.2), init-system-helpers (>= 1.54), btrfs-progs, iproute2, nftables, passwd, procps, systemd (>= 247)',
       Recommends:
-        'munge, slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, chrony | time-daemon',
+        'munge, clusteros-slurm | slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, rsync, chrony | time-daemon',
       Suggests:
-        'clusteros-machine, crun, glusterfs-server, iw, mariadb-server, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
+        'clusteros-machine, crun, glusterfs-server, iw, mariadb-server-core, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
     },
     summary: 'SLURM and Kubernetes cluster for the machines of a tailnet',
     description: [

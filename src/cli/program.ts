@@ -11,6 +11,7 @@ import { addGpu } from './commands/gpu.ts';
 import { addHome } from './commands/home.ts';
 import { addK3s } from './commands/k3s.ts';
 import { addKey } from './commands/key.ts';
+import { addLeave } from './commands/leave.ts';
 import { addLogs } from './commands/logs.ts';
 import { addMember } from './commands/member.ts';
 import { addMembers } from './commands/members.ts';
@@ -45,7 +46,7 @@ const examples = `Examples:
 `;
 
 const groups = {
-  'Setup commands:': [addSetup],
+  'Setup commands:': [addSetup, addLeave],
   'Cluster commands:': [
     addStatus,
     addTop,

@@ -71,8 +71,12 @@ export async function applyChange(
     async () => pendingText(await client.getConfig()) || 'saving the changes',
   );
   await printChange(session, change, false);
-  if (change.pending.length === 0 && !showsResults) note(shell, 'The changes are in effect.');
-  return reportUse(shell, change);
+  const { pending, idle } = change;
+  if (idle.length > 0)
+    for (const line of ['The settings have been saved, but not all can take effect.', ...idle])
+      note(shell, line);
+  else if (pending.length === 0 && !showsResults) note(shell, 'The changes are in effect.');
+  return reportUse(shell, change) || (idle.length > 0 ? exitCode.unhealthy : exitCode.done);
 }
 
 /** Applies `edit` to the current configuration. If somebody else changes it meanwhile, starts again. */
@@ -99,7 +103,10 @@ export const isStale = (error: unknown) =>
   error instanceof AdminError && error.code === 'settings-changed-meanwhile';
 
 export function printChange(session: Session, change: ConfigChange__Output, isPlan: boolean): Promise<void> {
-  const lines = [...change.changes, ...(isPlan ? change.disruptions.map(each => `this will ${each}`) : [])];
+  const lines = [
+    ...change.changes,
+    ...(isPlan ? [...change.disruptions.map(each => `this will ${each}`), ...change.idle] : []),
+  ];
   return print(session, change, lines.map(line => `${plain(line)}\n`).join(''));
 }
 

@@ -51,3 +51,7 @@ export async function confirm(shell: Shell, what: string, expected: string, yes:
   const answer = await shell.ask(`${what}\nType "${expected}" to continue: `);
   if (answer.trim() !== expected) throw new CliError(exitCode.failed, 'not confirmed; nothing was changed');
 }
+
+/** Makes an offer. Without a terminal, the answer is no. */
+export const agrees = async (shell: Shell, question: string): Promise<boolean> =>
+  /^y(es)?$/i.test((await shell.ask?.(`${plain(question)} [y/N] `))?.trim() ?? '');

@@ -3,21 +3,24 @@ import type { ClusterFacts } from '../agent/identity/invitation.ts';
 import { spanText } from '../api/text.ts';
 import type { Problem } from '../boot/exit.ts';
 import { clockEarliestMs } from '../host/limits.ts';
+import { storageFacts } from '../integrations/gluster/facts.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
+import { type Account, idText, planRenumbering } from '../model/accounts.ts';
 import { defaultSettings, overlaps } from '../model/k3s.ts';
+import { releases, type System } from '../model/releases.ts';
 import { clusterVersionMax } from '../model/state/cluster-state.ts';
 
 export interface Machine {
-  /** ID and VERSION_ID of os-release(5), such as `debian 13`. */
-  readonly system: string;
+  readonly system: System;
   readonly hasSystemd: boolean;
-  /** The SLURM release that is installed, or that apt would install; empty if there is none. */
+  /** The SLURM release that the machine has or will get; empty if there is none. */
   readonly slurm: string;
-  /** Whether SLURM or k3s was set up without ClusterOS. */
+  /** Whether SLURM, k3s or the storage that the cluster needs was set up without ClusterOS. */
   readonly hasOwnSlurm: boolean;
   readonly hasOwnK3s: boolean;
-  /** The local accounts that share a name or a UID with an account of the cluster. */
-  readonly accounts: readonly (readonly [name: string, uid: number])[];
+  readonly hasOwnStorage: boolean;
+  /** Its people, and the accounts that share a name or an ID with an account of the cluster. */
+  readonly accounts: readonly Account[];
   /** The IPv4 ranges to which the machine has a route. */
   readonly networks: readonly string[];
   readonly wallMs: number;
@@ -31,7 +34,9 @@ export type Finding = Problem & { readonly isWarning?: boolean };
 const freeBytesMin = 2 * 2 ** 30;
 /** munge rejects a message from a clock that is five minutes off (munge(1), --ttl). */
 const clockOffsetMsMax = 120_000;
-const debianWith: Readonly<Record<string, string>> = { '22.05': 'Debian 12', '24.11': 'Debian 13' };
+/** Dynamic nodes came with this release. */
+const oldestSlurm = '22.05';
+const slurmFix = 'use the line from a release of ClusterOS, which installs the package clusteros-slurm';
 export const clockFix = 'run "timedatectl set-ntp true", or set the time with "date -s"';
 
 /**
@@ -39,14 +44,18 @@ export const clockFix = 'run "timedatectl set-ntp true", or set the time with "d
  * @param isFresh whether a member has just sent the facts. Those in an invitation only show that the clock is not behind
  */
 export function findingsOf(machine: Machine, cluster?: ClusterFacts, isFresh = false): readonly Finding[] {
-  const { system, hasSystemd, hasOwnSlurm, hasOwnK3s, wallMs, freeBytes } = machine;
-  const isUbuntu = /^ubuntu (2[4-9]|[3-9]\d)/.test(system);
+  const { system, slurm, hasSystemd, hasOwnSlurm, hasOwnK3s, hasOwnStorage, wallMs, freeBytes } = machine;
   const offsetMs = wallMs - (cluster?.atMs ?? wallMs);
   const found: (Finding | false)[] = [
-    !/^debian 1[23]$/.test(system) && {
-      why: `ClusterOS ${isUbuntu ? 'is not tested on' : 'does not support'} ${system}`,
-      fix: 'use Debian 13, or the ClusterOS image',
-      isWarning: isUbuntu,
+    system.name !== system.release?.name && {
+      why: `ClusterOS ${system.release ? 'is not tested on' : 'does not support'} ${system.name}`,
+      fix: `use ${releases.map(({ name }) => name).join(', ')}, or the ClusterOS image`,
+      isWarning: system.release !== undefined,
+    },
+    slurm !== '' && slurm < oldestSlurm && { why: `SLURM ${slurm} is too old`, fix: slurmFix },
+    hasOwnStorage && {
+      why: `${storageFacts.unit} already serves volumes on this machine`,
+      fix: 'use another machine, or a cluster without replicated homes (--no-shared-homes)',
     },
     !hasSystemd && {
       why: 'this machine does not run systemd',
@@ -94,7 +103,8 @@ function overlapsOf({ networks }: Machine, cluster: ClusterFacts | undefined): r
   );
 }
 
-function conflictsOf({ slurm, accounts }: Machine, cluster: ClusterFacts): readonly Finding[] {
+function conflictsOf(machine: Machine, cluster: ClusterFacts): readonly Finding[] {
+  const { slurm } = machine;
   const found: Finding[] = [];
   if (cluster.version > clusterVersionMax)
     found.push({
@@ -104,20 +114,28 @@ function conflictsOf({ slurm, accounts }: Machine, cluster: ClusterFacts): reado
   if (slurm !== '' && cluster.slurm !== '' && !accepts(cluster.slurm, slurm))
     found.push({
       why: `this machine has SLURM ${slurm}, which cannot join a cluster with SLURM ${cluster.slurm}`,
-      fix: `install ${debianWith[cluster.slurm] ?? "the cluster's distribution"} on this machine`,
+      fix: slurm < cluster.slurm ? slurmFix : 'use the same release of the distribution as the other members',
     });
-  for (const [name, uid] of cluster.users)
-    for (const [localName, localUid] of accounts) {
-      if (localName === name && localUid !== uid)
-        found.push({
-          why: `the user ${name} has UID ${localUid} here, but UID ${uid} in the cluster`,
-          fix: `run "usermod --uid ${uid} ${name}" and "groupmod --gid ${uid} ${name}"`,
-        });
-      if (localName !== name && localUid === uid)
-        found.push({
-          why: `UID ${uid} belongs to ${localName} here, but to ${name} in the cluster`,
-          fix: `give ${localName} a free UID with "usermod --uid" and "groupmod --gid"`,
-        });
-    }
+  for (const account of renumberingFor(machine, cluster).fixed) {
+    const { name, id, isLocal, database } = account;
+    const [, wanted] = cluster.users.find(([its]) => its === name) ?? [];
+    const [other] = cluster.users.find(([, uid]) => uid === id) ?? [];
+    const command = database === 'passwd' ? 'usermod --uid' : 'groupmod --gid';
+    found.push({
+      why: wanted
+        ? `${name} has ${idText(account)} ${id} here, but ${wanted} in the cluster`
+        : `${idText(account)} ${id} belongs to ${name} here, but to ${other} in the cluster`,
+      fix: isLocal
+        ? `run "${command} ${wanted ?? 'FREE_ID'} ${name}"`
+        : 'change it in the directory service, or in the cluster',
+    });
+  }
   return found;
+}
+
+/** Plans the changes after which the cluster's users have their IDs on this machine. */
+export function renumberingFor({ accounts }: Pick<Machine, 'accounts'>, cluster: ClusterFacts | undefined) {
+  // Only the user slurm matters, and not its group.
+  const relevant = accounts.filter(({ database, name }) => database === 'passwd' || name !== 'slurm');
+  return planRenumbering(relevant, cluster?.users.map(([name, uid]) => ({ name, uid })) ?? []);
 }

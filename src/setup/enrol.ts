@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { parseDocument } from 'yaml';
 import { hostOf } from '../agent/address.ts';
 import { init } from '../agent/commands/init.ts';
@@ -14,19 +15,30 @@ import { BootError } from '../boot/exit.ts';
 import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
 import { defaultSettingsFile, settingsFrom } from '../boot/tailnet/settings.ts';
 import { textOf, textOrEmpty } from '../host/file-text.ts';
+import { entriesOf } from '../host/getent.ts';
 import { realHost } from '../host/host.ts';
 import { keepOriginal } from '../host/originals.ts';
+import { isInUse, joinPlanIn, savePlan } from '../host/renumber.ts';
 import { agentUnit, systemctl } from '../host/systemd.ts';
 import { tailscaleLocalApi } from '../integrations/tailscale/local-api.ts';
-import { type Finding, findingsOf } from './checks.ts';
+import { consentFile, hasUfw, keepUfw, rulesFor } from '../integrations/ufw/ufw.ts';
+import { isPerson, type Renumbering, renumberingText } from '../model/accounts.ts';
+import { type Finding, findingsOf, renumberingFor } from './checks.ts';
 import { addressTowards, describeCluster, inviteFix } from './contact.ts';
 import { inspect } from './inspect.ts';
+import { planSoftware, type SoftwarePlan, type SoftwareWish } from './software.ts';
 
 export interface Wish {
   /** The text of an invitation; undefined for a new cluster. */
   readonly ticket: string | undefined;
   /** Whether a new cluster uses Tailscale. */
   readonly tailscale: boolean;
+  /** What a new cluster has from the start. */
+  readonly sharedHomes?: boolean;
+  readonly accounting?: boolean;
+  readonly fairShare?: boolean;
+  readonly mpi?: boolean;
+  readonly installer: SoftwareWish['installer'];
   readonly name?: string;
   readonly clusterName?: string;
   /** This machine's address in a cluster without Tailscale. */
@@ -35,9 +47,19 @@ export interface Wish {
   readonly say: (text: string) => void;
 }
 
+/** What the setup would do to this machine, and what stands in its way. */
+export interface Plan {
+  readonly findings: readonly Finding[];
+  readonly software: SoftwarePlan;
+  readonly renumbering: readonly Renumbering[];
+  /** What the machine's owner must agree to. Each text continues "This will". */
+  readonly disruptions: readonly string[];
+}
+
 const host = realHost();
 /** A new tailnet device can need some seconds until its peers know it. */
 const contactAttemptsMax = 12;
+const startOver = 'to start over, run "clusterctl leave"';
 
 export class Enrolment {
   readonly #wish: Wish;
@@ -84,36 +106,45 @@ export class Enrolment {
     );
   }
 
-  /** The Debian packages that this machine still needs. */
-  async missingPackages(): Promise<readonly string[]> {
-    if (this.membership) return [];
-    const needed = {
-      slurmd: 'slurm-wlm',
-      munged: 'munge',
-      ...(this.#tailnet && { tailscaled: 'tailscale' }),
-    };
-    const missing: string[] = [];
-    for (const [program, name] of Object.entries(needed))
-      if (!(await host.which(program))) missing.push(name);
-    return missing;
+  /** The problem if this machine is a member of another cluster than the invitation's. */
+  otherCluster(): readonly Finding[] {
+    const { clusterId, clusterName } = this.membership ?? {};
+    const isOther = this.#invitation !== undefined && this.#invitation.cluster.id !== clusterId;
+    return isOther
+      ? [{ why: `this machine is a member of another cluster, ${clusterName}`, fix: startOver }]
+      : [];
   }
 
   /** Runs every check that is possible without changing the machine. @throws BootError for an invalid auth key */
-  async check(): Promise<readonly Finding[]> {
+  async plan(): Promise<Plan> {
+    const { dataDir } = this.#config.values;
+    const { found, cluster, isFresh } = await this.#contact();
+    const { sharedHomes, accounting = false, mpi = false, installer } = this.#wish;
+    const wanted = { storage: sharedHomes ? 'replicated' : 'none', hasAccounting: accounting, hasMpi: mpi };
+    const software = await planSoftware(host, {
+      ...(cluster?.extras ?? wanted),
+      usesTailnet: this.#tailnet !== undefined,
+      clusterSlurm: cluster?.slurm,
+      installer,
+    });
+    const machine = await inspect(host, dataDir, cluster, software);
+    const renumbering = renumberingFor(machine, cluster).changes;
+    const disruptions = [
+      ...(software.removals.length > 0
+        ? [`replace ${software.removals.join(', ')} with the SLURM of ClusterOS`]
+        : []),
+      ...((await hasUfw(host))
+        ? ['add rules to ufw that let the members of the cluster connect to this machine']
+        : []),
+      ...renumbering.map(renumberingText),
+    ];
+    const findings = [...findingsOf(machine, cluster, isFresh), ...found, ...software.findings];
+    return { findings, software, renumbering, disruptions };
+  }
+
+  /** Checks the way to the cluster, and asks a member for its facts if that is possible yet. */
+  async #contact() {
     const [invitation, { dataDir }] = [this.#invitation, this.#config.values];
-    const startOver =
-      'to start over, run "clusterctl member remove" on another member and "apt-get purge clusteros" here';
-    if (this.membership) {
-      const isOther = invitation !== undefined && invitation.cluster.id !== this.membership.clusterId;
-      return isOther
-        ? [
-            {
-              why: `this machine is a member of another cluster, ${this.membership.clusterName}`,
-              fix: startOver,
-            },
-          ]
-        : [];
-    }
     const found: Finding[] = [];
     if (invitation && this.#hasKey)
       found.push({
@@ -145,13 +176,12 @@ export class Enrolment {
     if (answer && 'why' in answer) found.push(answer);
     if (invitation && !answer && Date.now() > invitation.untilMs)
       found.push({ why: "the ticket has expired, or this machine's clock is ahead", fix: inviteFix });
-    const cluster = fresh ?? invitation?.cluster;
-    return [...findingsOf(await inspect(host, dataDir, cluster), cluster, fresh !== undefined), ...found];
+    return { found, cluster: fresh ?? invitation?.cluster, isFresh: fresh !== undefined };
   }
 
-  /** Signs in to the tailnet, if that is needed. Resolves with the results of the checks that had to wait for it. @throws BootError */
-  async signIn(): Promise<readonly Finding[]> {
-    if (!this.#tailnet || (await this.#tailnetTags())) return [];
+  /** Signs in to the tailnet, if that is needed. Resolves with true if it was, because more checks are then possible. @throws BootError */
+  async signIn(): Promise<boolean> {
+    if (!this.#tailnet || (await this.#tailnetTags())) return false;
     const { tag, loginServer } = this.#tailnet;
     const { say, env } = this.#wish;
     say('Signing in to the tailnet.');
@@ -182,12 +212,12 @@ export class Enrolment {
       say('Waiting for a member to answer.');
       await host.pause(1000);
     }
-    return (await this.check()).filter(({ isWarning }) => !isWarning);
+    return true;
   }
 
-  /** Writes the settings and the key, and starts the agent. */
-  async start(): Promise<void> {
-    const { say, name, clusterName } = this.#wish;
+  /** Writes the settings and the key, and starts the agent. Resolves with the people who must log out before it can join. */
+  async start({ software: { extras }, renumbering }: Plan): Promise<readonly string[]> {
+    const { say, name, clusterName, fairShare } = this.#wish;
     const [invitation, tailnet, { values }] = [this.#invitation, this.#tailnet, this.#config];
     const settings = {
       name,
@@ -196,6 +226,12 @@ export class Enrolment {
       peers: tailnet ? undefined : invitation?.peers,
       'integrations.tailscale.enabled': tailnet ? values['integrations.tailscale.enabled'] || 'auto' : false,
       'integrations.tailscale.tag': tailnet?.tag,
+      ...(!invitation && {
+        'integrations.home.replicated': extras.storage === 'replicated',
+        'integrations.slurm.accounting': extras.hasAccounting,
+        'integrations.slurm.fifo': extras.hasAccounting && !fairShare,
+        'integrations.packages.mpi': extras.hasMpi,
+      }),
     };
     const changed = Object.entries(settings).filter(
       ([key, value]) => value !== undefined && !(key.includes('.') && value === Reflect.get(values, key)),
@@ -205,6 +241,8 @@ export class Enrolment {
     if (changed.length > 0) await replaceFile(nodeSettingsFile, String(document), 0o644);
     // On the image, these units have been waiting since the boot, with the old settings.
     await systemctl(host, 'stop', agentUnit, 'wait-for-tailscale', 'tailscale-auth');
+    await savePlan(host, joinPlanIn(dirname(values.clusterKey)), renumbering);
+    if (await hasUfw(host)) await this.#openUfw();
     if (invitation)
       await host.writeFile(values.clusterKey, `${ticketPrefix}${invitation.ticket}\n`, { mode: 0o600 });
     else if (this.#hasKey) say(`Using the cluster key in ${values.clusterKey}.`);
@@ -219,6 +257,25 @@ export class Enrolment {
     // This fails if the unit has never run, which leaves nothing to reset.
     await host.run('systemctl', ['reset-failed', agentUnit], { timeoutMs: 10_000 });
     await systemctl(host, 'enable', '--now', '--no-block', agentUnit);
+    const busy = await Promise.all(
+      renumbering.map(async each => ((await isInUse(host, each)) ? each.name : [])),
+    );
+    return busy.flat();
+  }
+
+  /** The agent adds the members, but one of them must be able to connect to it first. */
+  async #openUfw(): Promise<void> {
+    await host.writeFile(consentFile, '', { mode: 0o644 });
+    const device = this.#tailnet ? 'tailscale0' : host.interfaceWith((await this.#address()) ?? '');
+    await keepUfw(host, rulesFor({ device, members: [], ports: [peerPort], hasKubernetes: false }));
+  }
+
+  /** The person who runs this command, even as root; undefined if root has logged in directly. */
+  async person(): Promise<string | undefined> {
+    const { SUDO_UID = await textOrEmpty(host, '/proc/self/loginuid') } = this.#wish.env;
+    const [[name] = []] =
+      /^\d+$/.test(SUDO_UID) && isPerson(Number(SUDO_UID)) ? await entriesOf(host, 'passwd', [SUDO_UID]) : [];
+    return name || undefined;
   }
 
   /** @throws BootError with the agent's last words if systemd has given up on it */
@@ -232,7 +289,7 @@ export class Enrolment {
     );
     throw BootError.refused(
       `the agent has stopped: ${stdout.replace(/^error: /, '')}`,
-      'to start over, run "apt-get purge clusteros"',
+      'to start over, run "clusterctl leave --keep-packages"',
     );
   }
 

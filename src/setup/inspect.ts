@@ -1,48 +1,37 @@
 // Looks at a machine that is about to become a member. Changes nothing.
 import type { ClusterFacts } from '../agent/identity/invitation.ts';
 import { isGenerated, textOf, textOrEmpty } from '../host/file-text.ts';
-import { entriesOf } from '../host/getent.ts';
+import { accountsOn } from '../host/getent.ts';
 import type { Host } from '../host/host.ts';
 import { systemOf } from '../host/os-release.ts';
 import { hasSystemd } from '../host/systemd.ts';
+import { hasOwnStorage } from '../integrations/gluster/backend.ts';
 import { isOthers } from '../integrations/k3s/capabilities.ts';
 import { files } from '../integrations/slurm/names.ts';
 import type { Machine } from './checks.ts';
-
-/** The output of a program; empty if it is missing. */
-const outputOf = async (host: Host, program: string, ...args: readonly string[]) =>
-  (await host.run(program, args, { timeoutMs: 60_000, env: { LC_ALL: 'C' } })).stdout;
+import type { SoftwarePlan } from './software.ts';
 
 export async function inspect(
   host: Host,
   dataDir: string,
   cluster: ClusterFacts | undefined,
+  { slurm, extras }: SoftwarePlan,
 ): Promise<Machine> {
   const wallMs = Date.now();
-  const keys = cluster?.users.flat().map(String) ?? [];
-  const accounts = new Map(
-    (await entriesOf(host, 'passwd', keys)).map(([name = '', , uid]) => [name, Number(uid)]),
-  );
   const rooms = await Promise.all(['/usr', '/var/lib'].map(folder => host.roomIn(folder)));
   return {
     system: await systemOf(host),
     hasSystemd: await hasSystemd(host),
-    slurm: cluster ? await slurmRelease(host) : '',
+    slurm,
     hasOwnSlurm:
       (await textOf(host, files.slurmConf)) !== undefined && !(await isGenerated(host, files.slurmConf)),
     hasOwnK3s: await isOthers(host, `${dataDir}/k3s.json`),
-    accounts: [...accounts],
+    hasOwnStorage: extras.storage === 'replicated' && (await hasOwnStorage(host)),
+    accounts: await accountsOn(host, cluster?.users.flat().map(String) ?? []),
     networks: networksIn(await textOrEmpty(host, '/proc/net/route')),
     wallMs,
     freeBytes: Math.min(...rooms.filter(each => each !== undefined)),
   };
-}
-
-async function slurmRelease(host: Host): Promise<string> {
-  const text =
-    (await outputOf(host, 'dpkg-query', '--show', 'slurmd')).split('\t')[1]?.trim() ||
-    (await outputOf(host, 'apt-cache', 'policy', 'slurmd'));
-  return /\b(\d\d\.\d\d)\./.exec(text)?.[1] ?? '';
 }
 
 /** Parses /proc/net/route, because the machine may not have iproute2 yet. Skips default routes and those of Kubernetes itself. */

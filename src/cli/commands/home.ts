@@ -56,6 +56,15 @@ export function addHome(program: Verb): void {
     .run(repair);
   home
     .verb(
+      'relocate',
+      'Move the replicated folders to the members that can keep the most copies.',
+      detailFormats,
+    )
+    .option('--dry-run', 'show what would happen, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(relocate);
+  home
+    .verb(
       'usage',
       'Show the size of the replicated home folders, and who uses the most space.',
       formats,
@@ -75,6 +84,28 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useDisk);
+}
+
+async function relocate(
+  session: Session,
+  { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
+): Promise<void> {
+  const { client, shell } = session;
+  const what = (await client.relocateHome({ dryRun: true })).effects
+    .map(each => `This will ${each}.`)
+    .join('\n');
+  if (dryRun) {
+    shell.stdout.write(`${what}\n`);
+    return note(shell, 'Nothing was changed.');
+  }
+  await confirm(shell, what, 'relocate', yes);
+  const { operation } = await client.relocateHome({});
+  await followOperation(session, operation);
+  await print(
+    session,
+    { operation },
+    'The shared folders have moved. "clusterctl events" says where the originals are.\n',
+  );
 }
 
 async function usage(session: Session): Promise<void> {

@@ -4,6 +4,7 @@ import { addApprove } from './approval.ts';
 import { addDrain } from './member-drain.ts';
 import { addReboot } from './member-reboot.ts';
 import { addRemove } from './member-remove.ts';
+import { addRename } from './member-rename.ts';
 import { addShow } from './member-show.ts';
 import { addTag } from './member-tag.ts';
 import { addMembers } from './members.ts';
@@ -20,7 +21,7 @@ export function addMember(program: Verb): void {
   const member = program
     .command('member')
     .description(
-      'Show, tag, drain, reboot or remove a member, divide it between jobs and pods, or choose whether it votes.',
+      'Show, tag, drain, reboot, rename or remove a member, divide it between jobs and pods, or choose whether it votes.',
     )
     .addHelpText('before', examples);
   addMembers(member, 'list');
@@ -28,6 +29,7 @@ export function addMember(program: Verb): void {
   addTag(member);
   addVoterOverrides(member);
   addApprove(member);
+  addRename(member);
   addRemove(member);
   addDrain(member);
   addReboot(member);

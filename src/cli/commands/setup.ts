@@ -1,24 +1,33 @@
 // `clusterctl init`, `join` and `invite`: create a cluster, and add machines to it.
+import { Option } from 'commander';
 import { AdminError } from '../../api/admin-client.ts';
 import { activeReports } from '../../api/health.ts';
 import { spanText } from '../../api/text.ts';
 import type { Finding } from '../../setup/checks.ts';
-import type { Wish } from '../../setup/enrol.ts';
+import type { Enrolment, Plan, Wish } from '../../setup/enrol.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
-import { hint, note, type Shell } from '../shell.ts';
+import { configOf } from '../settings.ts';
+import { agrees, confirm, hint, note, type Shell } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { addApproval } from './approval.ts';
 import { addStick } from './stick.ts';
+import { add as addUser } from './user.ts';
 
 const ttlDefault = '1h';
 const signInHelp = `
 The command prints Tailscale's login link, unless TAILSCALE_AUTHKEY is set in the
 environment. For headscale, also set TAILSCALE_LOGIN_SERVER on the first machine.`;
 
-type Flags = Pick<Wish, 'tailscale' | 'name' | 'clusterName' | 'address'> & { readonly dryRun: boolean };
+type Flags = Omit<Wish, 'ticket' | 'env' | 'say' | 'installer'> & {
+  readonly dryRun: boolean;
+  readonly yes: boolean;
+  /** install.sh calls the command before it installs the packages, and again afterwards. The first call asks the questions. */
+  readonly prepare?: true;
+  readonly prepared?: true;
+};
 
 export function addSetup(program: Verb): void {
   const verb = (name: string, about: string) =>
@@ -28,10 +37,17 @@ export function addSetup(program: Verb): void {
       .option('--name <NAME>', 'name of this member (default: the host name)')
       .option('--address <IP>', "without Tailscale: this machine's address (default: chosen by its routes)")
       .option('--dry-run', 'run the checks and print the missing packages, without changing anything', false)
+      .option('--yes', 'agree to the changes to this machine without asking', false)
+      .addOption(new Option('--prepare').hideHelp())
+      .addOption(new Option('--prepared').hideHelp())
       .addHelpText('after', signInHelp);
   verb('init', 'Create a cluster on this machine.')
     .option('--cluster-name <NAME>', 'name of the cluster (default: lab)')
     .option('--no-tailscale', 'use the local network instead of a tailnet')
+    .option('--no-shared-homes', 'give each member home folders of its own')
+    .option('--no-accounting', 'do not record jobs; this also turns off fair share')
+    .option('--no-fair-share', 'start jobs in the order of their submission')
+    .option('--no-mpi', 'do not install Open MPI on the members')
     .run((session, flags: Flags) => withSetupErrors(enrol(session, flags, undefined)));
   verb('join', 'Join a cluster with the ticket in the environment variable CLUSTER_TICKET.').run(
     (session, flags: Flags) =>
@@ -82,36 +98,75 @@ function report(shell: Shell, findings: readonly Finding[], outcome: string): vo
     throw new CliError(exitCode.failed, `this machine cannot be set up yet; ${outcome}`);
 }
 
+const willText = (disruptions: readonly string[]) => disruptions.map(each => `This will ${each}.`).join('\n');
+
+/** Shows the plan, and asks for consent. Resolves with false if the command ends here. @throws CliError */
+async function agree(
+  shell: Shell,
+  { findings, software, disruptions }: Plan,
+  flags: Flags,
+): Promise<boolean> {
+  const { dryRun, prepare, prepared, yes } = flags;
+  report(
+    shell,
+    findings.filter(({ isWarning }) => !(prepared && isWarning)),
+    'nothing was changed',
+  );
+  if (dryRun) for (const each of disruptions) note(shell, willText([each]));
+  else if (disruptions.length > 0 && !prepared) await confirm(shell, willText(disruptions), 'yes', yes);
+  const names = [...software.packages, ...software.removals.map(name => `${name}-`)];
+  if (prepare && dryRun) note(shell, `This will install ${software.packages.join(', ')}.`);
+  else if (prepare || dryRun)
+    shell.stdout.write(names.map(name => `${name}${prepare ? ' ' : '\n'}`).join(''));
+  if (prepare || dryRun) note(shell, 'All checks passed.');
+  return !prepare && !dryRun;
+}
+
 async function enrol(session: Session, flags: Flags, ticket: string | undefined): Promise<void> {
-  const { shell, client } = session;
+  const { shell } = session;
   const say = (text: string) => note(shell, text);
   const { Enrolment } = await import('../../setup/enrol.ts');
-  const enrolment = await Enrolment.open({ ...flags, ticket, env: shell.env, say });
-  const missing = await enrolment.missingPackages();
-  const notInstalled = missing.map(name => ({
-    why: `${name} is not installed`,
-    fix:
-      name === 'tailscale'
-        ? 'install it (tailscale.com/download), or create the cluster with --no-tailscale'
-        : `run "apt-get install ${name}"`,
-  }));
-  report(shell, [...(await enrolment.check()), ...(flags.dryRun ? [] : notInstalled)], 'nothing was changed');
-  if (flags.dryRun) {
-    shell.stdout.write(missing.map(name => `${name}\n`).join(''));
-    return say('All checks passed.');
-  }
-  const next =
-    'Next: "clusterctl invite" adds a machine, "clusterctl user add" adds a person, and "srun hostname" runs a job.';
+  const installer = flags.prepare ? 'script' : flags.dryRun ? 'preview' : 'nobody';
+  const enrolment = await Enrolment.open({ ...flags, installer, ticket, env: shell.env, say });
   if (enrolment.membership) {
-    say(
+    report(shell, enrolment.otherCluster(), 'nothing was changed');
+    // install.sh goes on to add the release's apt source.
+    if (flags.prepare) return void shell.stdout.write('clusteros-archive-keyring');
+    return say(
       `This machine is already a member of the cluster ${enrolment.membership.clusterName}. Nothing was changed.`,
     );
-    return say(next);
   }
-  report(shell, await enrolment.signIn(), 'it is on the tailnet, but not in the cluster');
-  await enrolment.start();
+  let plan = await enrolment.plan();
+  if (!(await agree(shell, plan, flags))) return;
+  if (await enrolment.signIn()) {
+    const { disruptions: agreed } = plan;
+    plan = await enrolment.plan();
+    report(
+      shell,
+      plan.findings.filter(({ isWarning }) => !isWarning),
+      'it is on the tailnet, but not in the cluster',
+    );
+    const more = plan.disruptions.filter(each => !agreed.includes(each));
+    if (more.length > 0) await confirm(shell, willText(more), 'yes', flags.yes);
+  }
+  const busy = await enrolment.start(plan);
+  if (busy.length > 0)
+    throw new CliError(
+      exitCode.unhealthy,
+      `this machine has not joined yet, because ${[...new Set(busy)].join(' and ')} must get another UID first`,
+      'log out everywhere on this machine, or reboot it, before the ticket expires. It then joins by itself',
+    );
+  await untilJoined(session, enrolment, ticket === undefined && plan.software.extras.hasAccounting);
+  if (ticket !== undefined)
+    return say('Next: "clusterctl invite" adds a machine, and "clusterctl user add" adds a person.');
+  await completeCluster(session, await enrolment.person(), flags.yes);
+}
+
+/** @throws CliError unless a job has run on this machine, or only its owner's work keeps jobs away */
+async function untilJoined(session: Session, enrolment: Enrolment, needsAccounting: boolean): Promise<void> {
+  const { client, shell } = session;
   const state = await untilDone(session, session.timeoutMs, () =>
-    enrolment.requireAgent().then(() => progressOf(session)),
+    enrolment.requireAgent().then(() => progressOf(session, needsAccounting)),
   );
   if (state !== undefined)
     throw new CliError(
@@ -119,23 +174,71 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
       `this machine is not ready yet: ${state}`,
       'the agent keeps trying; run "node-agent doctor"',
     );
-  const { name, clusterName } = await client.getStatus();
-  say(`${name} is a member of the cluster ${clusterName}, and accepts jobs.`);
-  if (ticket === undefined) await invite(session, ttlDefault);
-  say(next);
+  const [{ id, name, clusterName }, { members }] = [await client.getStatus(), await client.listMembers()];
+  const own = members.find(each => each.id === id);
+  const problems = own ? activeReports(own).filter(({ reason }) => reason !== '') : [];
+  for (const { service, detail } of problems) note(shell, `warning: ${service}: ${detail}`);
+  const member = `${name} is a member of the cluster ${clusterName}`;
+  if (own?.drainReasons.health || problems.some(({ reason }) => reason === 'job-failed'))
+    throw new CliError(
+      exitCode.unhealthy,
+      `${member}, but cannot run jobs`,
+      'fix the problem above; the agent then tries again',
+    );
+  note(
+    shell,
+    own?.drain
+      ? `${member}, and takes no jobs for now: ${own.drain}.`
+      : `${member}, and has run its first job.`,
+  );
 }
 
-/** Describes what this machine is waiting for; undefined once it is a SLURM node. */
-async function progressOf({ client }: Session): Promise<string | undefined> {
+/** Offers an account to the person who has created the cluster, and says what is left to do. */
+async function completeCluster(session: Session, person: string | undefined, yes: boolean): Promise<void> {
+  const { client, shell } = session;
+  // The line for the next machine is the only output.
+  const quiet = { ...session, shell: { ...shell, stdout: shell.stderr } };
+  if (
+    person &&
+    (yes ||
+      (await agrees(shell, `Add ${person} as a user of the cluster? The account here gets a shared home.`)))
+  )
+    await addUser(quiet, { dryRun: false, yes }, person).catch(error => {
+      if (!(error instanceof AdminError)) throw error;
+      note(shell, `warning: cannot add ${person}: ${error.detail}`);
+    });
+  else if (person) hint(shell, `to use the cluster yourself, run "clusterctl user add ${person}"`);
+  await invite(session, ttlDefault);
+  const { stillMissing } = await import('../../setup/still-missing.ts');
+  const [{ config }, { members }] = [await configOf(session), await client.listMembers()];
+  // Without a driver, a card is known only by its PCI IDs.
+  const hasIdleGpus = members.some(({ capabilities }) =>
+    capabilities.some(each => /^gpu=nvidia:\w{4}:\w{4}$/.test(each)),
+  );
+  note(shell, 'The cluster still needs:');
+  for (const each of stillMissing(config, members.length, hasIdleGpus)) note(shell, `- ${each}`);
+}
+
+/** Describes what this machine is waiting for; undefined once waiting would not change the result. */
+async function progressOf({ client }: Session, needsAccounting: boolean): Promise<string | undefined> {
   try {
     const [{ id, waitingFor }, { members }] = await Promise.all([client.getStatus(), client.listMembers()]);
     const own = members.find(each => each.id === id && each.admitted);
     if (!own) return waitingFor || 'waiting to be admitted';
-    if (own.services.some(({ role, state }) => role === 'worker' && state === 'ready')) return undefined;
+    const isIn = (role: string, ...states: readonly string[]) =>
+      own.services.some(each => each.role === role && states.includes(each.state));
+    const hasFirewall = own.drainReasons.health?.includes('firewall');
+    const isDone =
+      isIn('worker', 'ready', 'draining', 'drained') &&
+      !isIn('accounts', 'starting') &&
+      !isIn('checks', 'starting') &&
+      (!needsAccounting || isIn('accounting', 'ready'));
+    if (isDone || hasFirewall) return undefined;
     const open = activeReports(own).filter(({ state }) => state !== 'ready');
     return open.map(({ service, detail }) => `${service}: ${detail}`).join('; ') || 'waiting for SLURM';
   } catch (error) {
-    if (error instanceof AdminError) return 'waiting for the agent';
+    if (error instanceof AdminError)
+      return error.code === 'renumbering' ? error.detail : 'waiting for the agent';
     throw error;
   }
 }

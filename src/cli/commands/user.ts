@@ -10,6 +10,7 @@ import { note } from '../shell.ts';
 import { countFrom, type Session, type Verb } from '../verb.ts';
 import { addAccess } from './access.ts';
 import { addUsage } from './usage.ts';
+import { addAccounts, offerCopies } from './user-accounts.ts';
 
 const examples = `Examples:
   clusterctl user add ada --ssh-key ada.pub        # create the user ada on all members
@@ -60,7 +61,7 @@ export function addUser(program: Verb): void {
   user
     .verb(
       'add',
-      'Add a user to all members. The user has the same UID everywhere, and logs in with an SSH key.',
+      'Add a user to all members. The user has the same UID everywhere, and logs in with an SSH key. Adopts an existing account.',
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -76,6 +77,7 @@ export function addUser(program: Verb): void {
       'home folder, for a lab that shares /home itself (default: /cluster/home/USER)',
     )
     .option('--dry-run', 'show what would change, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
     .run(add);
   const change = user
     .verb('set', "Change a user's groups, share and limits.", detailFormats, moveTimeoutMsDefault)
@@ -99,7 +101,7 @@ export function addUser(program: Verb): void {
   user
     .verb(
       'remove',
-      "Remove a user from all members. Terminates the user's processes, but keeps their home folder and queued jobs.",
+      "Remove a user from all members. Terminates the user's processes and cancels their jobs, but keeps their home folder.",
       detailFormats,
       moveTimeoutMsDefault,
     )
@@ -111,6 +113,7 @@ export function addUser(program: Verb): void {
         session.client.removeUser({ name, ...options }),
       ),
     );
+  addAccounts(user);
   addUsage(user);
   addAccess(user);
 }
@@ -121,10 +124,11 @@ interface AddFlags {
   readonly uid?: string;
   readonly home?: string;
   readonly dryRun: boolean;
+  readonly yes: boolean;
 }
 
-async function add(session: Session, flags: AddFlags, name: string): Promise<number> {
-  const { sshKey = [], group: groups = [], uid, home, dryRun } = flags;
+export async function add(session: Session, flags: AddFlags, name: string): Promise<number> {
+  const { sshKey = [], group: groups = [], uid, home, dryRun, yes } = flags;
   if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
   const user = {
@@ -134,10 +138,12 @@ async function add(session: Session, flags: AddFlags, name: string): Promise<num
     ...(uid && { uid: Number(uid) }),
     ...(home && { home }),
   };
-  const code = await applyChange(session, { dryRun }, options =>
+  const code = await applyChange(session, { dryRun, yes, expected: name }, options =>
     session.client.addUser({ user, ...options }),
   );
-  if (sshKey.length === 0 && !dryRun)
+  if (dryRun) return code;
+  await offerCopies(session, name);
+  if ((await session.client.listUsers()).users.some(each => each.name === name && each.sshKeys.length === 0))
     note(
       session.shell,
       `${name} cannot log in yet. Run "clusterctl user key ${name} FILE" to add an SSH key.`,

@@ -1,0 +1,38 @@
+// `clusterctl member rename`: starts the operation that renames a member, and follows it.
+import { followOperation } from '../follow.ts';
+import { detailFormats, print } from '../output.ts';
+import { confirm, note } from '../shell.ts';
+import type { Session, Verb } from '../verb.ts';
+
+export function addRename(member: Verb): void {
+  member
+    .verb(
+      'rename',
+      'Give a member another name. It keeps its identity, its tags and its host name.',
+      detailFormats,
+    )
+    .argument('<NAME>', 'name or ID of the member')
+    .argument('<NEW>', 'the new name (lowercase letters, digits and -)')
+    .option('--dry-run', 'show what would happen, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(rename);
+}
+
+async function rename(
+  session: Session,
+  { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
+  member: string,
+  name: string,
+): Promise<void> {
+  const { client, shell } = session;
+  const { effects } = await client.renameMember({ member, name, dryRun: true });
+  const what = effects.map(each => `This will ${each}.`).join('\n');
+  if (dryRun) {
+    shell.stdout.write(`${what}\n`);
+    return note(shell, 'Nothing was changed.');
+  }
+  await confirm(shell, what, name, yes);
+  const { operation } = await client.renameMember({ member, name });
+  await followOperation(session, operation);
+  await print(session, { name, operation }, `${member} is now named ${name}.\n`);
+}

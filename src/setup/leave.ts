@@ -1,0 +1,128 @@
+// Undoes what ClusterOS has done to this machine, once the cluster does not need it any more. Every step can be repeated.
+import { spawnSync } from 'node:child_process';
+import { dirname } from 'node:path';
+import { loadConfig } from '../agent/config.ts';
+import { exitCode } from '../agent/start-error.ts';
+import { BootError } from '../boot/exit.ts';
+import { nodeSettingsFile } from '../boot/tailnet/node-settings.ts';
+import { textOrEmpty } from '../host/file-text.ts';
+import { realHost } from '../host/host.ts';
+import { commandTimeoutMs } from '../host/limits.ts';
+import { restoreOriginal } from '../host/originals.ts';
+import { agentUnit, systemctl } from '../host/systemd.ts';
+import { aptGet, ask, installedOn, simulate } from '../integrations/apt/apt.ts';
+import { partOf } from '../integrations/apt/guarded.ts';
+import { Installer } from '../integrations/apt/install.ts';
+import { storageFacts } from '../integrations/gluster/facts.ts';
+import { formerFolder, sharedFolder } from '../model/home.ts';
+import { scratchImage } from '../model/scratch.ts';
+
+const host = realHost();
+/** deploy/release/install.sh writes both files. */
+const installedList = '/etc/clusteros/installed-packages';
+const keysOnlyFile = '/etc/ssh/sshd_config.d/50-clusteros-keys-only.conf';
+
+/** Whether the agent has stopped because the cluster has removed it, or has no identity to be a member with. */
+export async function isOut(): Promise<boolean> {
+  const { values } = await loadConfig({ file: undefined, environment: {}, flags: [] });
+  const unit = await systemctl(host, 'show', '--property=ActiveState,ExecMainStatus', agentUnit);
+  const isExpelled =
+    unit.includes('ActiveState=failed') && unit.includes(`ExecMainStatus=${exitCode.denied}\n`);
+  return isExpelled || (await host.listFolder(values.dataDir)).length === 0;
+}
+
+function onTerminal([program = '', ...args]: readonly string[], what: string): void {
+  if (spawnSync(program, args, { stdio: ['ignore', 2, 2] }).status !== 0)
+    throw BootError.failed(`cannot ${what}`, 'fix the problem above, and run "clusterctl leave" again');
+}
+
+/** Returns those of `names` that no other package needs. Marks them as installed automatically. */
+async function unneeded(names: readonly string[]): Promise<readonly string[]> {
+  const installed = await installedOn(host);
+  // Somebody may be connected through Tailscale, and a desktop may use the driver.
+  const ours = names.filter(
+    name =>
+      installed.has(name) &&
+      !['Tailscale', 'a driver', 'the kernel', 'the boot chain'].includes(partOf(name) ?? ''),
+  );
+  if (ours.length === 0) return [];
+  await ask(host, 'apt-mark', 'auto', ...ours);
+  // What another package only recommends was not there before either.
+  const changes = await simulate(host, 'autoremove', '-oAPT::AutoRemove::RecommendsImportant=false');
+  const unused = changes.map(({ name }) => name).filter(name => ours.includes(name));
+  const foreign = (await simulate(host, 'remove', ...unused)).find(({ name }) => !unused.includes(name));
+  if (foreign)
+    throw BootError.refused(
+      `apt would also remove ${foreign.name}`,
+      'run "apt-get autoremove", or add --keep-packages',
+    );
+  return unused;
+}
+
+/** A package of the lab's list may have data, such as a database, which a purge would delete. */
+async function removePackages(configDir: string, say: (text: string) => void): Promise<void> {
+  const ofSetup = (await textOrEmpty(host, installedList)).split('\n');
+  const ofLab = await new Installer(host, `${configDir}/packages.json`, () => {}).all();
+  const unused = await unneeded([...ofSetup, ...ofLab]);
+  if (unused.length === 0) return;
+  say(`Removing the ${unused.length} packages that ClusterOS has installed.`);
+  const kept = unused.filter(name => !ofSetup.includes(name));
+  const purged = unused.filter(name => ofSetup.includes(name));
+  onTerminal(
+    [...aptGet, '--quiet', 'remove', ...kept, ...purged.map(name => `${name}_`)],
+    'remove the packages',
+  );
+  if (!(await host.which('sshd'))) await host.removeFile(keysOnlyFile);
+}
+
+/** Describes each place on this machine that still has files of the users. */
+async function placesOfFiles(isLast: boolean): Promise<readonly string[]> {
+  const has = async (folder: string) => (await host.listFolder(folder)).length > 0;
+  const { copyFolder } = storageFacts;
+  const copies = (await host.listFolder(dirname(copyFolder))).map(name => `${dirname(copyFolder)}/${name}`);
+  const places = [
+    (await has(copyFolder)) &&
+      `${copyFolder}: ${isLast ? 'the homes and the projects' : 'a copy of the shared folders, as they were until now'}. Only root can enter it`,
+    ...copies.filter(path => path.startsWith(`${copyFolder}.`)).map(path => `${path}: an older copy`),
+    (await has(sharedFolder)) && `${sharedFolder}: the homes and the projects that only this machine had`,
+    (await has(formerFolder)) &&
+      `${formerFolder}: the originals of files that have moved into the shared folders`,
+    (await host.listFolder('/')).includes(scratchImage.slice(1)) &&
+      `${scratchImage}: scratch files; "mount -o loop ${scratchImage} /mnt" shows them`,
+  ];
+  return places.filter(each => each !== false);
+}
+
+export interface Departure {
+  /** Whether the cluster ends with this machine, or is out of reach. Its keys and its state are then kept. */
+  readonly isLast: boolean;
+  readonly keepsPackages: boolean;
+  readonly say: (text: string) => void;
+}
+
+/** Resolves with the places on this machine that have files. @throws BootError, ServiceError */
+export async function undoSetup({ isLast, keepsPackages, say }: Departure): Promise<readonly string[]> {
+  const { values } = await loadConfig({ file: undefined, environment: {}, flags: [] });
+  const configDir = dirname(values.clusterKey);
+  const run = (program: string, ...args: readonly string[]) =>
+    onTerminal([program, ...args], 'put the keys away');
+  await systemctl(host, 'disable', '--now', agentUnit);
+  await host.run('systemctl', ['reset-failed', agentUnit], { timeoutMs: commandTimeoutMs });
+  onTerminal(['node-agent', 'withdraw'], "stop the cluster's services");
+  const saved = `/var/backups/clusteros-${new Date().toISOString().replaceAll(':', '')}`;
+  const hasState = (await host.listFolder(values.dataDir)).length > 0;
+  if (isLast && hasState) {
+    // Only these can open the cluster's backups.
+    await host.ensureFolder(saved, { mode: 0o700 });
+    run('cp', '--archive', '--no-target-directory', configDir, `${saved}/settings`);
+    run('cp', '--archive', '--no-target-directory', values.dataDir, `${saved}/data`);
+    run('sync', '--file-system', saved);
+  }
+  await host.removeFile(values.clusterKey);
+  run('rm', '-rf', '--one-file-system', '--', values.dataDir);
+  await restoreOriginal(host, nodeSettingsFile);
+  if (!keepsPackages) await removePackages(configDir, say);
+  const state =
+    isLast && hasState ? [`${saved}: the cluster's key and state, which a restore of its backups needs`] : [];
+  return [...(await placesOfFiles(isLast)), ...state];
+}

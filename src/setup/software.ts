@@ -1,0 +1,124 @@
+// Chooses the packages that a machine needs to be a complete member. Changes nothing.
+import type { Host } from '../host/host.ts';
+import { systemOf } from '../host/os-release.ts';
+import { ask, installedOn, simulate } from '../integrations/apt/apt.ts';
+import { storageFacts } from '../integrations/gluster/facts.ts';
+import { accepts } from '../integrations/slurm/plan/versions.ts';
+import { accountingPackages, localNames, mpiPackages } from '../model/releases.ts';
+import { messageOf } from '../model/service-error.ts';
+import type { Finding } from './checks.ts';
+
+/** What a cluster has besides SLURM. */
+export interface Extras {
+  /** As in the setting `home.storage`. */
+  readonly storage: string;
+  readonly hasAccounting: boolean;
+  readonly hasMpi: boolean;
+}
+
+export interface SoftwareWish extends Extras {
+  readonly usesTailnet: boolean;
+  /** The SLURM release of the cluster to join; undefined for a new cluster. */
+  readonly clusterSlurm: string | undefined;
+  /** `script`: install.sh installs the packages next. `preview`: somebody may. `nobody`: the machine starts with what it has. */
+  readonly installer: 'script' | 'preview' | 'nobody';
+}
+
+export interface SoftwarePlan {
+  readonly packages: readonly string[];
+  /** The distribution's SLURM, where ours must take its place. */
+  readonly removals: readonly string[];
+  /** The SLURM release that the machine will have; empty if that is unknown. */
+  readonly slurm: string;
+  /** Those of the wish that the machine can have. */
+  readonly extras: Extras;
+  readonly findings: readonly Finding[];
+}
+
+const ownSlurm = 'clusteros-slurm';
+const ofRelease = ['clusteros', 'clusteros-archive-keyring', 'clusteros-restic', 'clusteros-uv'];
+const tools = ['libpam-systemd', 'logrotate', 'mtools', 'openssh-server', 'rsync'];
+const releaseIn = (text: string) => /\b(\d\d\.\d\d)\./.exec(text)?.[1] ?? '';
+
+async function chooseSlurm(host: Host, { clusterSlurm, installer }: SoftwareWish) {
+  const installed = await installedOn(host);
+  const present = releaseIn((installed.get(ownSlurm) ?? installed.get('slurmd'))?.version ?? '');
+  const offered = async (name: string) =>
+    releaseIn(/Candidate: (.*)/.exec(await ask(host, 'apt-cache', 'policy', name))?.[1] ?? '');
+  const ours = installer === 'nobody' ? '' : await offered(ownSlurm);
+  // A cluster from before clusteros-slurm may run an older release.
+  if (ours !== '' && ours !== present && accepts(clusterSlurm || ours, ours))
+    return { slurm: ours, names: [ownSlurm] };
+  if (await host.which('slurmd')) return { slurm: present, names: [] };
+  return { slurm: present || (await offered('slurmd')), names: ['slurm-wlm'] };
+}
+
+async function hasTimeDaemon(host: Host): Promise<boolean> {
+  const lines = await ask(host, 'dpkg-query', '--show', `--showformat=\${db:Status-Status} \${Provides}\\n`);
+  return /^installed .*time-daemon/m.test(lines);
+}
+
+/** Resolves with the packages that apt would remove for `names`. @throws Error if it cannot install them, or would remove more than SLURM */
+async function removalsFor(host: Host, names: readonly string[]): Promise<readonly string[]> {
+  if (names.length === 0) return [];
+  const changes = await simulate(host, 'install', '--no-install-recommends', '--fix-broken', ...names);
+  const removed = changes.filter(({ to }) => to === '').map(({ name }) => name);
+  const other = removed.find(name => !names.includes(ownSlurm) || !/slurm|^(sackd|sview)$/.test(name));
+  if (other) throw new Error(`apt would remove ${other}`);
+  return removed;
+}
+
+/** @throws ServiceError if apt or dpkg is broken */
+export async function planSoftware(host: Host, wish: SoftwareWish): Promise<SoftwarePlan> {
+  const { installer, storage, usesTailnet } = wish;
+  const isNew = wish.clusterSlurm === undefined;
+  const [system, installed, slurm] = [
+    await systemOf(host),
+    await installedOn(host),
+    await chooseSlurm(host, wish),
+  ];
+  const hasOurSlurm = slurm.names.includes(ownSlurm) || installed.has(ownSlurm);
+  const missing = (names: readonly string[]) =>
+    localNames(names, system, hasOurSlurm).filter(name => installed.get(name)?.state !== 'installed');
+  const forHomes = { none: [], replicated: [storageFacts.serverPackage] }[storage] ?? ['nfs-common'];
+  const required = [
+    ...(installer === 'script'
+      ? [...ofRelease, ...missing([...tools, ...((await hasTimeDaemon(host)) ? [] : ['systemd-timesyncd'])])]
+      : []),
+    ...slurm.names,
+    ...missing(['munge', ...(isNew ? [] : forHomes)]),
+  ];
+  const [packages, findings] = [[] as string[], [] as Finding[]];
+  let removals: readonly string[] = [];
+  /** Resolves with false if the machine will not have these packages. @param loss what happens then; absent if they are needed */
+  const add = async (names: readonly string[], loss?: string) => {
+    if (names.length === 0) return true;
+    try {
+      if (installer === 'nobody') throw new Error('');
+      removals = await removalsFor(host, [...packages, ...names]);
+      packages.push(...names);
+      return true;
+    } catch (error) {
+      const cause = installer === 'nobody' ? 'not installed' : `cannot install (${messageOf(error)})`;
+      const why = `${cause}: ${names.join(', ')}${loss ? `, so ${loss}` : ''}`;
+      findings.push({ why, fix: `run "apt-get install ${names.join(' ')}"`, isWarning: loss !== undefined });
+      return false;
+    }
+  };
+  await add(required);
+  const without = (what: string) => `the cluster starts without ${what}`;
+  const hasHomes = !isNew || (await add(missing(forHomes), without('shared homes')));
+  const forAccounting = isNew ? without('accounting') : 'this machine cannot be the SLURM controller';
+  const hasAccounting = wish.hasAccounting && (await add(missing(accountingPackages), forAccounting));
+  const hasMpi =
+    wish.hasMpi &&
+    (await add(missing(mpiPackages), isNew ? without('MPI') : 'the agent will try to install MPI'));
+  // Its apt source is added later.
+  if (usesTailnet && !(await host.which('tailscaled'))) {
+    const fix = 'install it (tailscale.com/download), or create the cluster with --no-tailscale';
+    if (installer === 'nobody') findings.push({ why: 'tailscale is not installed', fix });
+    else packages.push('tailscale');
+  }
+  const extras = { storage: hasHomes ? storage : 'none', hasAccounting, hasMpi };
+  return { packages, removals, slurm: slurm.slurm, extras, findings };
+}
