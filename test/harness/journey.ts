@@ -56,7 +56,7 @@ export async function newLab(hosts: number, diskGib?: number): Promise<Lab> {
   lab = await Lab.start({ hosts, tree: labTree(), ownDisks: true, diskGib });
   const [a, b, c] = lab.hosts as [Host, Host, Host];
   await Promise.all(lab.hosts.map(host => untilBooted(host).then(() => installDeb(host))));
-  await asRoot(a, 'clusterctl init --no-tailscale');
+  await asRoot(a, 'clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi');
   await Promise.all([joinCluster(b, a), joinCluster(c, a)]);
   await waitForHealthy(a);
   return lab;

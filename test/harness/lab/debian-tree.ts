@@ -50,7 +50,7 @@ export function treeWith(suite: string, packages: readonly string[]): string {
   console.log(`Installing Debian ${suite} in ${tree}. This is only done once, and takes a few minutes.`);
   mkdirSync(join(cacheFolder, 'debian'), { recursive: true });
   // Two test files may need the system at the same time. With the lock, the second one waits and then uses the result of the first.
-  const install = `test -d "$1" || { rm -rf "$1.new" && mmdebstrap --variant=apt --include="$2" "$3" "$1.new" && mv "$1.new" "$1"; }`;
+  const install = `test -d "$1" || { rm -rf "$1.new" && mmdebstrap --variant=apt --aptopt='Acquire::Check-Valid-Until "false"' --include="$2" "$3" "$1.new" && mv "$1.new" "$1"; }`;
   const args = ['--close', `${tree}.lock`, 'sh', '-c', install, 'sh', tree, packages.join(), suite];
   if (spawnSync('flock', args, { stdio: 'inherit' }).status !== 0)
     throw new Error(`mmdebstrap could not install Debian ${suite}`);

@@ -32,9 +32,9 @@ export interface LabOptions {
   readonly wire?: Wire;
   /**
    * Folder with a Debian system from `debianTree`, which the hosts boot with systemd. By default, the hosts use this computer's programs
-   * and do not run systemd.
+   * and do not run systemd. A list has one folder for each host.
    */
-  readonly tree?: string;
+  readonly tree?: string | readonly string[];
   /** Gives each host with systemd an ext4 disk of its own. {@link Lab.powerOff} then loses the data that was not synced. */
   readonly ownDisks?: boolean;
   /** The size of each such disk. */
@@ -76,8 +76,13 @@ export class Lab {
       const network = new Network(name, count, wire);
       await network.create();
       const hosts = network.ports.map(
-        port =>
-          new Host(port, folderOf(name), { outlivesOwner: mayBeKept, tree, hasOwnDisk: ownDisks, diskGib }),
+        (port, at) =>
+          new Host(port, folderOf(name), {
+            outlivesOwner: mayBeKept,
+            tree: typeof tree === 'object' ? tree[at] : tree,
+            hasOwnDisk: ownDisks,
+            diskGib,
+          }),
       );
       await Promise.all(hosts.map(host => host.boot()));
       return new Lab(name, hosts, network, janitor);

@@ -1,6 +1,8 @@
-// Three Debian 13 machines without any of our dependencies, and a fourth that serves a release.
+// Three machines without any of our dependencies, and a fourth that serves a release.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
+import { shell } from '../cluster/cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { treeWith } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
@@ -9,20 +11,54 @@ import { groundWire } from '../lab/network.ts';
 import { waitFor } from '../wait-for.ts';
 import { debianPackages, Site } from './site.ts';
 
-const dependencies =
-  'btrfs-progs iproute2 iptables libatomic1 libpam-systemd libpmix-dev logrotate mtools munge nftables passwd procps slurm-wlm systemd-timesyncd';
+/** What the one line may install. The libraries of clusteros-slurm come with Debian's SLURM. */
+const dependencies = [
+  ...'btrfs-progs glusterfs-server iproute2 iptables libatomic1 libpam-systemd logrotate mtools munge nftables'.split(
+    ' ',
+  ),
+  ...'liblua5.4-0 openssh-server passwd procps rsync slurm-wlm systemd-timesyncd'.split(' '),
+  ...accountingPackages,
+  ...mpiPackages,
+];
 
-export async function startCleanMachines() {
-  const tree = treeWith('trixie', ['ca-certificates', 'curl', 'systemd']);
-  const debs = debianPackages(tree, dependencies.split(' '));
-  const lab = await Lab.start({ hosts: 4, tree, wire: groundWire });
+export interface CleanOptions {
+  /** The Debian release of each of the three machines. forky stands in for Ubuntu 26.04. */
+  readonly suites?: readonly string[];
+  /** What the machines have already. */
+  readonly packages?: readonly string[];
+  /** Whether the release has clusteros-slurm. The first build takes ten minutes. */
+  readonly ownSlurm?: boolean;
+}
+
+/** Ubuntu 26.04 has about the libraries of forky, and uses the coreutils and the sudo that are written in Rust. */
+const asUbuntu = `for name in $(coreutils --list); do ln -s /usr/bin/coreutils "/usr/local/bin/$name"; done
+ln -s /usr/bin/sudo-rs /usr/local/bin/sudo
+printf 'ID=ubuntu\\nID_LIKE=debian\\nVERSION_ID="26.04"\\nVERSION_CODENAME=resolute\\nUBUNTU_CODENAME=resolute\\n' >/usr/lib/os-release`;
+
+export async function startCleanMachines(options: CleanOptions = {}) {
+  const { suites: given = ['trixie', 'trixie', 'trixie'], packages = [], ownSlurm = false } = options;
+  const suites = [...given, 'trixie'];
+  const treeOf = (suite: string) =>
+    treeWith(suite, [
+      'ca-certificates',
+      'curl',
+      'systemd',
+      ...packages,
+      ...(suite === 'forky' ? ['rust-coreutils', 'sudo-rs'] : []),
+    ]);
+  const pathOf = (suite = '') => (suite === 'trixie' ? 'debian' : suite);
+  const pools = [...new Set(suites)].map(
+    suite => [pathOf(suite), debianPackages(treeOf(suite), dependencies)] as const,
+  );
+  const lab = await Lab.start({ hosts: 4, tree: suites.map(treeOf), wire: groundWire });
   const [a, b, c, server] = lab.hosts as [Host, Host, Host, Host];
   const site = new Site(server.ip);
-  site.publish('debian', debs);
-  site.release({ VERSION: '0.3.0' });
-  for (const host of lab.hosts) {
+  for (const [path, debs] of pools) site.publish(path, debs);
+  site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' });
+  for (const [at, host] of lab.hosts.entries()) {
     await untilBooted(host);
-    site.useAsMirror(host);
+    site.useAsMirror(host, pathOf(suites[at]));
+    if (suites[at] === 'forky') await shell(host, asUbuntu);
   }
   await site.serve(server);
   const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');

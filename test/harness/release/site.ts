@@ -91,10 +91,15 @@ export class Site {
       TAILSCALE_URL: `${this.url}/tailscale`,
       ARCH: ownArchitecture,
       IMAGE: '0',
+      SLURM: '0',
+      SLURM_CACHE: join(cacheFolder, 'slurm'),
       RELEASE: '0',
       ...settings,
     };
-    return must(process.execPath, [join(import.meta.dirname, '../../../deploy/release/build.ts')], { env });
+    return must(process.execPath, [join(import.meta.dirname, '../../../deploy/release/build.ts')], {
+      env,
+      timeoutMs: 3_600_000,
+    });
   }
 
   /** Adds packages, or finished package files, to the repository at `path`. */
@@ -125,12 +130,12 @@ export class Site {
     writeFileSync(join(this.folder, path, `${suite}.noarmor.gpg`), this.signer.keyring);
   }
 
-  /** Makes the repository `debian` the only apt source of a host. */
-  useAsMirror(host: Host): void {
+  /** Makes a repository the only apt source of a host. */
+  useAsMirror(host: Host, path = 'debian'): void {
     host.writeFile('/etc/apt/keyrings/site.gpg', this.signer.keyring);
     host.writeFile(
       '/etc/apt/sources.list',
-      `deb [signed-by=/etc/apt/keyrings/site.gpg] ${this.url}/debian trixie main\n`,
+      `deb [signed-by=/etc/apt/keyrings/site.gpg] ${this.url}/${path} trixie main\n`,
     );
   }
 
@@ -172,6 +177,7 @@ export function debianPackages(tree: string, names: readonly string[]): readonly
       ...places.map(each => `-oDir::${each}`),
       '-oAPT::Sandbox::User=root',
       '-oDebug::NoLocking=1',
+      '-oAcquire::Check-Valid-Until=false',
     ];
     must('apt-get', ['update', '--error-on=any', ...options]);
     must('apt-get', ['install', '--yes', '--download-only', '--no-install-recommends', ...options, ...names]);

@@ -83,7 +83,11 @@ async function newCluster() {
         ...more,
       }),
     add: (name: string, uid?: number) =>
-      addUser(admin, { user: { name, groups: [], sshKeys: [], ...(uid && { uid }) }, dryRun: false }),
+      addUser(admin, {
+        user: { name, groups: [], sshKeys: [], ...(uid && { uid }) },
+        dryRun: false,
+        force: false,
+      }),
     uidOf: (name: string) => presentConfig(agent.state).users.find(each => each.name === name)?.uid,
     backup: () => backupText({ atMs: 1, index: 1, state: agent.state }),
     restore: (text: string) => restoreState(admin, text, { dryRun: false, isNewCluster: false }),

@@ -12,6 +12,7 @@ import {
   gresLines,
   gresText,
 } from '../../../src/integrations/slurm/worker/gres.ts';
+import { systemFrom } from '../../../src/model/releases.ts';
 import type { ClusterView } from '../../../src/model/view.ts';
 import { cards, failures, machineWith, type RecordedCard } from '../../harness/gpu/recorded.ts';
 import { MemoryHost } from './memory-host.ts';
@@ -68,7 +69,7 @@ const setUps = [
 ] as const;
 const usual = {
   present: 'none',
-  system: 'debian 13',
+  system: systemFrom('VERSION_CODENAME=trixie'),
   kernelFlavour: 'amd64',
   hasDesktop: false,
   isForPods: false,
@@ -95,6 +96,20 @@ test('Blackwell wins over Pascal, Kepler gets no driver, and pods get the toolki
     chooseDriver({ ...usual, gpus: gpus(cards.t4.id), present: 'own', isForPods: true }).packages,
     ['nvidia-container-toolkit'],
   );
+});
+
+test('each release gets its own packages, and one without a row gets none', () => {
+  const choice = (release: string, ...ids: string[]) =>
+    chooseDriver({
+      ...usual,
+      system: systemFrom(release),
+      gpus: ids.map(model => ({ vendor: 'nvidia', model })),
+    });
+  assert.equal(choice('UBUNTU_CODENAME=jammy', cards.t4.id).packages[2], 'nvidia-dkms-580-server-open');
+  assert.equal(choice('UBUNTU_CODENAME=noble', cards.p400.id).packages[2], 'nvidia-dkms-580-server');
+  assert.equal(choice('VERSION_CODENAME=bookworm', cards.t4.id).packages[2], 'nvidia-kernel-dkms');
+  assert.match(choice('VERSION_CODENAME=bookworm', cards.rtx5090.id).note, /move to the next release/);
+  assert.deepEqual(choice('ID=ubuntu\nVERSION_ID=25.10', cards.t4.id).packages, []);
 });
 
 test("the device file comes from the driver, not from nvidia-smi's index", async () => {

@@ -9,7 +9,7 @@ import type { ClusterView } from '../../../src/model/view.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBqz ada@laptop';
-const integration = usersController({ configDir: '/var/lib/clusteros' });
+const integration = usersController({ configDir: '/var/lib/clusteros', view: () => assert.fail() });
 
 function complete(value: unknown): UserSettings {
   const settings = settingsFrom(value);

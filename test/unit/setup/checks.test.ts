@@ -2,16 +2,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClusterFacts, invitationFrom, invitationText } from '../../../src/agent/identity/invitation.ts';
+import { systemFrom } from '../../../src/model/releases.ts';
 import { findingsOf, type Machine } from '../../../src/setup/checks.ts';
 
 const nowMs = Date.UTC(2027, 0, 1);
 const machine: Machine = {
-  system: 'debian 13',
+  system: systemFrom('VERSION_CODENAME=trixie'),
   hasSystemd: true,
   slurm: '24.11',
   hasOwnSlurm: false,
   hasOwnK3s: false,
-  accounts: [['ada', 20_000]],
+  hasOwnStorage: false,
+  accounts: [{ database: 'passwd', name: 'ada', id: 20_000, isLocal: true }],
   networks: ['192.168.1.0/24'],
   wallMs: nowMs,
   freeBytes: 10e9,
@@ -28,12 +30,16 @@ const cluster: ClusterFacts = {
 };
 
 const faults: readonly (readonly [Partial<Machine>, RegExp])[] = [
-  [{ system: 'debian 11' }, /does not support debian 11/],
+  [
+    { system: systemFrom('ID=debian\nVERSION_ID="11"\nVERSION_CODENAME=bullseye') },
+    /does not support debian 11/,
+  ],
   [{ hasSystemd: false }, /systemd/],
   [{ slurm: '22.05' }, /22.05, which cannot join/],
   [{ hasOwnSlurm: true }, /SLURM is already/],
   [{ hasOwnK3s: true }, /k3s is already/],
-  [{ accounts: [['ada', 1000]] }, /ada has UID 1000 here/],
+  [{ hasOwnStorage: true }, /already serves volumes/],
+  [{ accounts: [{ database: 'passwd', name: 'ada', id: 1000, isLocal: false }] }, /ada has UID 1000 here/],
   [{ networks: ['10.0.0.0/8'] }, /overlaps/],
   [{ wallMs: nowMs + 600_000 }, /10m ahead/],
   [{ freeBytes: 1e9 }, /953 MiB/],

@@ -1,0 +1,137 @@
+// Makes one cluster of Debian 12, Debian 13 and the stand-in for Ubuntu 26.04, with one line on each, and takes it apart again.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
+import { must } from '../../harness/command.ts';
+import { Guide, shellOn } from '../../harness/guide.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import { startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
+import { missingForFleet } from '../../harness/release/site.ts';
+
+const step = journey(missingForFleet());
+const guide = new Guide('faults/fleet/releases.test.ts');
+let world: Awaited<ReturnType<typeof startCleanMachines>>;
+let members: readonly Host[];
+after(async () => {
+  await world?.lab.stop();
+  world?.site.stop();
+});
+
+/** Runs a script in a login of ada, who comes from the first machine. */
+const ssh = (host: Host, script: string) =>
+  asRoot(
+    world.b,
+    `ssh -i key -o StrictHostKeyChecking=no -o LogLevel=ERROR ada@${host.ip} 'bash -e' <<'END'\n${script}\nEND`,
+  );
+
+step('one line on each machine, and one user add, give a lab', async t => {
+  world = await startCleanMachines({ suites: ['bookworm', 'trixie', 'forky'], ownSlurm: true });
+  const { a, b, c, initLine } = world;
+  members = [a, b, c];
+  const startMs = performance.now();
+  const first = await succeeds(a, `${initLine} --no-tailscale`);
+  t.diagnostic(`first machine after ${secondsSince(startMs)} s\n${first.text.replace(/invite1_\S+/, '...')}`);
+  assert.match(first.text, /has run its first job.*still needs:.*a backup/s);
+  const { stdout: line } = await succeeds(a, 'clusterctl invite');
+  const joins = await Promise.all([succeeds(b, first.stdout), succeeds(c, line)]);
+  t.diagnostic(`three machines after ${secondsSince(startMs)} s\n${joins[1].text}`);
+  await asRoot(b, "ssh-keygen -q -t ed25519 -N '' -f key; clusterctl user add ada --ssh-key key.pub");
+  const id = (await ssh(b, 'sbatch --wait --parsable --mem=10 -w node-c --wrap "id -un; hostname"')).trim();
+  assert.equal(await ssh(b, `cat slurm-${id}.out`), 'ada\nnode-c\n');
+  t.diagnostic(`the user's first job after ${secondsSince(startMs)} s`);
+  await untilOutput(b, `runuser -u ada -- sacct -XnP -j ${id} -o user,state`, /^ada\|COMPLETED$/m);
+  await waitForHealthy(a);
+});
+
+step('all run our SLURM, each has a feature for its release, and only one database runs', async () => {
+  const { a, site } = world;
+  const features = await asRoot(a, "sinfo -hN -o '%N %f %v' | sed -E 's/ .*(os_[^, ]*).* / \\1 /'");
+  assert.match(
+    features,
+    /^node-a os_debian_12 24\.11\S+\nnode-b os_debian_13 24\.11\S+\nnode-c os_ubuntu_26.04 24\.11\S+\n$/,
+  );
+  const servers = await Promise.all(members.map(host => asRoot(host, 'pgrep -cx mariadbd || true')));
+  assert.deepEqual(servers.map(Number).sort(), [0, 0, 1]);
+  assert.match(await asRoot(a, 'scontrol show config'), /PriorityType += priority\/multifactor/);
+  const joins = await asRoot(
+    a,
+    'sacct -XnP --name clusteros-join --state CD -S now-1hour -E now -o nodelist',
+  );
+  assert.deepEqual([...new Set(joins.trim().split('\n'))].sort(), ['node-a', 'node-b', 'node-c']);
+  const [source = ''] = readdirSync(join(site.folder, 'release/source'));
+  assert.match(
+    readdirSync(join(site.folder, 'release/source', source)).join(),
+    /build\.sh.*pmix_.*slurm-wlm_.*orig/,
+  );
+  const check = join(import.meta.dirname, '../../../deploy/slurm/check.ts');
+  const run = () => must(process.execPath, [check], { env: { URL: `file://${site.folder}/release` } });
+  assert.match(run(), /up to date/);
+  await site.withChanged(
+    'release/SHA256SUMS',
+    text => String(text).replaceAll('+pmix', '~+pmix'),
+    async () => assert.throws(run, /make a release/),
+  );
+});
+
+step('two MPI ranks run on each release', async () => {
+  const source = readFileSync(new URL('../../harness/fixtures/ring.c', import.meta.url), 'utf8');
+  for (const host of members) {
+    host.writeFile('/tmp/ring.c', source);
+    const job = `srun --mpi=pmix --ntasks 2 --overcommit --mem=200 --time=2 -w ${host.name} ./ring-${host.name}`;
+    assert.equal(
+      await ssh(host, `mpicc -o ring-${host.name} /tmp/ring.c; ${job} </dev/null`),
+      `${host.name}\n`.repeat(2),
+    );
+  }
+});
+
+step('the controller moves to each release with its queue and its history', async () => {
+  const { a, b, c } = world;
+  const held = (await ssh(a, 'sbatch --hold --parsable --mem=10 --wrap true')).trim();
+  for (const host of [b, c, a]) {
+    await waitForHealthy(a);
+    await asRoot(a, `clusterctl service move slurm --to ${host.name} --timeout 2m`);
+    await untilOutput(host, 'pgrep -cx slurmctld; squeue -h -o %i', new RegExp(`^1\\n${held}\\n$`));
+    await untilOutput(host, 'sacct -XnP -u ada -S now-1hour -o state,nodelist', /^COMPLETED\|node-c$/m);
+  }
+  await waitForHealthy(a);
+});
+
+step('a backup works on Debian 12, whose own restic is too old', async () => {
+  await asRoot(world.a, 'clusterctl backup set /srv/backups --yes; clusterctl backup now');
+});
+
+step('a member is renamed with its tags, after its job has ended', async () => {
+  const { a, c } = world;
+  await asRoot(a, 'clusterctl member tag node-c site=north');
+  await ssh(
+    a,
+    'sbatch --mem=10 -w node-c -o kept --wrap "sleep 15; echo done"; until [ -e kept ]; do sleep 1; done',
+  );
+  await guide.follow('Rename a machine', shellOn(a, '/root'), { values: { atlas: 'node-c' } });
+  assert.equal(await ssh(a, 'cat kept'), 'done\n');
+  await asRoot(c, 'systemctl restart node-agent');
+  await waitForHealthy(a);
+  assert.equal(await ssh(a, 'srun --mem=10 -C site_north printenv SLURMD_NODENAME </dev/null'), 'gpu-1\n');
+  assert.equal(await asRoot(a, 'sinfo -hN -o %N'), 'gpu-1\nnode-a\nnode-b\n');
+});
+
+step('the machine with the only copy leaves, and the files move to a newer GlusterFS', async t => {
+  const { a, b, c } = world;
+  assert.match(await asRoot(b, 'clusterctl status'), /only node-a has a copy/);
+  await asRoot(a, 'clusterctl backup set none --yes');
+  await ssh(a, 'echo thesis >thesis.tex');
+  assert.match(
+    (await type(b, 'clusterctl member remove node-a --force --yes')).text,
+    /run "clusterctl leave" on it/,
+  );
+  const startMs = performance.now();
+  const output = await guide.follow('Leave the cluster', shellOn(a, '/root'));
+  t.diagnostic(`left after ${secondsSince(startMs)} s\n${output.split('\n').slice(-12).join('\n')}`);
+  await waitForHealthy(b);
+  assert.equal(await ssh(c, 'srun --mem=10 --nodes 2 cat thesis.tex </dev/null'), 'thesis\nthesis\n');
+  guide.assertFinished();
+});
