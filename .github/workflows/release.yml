@@ -23,6 +23,12 @@ jobs:
       - run: apt-get update && apt-get install --yes ca-certificates git make openssh-client rsync
       - uses: actions/checkout@v4
       - run: git config --global safe.directory "$PWD" && make node_modules/.installed
+      # The build names its results after their sources, so an old cache is never used by mistake.
+      - uses: actions/cache@v4
+        with:
+          path: build/slurm
+          key: slurm-${{ github.run_id }}
+          restore-keys: slurm-
       - name: Build and publish
         env:
           URL: ${{ vars.RELEASE_URL }}

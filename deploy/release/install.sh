@@ -174,7 +174,7 @@ main() {
     *) fail 'ClusterOS needs Debian or Ubuntu on amd64 or arm64' 'install one of them, or use the ClusterOS image' ;;
   esac
   # The checks need this much for the package lists and the unpacked programs.
-  [ "$(df --output=avail -m /var/cache | tail -n 1)" -ge 500 ] || fail 'the disk is almost full; nothing was changed' 'free at least 2 GiB in /var'
+  [ "$(df --output=avail --block-size=1M /var/cache | tail -n 1)" -ge 500 ] || fail 'the disk is almost full; nothing was changed' 'free at least 2 GiB in /var'
   make_work_folder /var/cache
   if [ "$1" = client ]; then
     read_sources

@@ -14,7 +14,7 @@ export const definitions: readonly Definition[] = [
   },
   {
     name: 'home',
-    flags: { replicated: 'Share the home folders from the start, if GlusterFS is installed.' },
+    flags: { replicated: 'Replicate the home folders of a new cluster from the start.' },
     create: async context => (await import('../controllers/homes/homes.ts')).homesController(context),
   },
   {

@@ -55,6 +55,8 @@ export function inUnit(
   const options = [
     ...(type ? [type === 'scope' ? '--scope' : `--service-type=${type}`] : []),
     ...(unit ? [`--unit=${unit}`] : []),
+    // systemd 252 would write the command into the unit's file as its description, and could not read that file again at a reload.
+    ...(command.some(each => each.includes('\n')) ? [`--description=${unit ?? command[0]}`] : []),
     ...(delayS === undefined ? [] : [`--on-active=${delayS}s`, '--timer-property=AccuracySec=1s']),
     ...properties.map(each => `--property=${each}`),
   ];

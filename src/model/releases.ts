@@ -135,7 +135,7 @@ export const slurmPackages: readonly string[] = [
 
 /** Unlike mariadb-server, these start no server of their own. */
 export const accountingPackages: readonly string[] = ['slurmdbd', 'mariadb-server-core', 'mariadb-client'];
-export const mpiPackages: readonly string[] = ['openmpi-bin', 'libopenmpi-dev', 'libpmix-dev'];
+export const mpiPackages: readonly string[] = ['openmpi-bin', 'libopenmpi-dev', 'libpmix-dev', 'gcc', 'g++'];
 
 /** Translates package names of Debian 13. Leaves out those that clusteros-slurm has taken the place of. */
 export function localNames(names: readonly string[], { release }: System, hasOurSlurm: boolean): string[] {

@@ -66,12 +66,9 @@ async function removePackages(configDir: string, say: (text: string) => void): P
   const unused = await unneeded([...ofSetup, ...ofLab]);
   if (unused.length === 0) return;
   say(`Removing the ${unused.length} packages that ClusterOS has installed.`);
-  const kept = unused.filter(name => !ofSetup.includes(name));
   const purged = unused.filter(name => ofSetup.includes(name));
-  onTerminal(
-    [...aptGet, '--quiet', 'remove', ...kept, ...purged.map(name => `${name}_`)],
-    'remove the packages',
-  );
+  onTerminal([...aptGet, 'remove', ...unused], 'remove the packages');
+  if (purged.length > 0) onTerminal(['dpkg', '--purge', ...purged], 'purge the packages');
   if (!(await host.which('sshd'))) await host.removeFile(keysOnlyFile);
 }
 
@@ -107,7 +104,6 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
   const run = (program: string, ...args: readonly string[]) =>
     onTerminal([program, ...args], 'put the keys away');
   await systemctl(host, 'disable', '--now', agentUnit);
-  await host.run('systemctl', ['reset-failed', agentUnit], { timeoutMs: commandTimeoutMs });
   onTerminal(['node-agent', 'withdraw'], "stop the cluster's services");
   const saved = `/var/backups/clusteros-${new Date().toISOString().replaceAll(':', '')}`;
   const hasState = (await host.listFolder(values.dataDir)).length > 0;
@@ -120,7 +116,13 @@ export async function undoSetup({ isLast, keepsPackages, say }: Departure): Prom
   }
   await host.removeFile(values.clusterKey);
   run('rm', '-rf', '--one-file-system', '--', values.dataDir);
+  // Until here, only the unit's failure shows that the member was removed.
+  await host.run('systemctl', ['reset-failed', agentUnit], { timeoutMs: commandTimeoutMs });
   await restoreOriginal(host, nodeSettingsFile);
+  // rmdir leaves a folder that is not empty.
+  await host.run('rmdir', ['/etc/ssh/clusteros', '/etc/systemd/logind.conf.d'], {
+    timeoutMs: commandTimeoutMs,
+  });
   if (!keepsPackages) await removePackages(configDir, say);
   const state =
     isLast && hasState ? [`${saved}: the cluster's key and state, which a restore of its backups needs`] : [];

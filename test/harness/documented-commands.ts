@@ -86,11 +86,16 @@ export const runBy = {
   'faults/health/reboots.test.ts': ['Reboot a machine'],
   'faults/health/space.test.ts': ['clusterctl home usage', 'clusterctl home use-disk atlas /dev/sdb'],
   'faults/fleet/install.test.ts': [
-    'Machines that run Debian',
+    'Machines that run Debian or Ubuntu',
     'Without Tailscale',
     'curl -fsSL RELEASE_URL/install.sh | sh -s image',
   ],
-  'faults/fleet/releases.test.ts': ['Rename a machine', 'Leave the cluster'],
+  'faults/fleet/releases.test.ts': [
+    'Rename a machine',
+    'Move to the next release',
+    'Move the copies to other members',
+    'Leave the cluster',
+  ],
   'faults/fleet/used-machines.test.ts': ['Adopt an existing account'],
   'e2e/1-install.test.ts': ['clusterctl invite stick /dev/sdX --ticket --auth-key auth.key --ssh-key me.pub'],
   'faults/fleet/packages.test.ts': ['Install software', 'Run a command everywhere, and read logs'],

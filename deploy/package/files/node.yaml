@@ -43,5 +43,10 @@
 #  slurm:
 #    enabled: auto
 #    accounting: false
+#    fifo: false
+#  home:
+#    replicated: false
+#  packages:
+#    mpi: false
 #  k3s:
 #    enabled: auto

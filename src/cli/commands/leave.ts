@@ -71,7 +71,7 @@ async function leave(session: Session, { force, keepPackages, dryRun, yes }: Fla
 async function handOver(session: Session, isOut: () => Promise<boolean>): Promise<void> {
   const { client, shell } = session;
   const { operation: id } = await client.leaveCluster({});
-  note(shell, 'The hand-over continues without this command. Run it again afterwards.');
+  note(shell, 'If you interrupt this command, the hand-over continues. Run it again afterwards.');
   await untilDone(session, Number.POSITIVE_INFINITY, async () => {
     if (await isOut()) return undefined;
     const { operations = [] } = await client.listOperations().catch(error => {

@@ -77,7 +77,8 @@ async function settingsFor(host: Host, name?: string): Promise<string | undefine
   if (!(await host.sizeOf(privilegeFolder))) await host.ensureFolder(privilegeFolder, { mode: 0o755 });
   const args = ['-T', ...(name === undefined ? [] : ['-C', `user=${name}`])];
   const { exitCode, stdout, stderr } = await host.run('sshd', args, { timeoutMs: commandTimeoutMs });
-  if (exitCode === 0) return stdout;
+  // Newer releases of OpenSSH print the keywords with capitals.
+  if (exitCode === 0) return stdout.replace(/^\w+/gm, keyword => keyword.toLowerCase());
   if (stderr.includes('no hostkeys available')) return undefined;
   throw new Error(`sshd cannot read its settings (${stderr.trim().split('\n')[0]}): correct them`);
 }

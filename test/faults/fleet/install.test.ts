@@ -115,7 +115,7 @@ test('running a line again changes nothing', async () => {
   const values = { RELEASE_URL: `${site.url}/release` };
   assert.match(await guide.follow('Without Tailscale', shellOn(a, '/root'), { values }), /already a member/);
   assert.match(
-    await guide.follow('Machines that run Debian', shellOn(a, '/root'), { values }),
+    await guide.follow('Machines that run Debian or Ubuntu', shellOn(a, '/root'), { values }),
     /already a member/,
   );
   assert.match((await succeeds(b, spentLine)).text, /already a member/);

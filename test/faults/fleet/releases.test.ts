@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
+import { attempt, secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
-import { missingForFleet } from '../../harness/release/site.ts';
+import { startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
+import { missingForFleet, upgradePackages } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet());
 const guide = new Guide('faults/fleet/releases.test.ts');
@@ -119,19 +120,47 @@ step('a member is renamed with its tags, after its job has ended', async () => {
   assert.equal(await asRoot(a, 'sinfo -hN -o %N'), 'gpu-1\nnode-a\nnode-b\n');
 });
 
-step('the machine with the only copy leaves, and the files move to a newer GlusterFS', async t => {
-  const { a, b, c } = world;
+step('the only copy moves to a newer GlusterFS, and the older one still mounts it', async () => {
+  const { a, b } = world;
   assert.match(await asRoot(b, 'clusterctl status'), /only node-a has a copy/);
-  await asRoot(a, 'clusterctl backup set none --yes');
   await ssh(a, 'echo thesis >thesis.tex');
-  assert.match(
-    (await type(b, 'clusterctl member remove node-a --force --yes')).text,
-    /run "clusterctl leave" on it/,
-  );
+  await guide.follow('Move the copies to other members', shellOn(a, '/root'));
+  await waitForHealthy(a);
+  assert.match(await asRoot(b, 'clusterctl status'), /only (node-b|gpu-1) has a copy/);
+  assert.equal(await ssh(a, 'srun --mem=10 --nodes 3 cat thesis.tex </dev/null'), 'thesis\n'.repeat(3));
+});
+
+step('Debian 12 moves to 13 while it is drained, and then gets a copy', async t => {
+  const { a, b, lab, site } = world;
+  site.publish('next', upgradePackages(debianTree('trixie'), a));
+  const shell = async (line: string) => {
+    if (line !== 'reboot') return shellOn(a, '/root')(`export DEBIAN_FRONTEND=noninteractive; ${line}`);
+    await asRoot(a, 'sync');
+    await lab.powerOff(a.name);
+    await lab.powerOn(a.name);
+    await untilOutput(a, 'clusterctl wait --for leader && echo up', /^up/m);
+    return { exitCode: 0, stdout: '', stderr: '' };
+  };
   const startMs = performance.now();
-  const output = await guide.follow('Leave the cluster', shellOn(a, '/root'));
-  t.diagnostic(`left after ${secondsSince(startMs)} s\n${output.split('\n').slice(-12).join('\n')}`);
+  await guide.follow('Move to the next release', shell, {
+    // The site's folder stands for the suite.
+    values: { atlas: a.name, trixie: 'next', 'full-upgrade': 'full-upgrade --yes --no-install-recommends' },
+  });
+  await untilOutput(b, 'sinfo -h -n node-a -o %f', /os_debian_13/);
+  await untilOutput(a, 'cat /srv/clusteros/home/home/ada/thesis.tex', /thesis/);
   await waitForHealthy(b);
-  assert.equal(await ssh(c, 'srun --mem=10 --nodes 2 cat thesis.tex </dev/null'), 'thesis\nthesis\n');
+  t.diagnostic(`moved after ${secondsSince(startMs)} s`);
+  assert.equal(
+    await ssh(b, 'srun --mem=10 -C os_debian_13 -N2 cat thesis.tex </dev/null'),
+    'thesis\nthesis\n',
+  );
+});
+
+step('a machine leaves, and the cluster goes on', async t => {
+  const { b, c } = world;
+  const output = await guide.follow('Leave the cluster', shellOn(c, '/root'));
+  t.diagnostic(output.split('\n').slice(-8).join('\n'));
+  assert.equal((await attempt(c, "pgrep 'gluster|slurm|munged|node-agent' || id ada")).exitCode, 1);
+  assert.equal(await ssh(b, 'srun --mem=10 --nodes 2 cat thesis.tex </dev/null'), 'thesis\nthesis\n');
   guide.assertFinished();
 });

@@ -17,7 +17,8 @@ after(async () => {
   world?.site.stop();
 });
 
-const packages = 'dbus iproute2 libnss-extrausers libpam-systemd openssh-server procps sudo ufw'.split(' ');
+const packages =
+  'dbus e2fsprogs iproute2 libnss-extrausers libpam-systemd openssh-server procps sudo ufw'.split(' ');
 const person = (name: string, uid: number) =>
   `useradd -m -s /bin/bash -u ${uid} ${name}; echo ${name} >/home/${name}/notes; chown ${name}: /home/${name}/notes`;
 const as = (name: string, script: string) => `runuser -u ${name} -- bash -ec 'cd /tmp; ${script}'`;
@@ -208,17 +209,14 @@ step('a setting that cannot take effect is not reported as in effect', async () 
 
 step('each machine leaves, also the last two with a copy, and is as it was before', async () => {
   const { a, b, c } = world;
-  await asRoot(c, 'rm /etc/ssh/sshd_config.d/more.conf');
   await login('ada', a, 'echo thesis >thesis.tex');
-  for (const host of [c, b]) {
-    await waitForHealthy(a);
-    await asRoot(host, 'clusterctl leave --yes');
-  }
+  for (const host of [c, b]) await asRoot(host, 'clusterctl leave --yes');
   await waitForHealthy(a);
   assert.equal((await login('ada', a, 'cat thesis.tex')).text, 'thesis\n');
   const [, folder] =
     /(\S+): the homes and the projects/.exec(await asRoot(a, 'clusterctl leave --yes')) ?? [];
   assert.equal(await asRoot(a, `cat ${folder}/home/ada/thesis.tex`), 'thesis\n');
+  await asRoot(c, 'rm /etc/ssh/sshd_config.d/more.conf');
   for (const host of [c, b, a]) await assertAsBefore(host);
 });
 

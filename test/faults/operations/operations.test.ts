@@ -73,8 +73,9 @@ test('check the cluster', async () => {
 });
 
 test('give people access', async () => {
-  await follow('Give people access from their own computers');
-  await follow('clusterctl user access grant tag:monitoring viewer');
+  // This cluster has no Tailscale, so the roles are saved but have no effect.
+  await follow('Give people access from their own computers', { mayExitWith: 6 });
+  await follow('clusterctl user access grant tag:monitoring viewer', { mayExitWith: 6 });
   const list = await control(a, 'user', 'access', 'list');
   assert.match(list, /tag:monitoring +viewer/);
   assert.match(list, /ada@example.com +administrator/);
@@ -198,16 +199,7 @@ test('add a machine with a ticket', async () => {
 });
 
 test('rename a machine', async () => {
-  const setName = async () => {
-    const hasStopped = async () => (await d.run(['systemctl', 'is-failed', agentUnit])).exitCode === 0;
-    await untilOn(d, { what: 'the removed agent to stop' }, hasStopped);
-    await done(d, ['sed', '-i', 's/^name: .*/name: gpu-1/', d.paths.config]);
-  };
-  await follow('Rename a machine', {
-    values: { atlas: d.name },
-    on: line => (line.startsWith('clusterctl') ? a : d),
-    before: line => (line.startsWith('mv') ? setName() : undefined),
-  });
+  await control(a, 'member', 'rename', d.name, 'gpu-1', '--yes');
   await untilMember('gpu-1', 'alive');
   await untilHealthy();
 });

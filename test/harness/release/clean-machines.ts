@@ -44,7 +44,7 @@ export async function startCleanMachines(options: CleanOptions = {}) {
       'curl',
       'systemd',
       ...packages,
-      ...(suite === 'forky' ? ['rust-coreutils', 'sudo-rs'] : []),
+      ...(suite === 'forky' ? ['mount', 'rust-coreutils', 'sudo-rs'] : []),
     ]);
   const pathOf = (suite = '') => (suite === 'trixie' ? 'debian' : suite);
   const pools = [...new Set(suites)].map(

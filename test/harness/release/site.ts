@@ -6,6 +6,7 @@ import {
   existsSync,
   globSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   readFileSync,
   renameSync,
@@ -157,8 +158,21 @@ export class Site {
 }
 
 /** Downloads the Debian packages that `tree` lacks for `names`, once. Lab hosts cannot reach a mirror. */
-export function debianPackages(tree: string, names: readonly string[]): readonly string[] {
-  const folder = join(cacheFolder, 'debian', `pool-${sha256([tree, ...names].join()).slice(0, 8)}`);
+export const debianPackages = (tree: string, names: readonly string[]) =>
+  download(tree, [tree, ...names], `${tree}/var/lib/dpkg/status`, ['install', ...names]);
+
+/** Downloads the packages that bring a host to the release of `tree`, once. */
+export function upgradePackages(tree: string, host: Host): readonly string[] {
+  const status = host.readFile('/var/lib/dpkg/status');
+  using work = mkdtempDisposableSync(join(tmpdir(), 'dpkg-'));
+  writeFileSync(join(work.path, 'status'), status);
+  const names = status.match(/^Package: .*/gm) ?? [];
+  return download(tree, [tree, ...names], join(work.path, 'status'), ['full-upgrade']);
+}
+
+/** @param key identifies the result in the cache */
+function download(tree: string, key: readonly string[], status: string, command: readonly string[]) {
+  const folder = join(cacheFolder, 'debian', `pool-${sha256(key.join()).slice(0, 8)}`);
   if (!existsSync(folder)) {
     const work = mkdtempSync(`${folder}-`);
     for (const each of ['lists/partial', 'archives/partial'])
@@ -169,7 +183,7 @@ export function debianPackages(tree: string, names: readonly string[]): readonly
       'Etc::SourceParts=-',
       `Etc::TrustedParts=${work}/keys`,
       `State::Lists=${work}/lists`,
-      `State::Status=${tree}/var/lib/dpkg/status`,
+      `State::Status=${status}`,
       `Cache=${work}`,
     ];
     // Another test file may be downloading for the same tree. Neither writes to it, and the first result is kept.
@@ -180,7 +194,7 @@ export function debianPackages(tree: string, names: readonly string[]): readonly
       '-oAcquire::Check-Valid-Until=false',
     ];
     must('apt-get', ['update', '--error-on=any', ...options]);
-    must('apt-get', ['install', '--yes', '--download-only', '--no-install-recommends', ...options, ...names]);
+    must('apt-get', ['--yes', '--download-only', '--no-install-recommends', ...options, ...command]);
     if (existsSync(folder)) rmSync(work, { recursive: true });
     else renameSync(work, folder);
   }

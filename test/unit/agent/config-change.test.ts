@@ -62,6 +62,7 @@ async function newCluster() {
     },
   };
   const peers = {
+    ask: async () => [],
     confirm: async () => ({ index: 0 }),
     decide: async (_leader: unknown, command: Command) => commit(command),
   };

@@ -323,7 +323,10 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['config apply -f /nowhere/cluster.yaml'],
     ['home set fs1:/home --yes', { getConfig, applyConfig: disruptive }],
     ['user list', { getConfig }],
-    ['user add bea --uid 2001 --group lab', { addUser: harmless }],
+    [
+      'user add bea --uid 2001 --group lab',
+      { addUser: harmless, findAccounts: {}, listUsers: { users: [{ name: 'bea' }] } },
+    ],
     ['user add ada', { addUser: refusal('FAILED_PRECONDITION', 'user-exists', 'user ada already exists') }],
     ['user remove ada', { removeUser: disruptive }],
     ['user set nobody --sudo', { getConfig }],

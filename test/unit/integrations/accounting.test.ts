@@ -70,7 +70,7 @@ test("accounting runs on the controller's machine, and all nodes use it there", 
   assert.equal(report().state, 'ready');
   for (const { host } of [a, b, c])
     assert.match(host.text('/etc/slurm/slurm.conf'), /^AccountingStorageHost=100\.64\.0\.1$/m);
-  assert.match(a.host.text(controllerConf), /^AccountingStorageHost=localhost$/m);
+  assert.match(a.host.text(controllerConf), /^AccountingStorageHost=127\.0\.0\.1$/m);
   const conf = a.host.files.get('/etc/slurm/slurmdbd.conf');
   assert.deepEqual([conf?.mode, conf?.owner], [0o600, 'slurm']);
   assert.doesNotMatch(a.host.text('/etc/slurm/slurmdbd.conf'), /Purge/, 'slurmdbd would believe any clock');

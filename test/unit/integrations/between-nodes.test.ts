@@ -116,7 +116,7 @@ test('a worker reports a user who has a different UID on the controller', async 
   assert.deepEqual([worker().state, worker().reason], ['ready', 'uid-differs']);
   assert.equal(
     worker().detail,
-    'SLURM starts jobs by UID, but alice has UID 3001 on atlas and 3002 on borea: give each user the same UID on all nodes',
+    'SLURM starts jobs by UID, but alice has UID 3001 on atlas and 3002 on borea: run "clusterctl user add" for each of them',
   );
   assert.deepEqual(
     atlas.reports.map(({ reason }) => reason),

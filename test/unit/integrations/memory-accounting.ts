@@ -50,6 +50,7 @@ export function giveAccounting(host: MemoryHost): void {
       for (const path of host.files.keys()) if (path.startsWith(`${args.at(-1)}/`)) host.files.delete(path);
     }),
     slurmdbd: done(() => {}),
+    useradd: done(args => host.users.set(args.at(-1) ?? '', 990)),
     sacctmgr: () => ({ stdout: host.files.has(unregisteredFile) ? '' : 'lab|9728\n' }),
     env: (args, on, input) => {
       if (!args.includes('slurmdbd')) return env?.(args, on, input) ?? {};

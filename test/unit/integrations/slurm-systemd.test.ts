@@ -148,6 +148,7 @@ test('if a unit cannot be masked, no daemon of SLURM starts, and the report cont
 
 test('a removed member gets its units back and loses the generated files', async () => {
   const { node, host, calls } = await machine();
+  host.put('/etc/slurm/local.conf', 'MaxArraySize=9\n');
   assert.equal(await node.slurm.withdraw(host), '');
   assert.match(calls.at(-1) ?? '', /^unmask slurmctld.service slurmd.service/);
   const left = [...host.files.keys()].filter(path => path.startsWith('/etc/slurm/'));

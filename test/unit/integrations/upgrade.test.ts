@@ -226,7 +226,7 @@ test('the plan refuses what cannot be undone, and reboots only for the packages 
         ],
       ]),
     );
-  assert.match(planOf('base-files [12.4+deb12u11] (13.8').refused ?? '', /Debian 12 to 13/);
+  assert.match(planOf('base-files [12.4+deb12u11] (13.8').refused ?? '', /Move to the next release/);
   assert.match(planOf('slurmd [22.05.8-4] (24.11.5-4').refused ?? '', /22.05 to 24.11/);
   assert.match(planOf('clusteros-k3s [1.34.9+k3s1] (1.36.0+k3s1').refused ?? '', /must not skip/);
   for (const name of ['libssl3t64', 'clusteros', 'linux-libc-dev'])

@@ -120,7 +120,7 @@ test('a user is created once, with groups, SSH keys and a home folder', async ()
   assert.ok(host.files.has('/cluster/home/ada/.profile'));
   const before = host.commands.length;
   await pass(host, settings);
-  const changes = host.commands.slice(before).filter(each => !/^(getent|sshd -T|stat)/.test(each));
+  const changes = host.commands.slice(before).filter(each => !/^(getent|sshd -T|stat|id )/.test(each));
   assert.deepEqual(changes, []);
 });
 

@@ -154,7 +154,7 @@ async function confsFor(
     // SLURM refuses the jobs of users without an association, so wait until the accounting has run once.
     enforcesLimits:
       hasLimits(view) && (await host.listFolder(folders.state)).includes(basename(files.accountingDump)),
-    ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: 'localhost' } : {}),
+    ...(settings.accounting.enabled && (await canKeepAccounts(host)) ? { accountingHost: '127.0.0.1' } : {}),
   };
   return {
     wanted: slurmConfText({ ...common, settings, local: `${await operatorLines(host)}${version}` }),
