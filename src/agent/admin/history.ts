@@ -70,6 +70,9 @@ export function recordHistory(agent: Agent): void {
   };
   agent.events.listen(({ atMs, event, level, member, message }) => {
     if (!isLeader() || !recorded.has(event)) return;
+    // A removed member stops without a word, because nobody listens to it any more.
+    if (event === 'member.failed' && !Object.values(agent.state.nodes).some(({ name }) => name === member))
+      return;
     const text = message.slice(0, historyMessageMax);
     waiting.push({ atMs: Math.round(atMs), event, level, member, message: text });
     waiting.splice(0, waiting.length - recordedEventsMax);

@@ -26,6 +26,8 @@ export class MountMemory {
   readonly attempts = new Backoff(2000, 30_000);
   /** Why the last attempt to mount failed. */
   failure: unknown;
+  /** Attempts that may still fail without a report. The storage members need some seconds to admit a new member's address. */
+  quietAttempts = 0;
 }
 
 /** Unmounts the shared folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
@@ -129,6 +131,7 @@ export async function mount(
   const text = unitFor(await mountableOf(host, view, storage, isUp));
   // With the unit, the next boot would mount the storage over the local files.
   if (former === undefined) await clearMountPoint(host, view);
+  if (former === undefined && storage === 'replicated') memory.quietAttempts = 3;
   if (former !== text) await host.writeFile(homeMountUnit, text, { mode: 0o644 });
   // Enabling the unit also makes systemd reload the unit file.
   if (former !== text || !isLoaded) await systemctl(host, 'enable', homeUnit);
@@ -146,9 +149,12 @@ export async function mount(
     await startMount(host, hasDied || (former !== text && (await unitState(host)).state === 'activating'));
     await findClient(host, memory);
     memory.failure = undefined;
+    memory.quietAttempts = 0;
   } catch (error) {
-    memory.failure = error;
-    throw error;
+    memory.quietAttempts -= 1;
+    memory.failure =
+      memory.quietAttempts < 0 ? error : new Waiting('mount', 'waiting for the storage to admit this member');
+    throw memory.failure;
   }
 }
 

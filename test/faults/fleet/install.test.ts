@@ -135,7 +135,7 @@ test('all failed checks are reported at once, and leave the machine as it was', 
   await succeeds(a, 'clusterctl user add ada');
   await shell(
     server,
-    'echo bob:x:20000:100::/:/bin/sh >>/etc/passwd; echo ClusterName=own >/etc/slurm/slurm.conf',
+    'echo ada:x:900:100::/:/bin/sh >>/etc/passwd; echo ClusterName=own >/etc/slurm/slurm.conf',
   );
   must('ip', ['-n', server.port.namespace, 'address', 'add', '10.42.7.1/24', 'dev', 'eth0']);
   site.publish('old', [{ name: 'slurmd', version: '22.05.8-4' }]);
@@ -146,10 +146,10 @@ test('all failed checks are reported at once, and leave the machine as it was', 
   await assertRefused(
     server,
     await invite(),
-    /UID 20000 belongs to bob here, but to ada/,
+    /ada has UID 900 here, but 20000 in the cluster/,
     /SLURM is already set up/,
     /10.42.7.0\/24 overlaps 10.42.0.0\/16/,
-    /SLURM 22.05, which cannot join a cluster with SLURM 24.11\nfix: install Debian 13/,
+    /SLURM 22.05, which cannot join a cluster with SLURM 24.11\nfix: use the line from a release/,
   );
 });
 

@@ -59,10 +59,14 @@ testUnless(missingForFleet() ?? missingForBuild('arm64'))(
       { cwd },
     );
     assert.deepEqual(
-      readdirSync(join(cwd, 'apt/pool')).filter(name => !name.endsWith('_all.deb')),
+      readdirSync(join(cwd, 'apt/pool'))
+        .filter(name => !name.endsWith('_all.deb'))
+        .map(name => name.replace(/restic_.*_/, 'restic_')),
       [
         '-k3s_1.35.1+k3s1_amd64',
         '-k3s_1.35.1+k3s1_arm64',
+        '-restic_amd64',
+        '-restic_arm64',
         '-uv_0.13.15_amd64',
         '-uv_0.13.15_arm64',
         '_0.10.0_amd64',

@@ -230,7 +230,7 @@ step(
     const { exitCode, text } = await type(b, `${await invite()} --yes`);
     assert.equal(exitCode, 6, text);
     assert.match(text, /because bob must get another UID/);
-    assert.equal(await asRoot(b, 'findmnt /cluster || pgrep munged || echo nothing'), 'nothing\n');
+    assert.equal(await asRoot(b, 'findmnt /cluster || pgrep slurmd || echo nothing'), 'nothing\n');
     await asRoot(b, 'systemctl stop session');
     await asRoot(a, 'clusterctl wait --for members=2 --for healthy');
     assert.equal(await asRoot(b, `stat -c '%u %U' /home/bob/notes; id -un 1000`), '10000 bob\nalice\n');

@@ -49,7 +49,7 @@ export const commonCustomizations = [
 ];
 
 /** Root disk for machines that run SLURM and get their network settings from the kernel command line. */
-const slurmMachine: RootRecipe = {
+export const slurmMachine: RootRecipe = {
   name: 'root',
   release: 'bookworm',
   // linux-image-cloud-amd64 supports the same control groups as linux-image-amd64, but is only a quarter of the size.

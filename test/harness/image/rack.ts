@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { must } from '../command.ts';
 import { type WatchedFolder, watchedFolder } from './janitor.ts';
-import { type MachineRoot, machineRoot } from './machine-root.ts';
+import { type MachineRoot, machineRoot, type RootRecipe } from './machine-root.ts';
 import { makeProgramsDisk } from './programs-disk.ts';
 import { type BareMake, VirtualMachine } from './virtual-machine.ts';
 import { randomWire } from './wire.ts';
@@ -36,8 +36,8 @@ export class Rack {
    * /opt/clusteros. Call `missingForImage` first.
    * @param processors for each machine. Two emulated processors slow each other down on a busy computer
    */
-  static async build(count: number, processors = 1): Promise<Rack> {
-    return await Rack.#assemble(count, () => machineRoot(), { processors });
+  static async build(count: number, processors = 1, recipe?: RootRecipe): Promise<Rack> {
+    return await Rack.#assemble(count, () => machineRoot(recipe), { processors });
   }
 
   static async #assemble(
