@@ -52,7 +52,11 @@ export async function keepHostNames(
         !['dead', 'left'].includes(state) || !peers.some(peer => peer.startsWith(`${name}:`)),
     )
     .map(({ id, name, ip }) => ({ ip, names: id === self.id ? [name, ...alias] : [name] }));
-  await writeHosts(host, entries);
+  // A minimal system may not know this name, and GlusterFS's self-heal daemon then cannot start.
+  const hasLocalhost = /^[\d.]+\s[^#\n]*\blocalhost\b/m.test(
+    hostsText(await textOrEmpty(host, hostsFile), []),
+  );
+  await writeHosts(host, hasLocalhost ? entries : [...entries, { ip: '127.0.0.1', names: ['localhost'] }]);
 }
 
 /** The address of a name in /etc/hosts; the name itself if it is not there. */

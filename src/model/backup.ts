@@ -61,8 +61,8 @@ export const settingsIn = ({ settings }: Pick<ClusterView, 'settings'>): BackupS
   backupSettingsShape.loose().safeParse(settings[service]?.settings ?? {}).data ??
   backupSettingsShape.parse({});
 
-/** The members that can make a backup, best first. */
-export const candidatesIn = (view: ClusterView): readonly ViewNode[] =>
+/** The members that make the backups unless the settings name one, best first. */
+const candidatesIn = (view: ClusterView): readonly ViewNode[] =>
   storageInUse(view) === 'replicated' && storageMembers(view).length > 0
     ? storageMembers(view)
     : view.nodes.toSorted((a, b) => Number(isLaptop(a)) - Number(isLaptop(b)));
@@ -80,9 +80,9 @@ export const runnerAwayMs = 120_000;
 /** The member that makes the backups now; undefined if it is offline. */
 export function runnerIn(view: ClusterView): ViewNode | undefined {
   const { member } = settingsIn(view);
-  return candidatesIn(view).find(
-    each => (isHere(each) || each.awayMs < runnerAwayMs) && ['', each.name].includes(member),
-  );
+  // The member with the backup's disk may have no copy. It then reads the mount.
+  const able = member === '' ? candidatesIn(view) : view.nodes.filter(({ name }) => name === member);
+  return able.find(each => isHere(each) || each.awayMs < runnerAwayMs);
 }
 
 /** `cluster` is the ID of the cluster that has made the backup. `isOwn` is false if that is another one. A partial backup lacks files. */

@@ -7,7 +7,6 @@ import type { Host } from '../../host/host.ts';
 import { endTasks } from '../../host/tasks.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import {
-  candidatesIn,
   privateRestic,
   recordOf,
   runnerIn,
@@ -59,7 +58,7 @@ function nightlyGroup(parts: Parts): RoleGroup {
         isRunning(view, 'backup') && 'a backup is running',
         hasWrongClock &&
           `the next backup waits, because the clock of ${view.self.name} has jumped or differs from the others`,
-        !runner && `${settings.member || 'every storage member'} is offline or has no copy`,
+        !runner && `${settings.member || 'every storage member'} is offline`,
       ];
       return [
         {
@@ -105,13 +104,6 @@ export const settingsValidator: SettingsValidator = {
     const { repository, at } = after;
     const usual = repository === before.repository ? before.member : view.self.name;
     const member = after.member || (repository.startsWith('/') ? usual : '');
-    const able = candidatesIn(view).map(({ name }) => name);
-    // The file may be older than the machines.
-    if (view.nodes.some(({ name }) => name === member) && !able.includes(member))
-      return {
-        refused: `${member} has no copy of the shared folders: choose ${able.join(' or ')}`,
-        path: ['member'],
-      };
     const isNew = repository !== '' && repository !== before.repository && !context?.isRestored;
     if (isNew && context?.storage === 'none') return { refused: notShared, path: ['repository'] };
     const problem = isNew && member === view.self.name ? await targetProblem(host, repository) : '';

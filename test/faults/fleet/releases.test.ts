@@ -128,6 +128,8 @@ step('the only copy moves to a newer GlusterFS, and the older one still mounts i
   await waitForHealthy(a);
   assert.match(await asRoot(b, 'clusterctl status'), /only (node-b|gpu-1) has a copy/);
   assert.equal(await ssh(a, 'srun --mem=10 --nodes 3 cat thesis.tex </dev/null'), 'thesis\n'.repeat(3));
+  await asRoot(a, 'clusterctl backup now');
+  await ssh(a, 'rm thesis.tex; clusterctl backup restore $PWD/thesis.tex --yes; test -s thesis.tex');
 });
 
 step('Debian 12 moves to 13 while it is drained, and then gets a copy', async t => {

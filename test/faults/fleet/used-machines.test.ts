@@ -224,6 +224,7 @@ step(
   'a machine whose owner has the UID of a user joins once he has logged out, and a purge cleans up too',
   async () => {
     const { a, b, initLine } = world;
+    await asRoot(a, 'rm -r /srv/clusteros');
     await succeeds(a, `export SUDO_UID=1000; ${initLine} --no-tailscale --no-mpi --no-accounting --yes`);
     assert.match(await asRoot(a, 'getent passwd alice'), /:1000:.*\/cluster\/home\/alice:/);
     await asRoot(b, 'systemd-run --unit session --uid bob sleep infinity');
