@@ -1,6 +1,7 @@
 #!/bin/sh
 # Builds the files of clusteros-slurm in ./files, from the Debian source packages slurm-wlm and pmix in this folder.
 # Run it as root on Debian 11 with the packages that README.md names. The argument is the architecture, such as amd64.
+# shellcheck disable=SC2155,SC2016 # nproc does not fail, and mysql_config expands its own $1
 set -eu
 
 private=/usr/lib/clusteros-slurm

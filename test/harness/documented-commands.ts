@@ -92,6 +92,7 @@ export const runBy = {
   ],
   'faults/fleet/releases.test.ts': [
     'Rename a machine',
+    'systemctl restart node-agent',
     'Move to the next release',
     'Move the copies to other members',
     'Leave the cluster',

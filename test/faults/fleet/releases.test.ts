@@ -114,7 +114,7 @@ step('a member is renamed with its tags, after its job has ended', async () => {
   );
   await guide.follow('Rename a machine', shellOn(a, '/root'), { values: { atlas: 'node-c' } });
   assert.equal(await ssh(a, 'cat kept'), 'done\n');
-  await asRoot(c, 'systemctl restart node-agent');
+  await guide.follow('systemctl restart node-agent', shellOn(c, '/root'));
   await waitForHealthy(a);
   assert.equal(await ssh(a, 'srun --mem=10 -C site_north printenv SLURMD_NODENAME </dev/null'), 'gpu-1\n');
   assert.equal(await asRoot(a, 'sinfo -hN -o %N'), 'gpu-1\nnode-a\nnode-b\n');
