@@ -55,3 +55,20 @@ export async function confirm(shell: Shell, what: string, expected: string, yes:
 /** Makes an offer. Without a terminal, the answer is no. */
 export const agrees = async (shell: Shell, question: string): Promise<boolean> =>
   /^y(es)?$/i.test((await shell.ask?.(`${plain(question)} [y/N] `))?.trim() ?? '');
+
+/** @param effects each continues "This will" */
+export const willText = (effects: readonly string[]) => effects.map(each => `This will ${each}.`).join('\n');
+
+/** Shows the effects of a dry run and resolves with false, or asks for a confirmation. @throws CliError */
+export async function confirmEffects(
+  shell: Shell,
+  effects: readonly string[],
+  expected: string,
+  { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
+): Promise<boolean> {
+  if (dryRun) {
+    shell.stdout.write(`${willText(effects)}\n`);
+    note(shell, 'Nothing was changed.');
+  } else await confirm(shell, willText(effects), expected, yes);
+  return !dryRun;
+}

@@ -91,7 +91,7 @@ async function placesOfFiles(isLast: boolean): Promise<readonly string[]> {
 }
 
 export interface Departure {
-  /** Whether the cluster ends with this machine, or is out of reach. Its keys and its state are then kept. */
+  /** Whether the cluster may end with this machine, because no hand-over was seen. Its keys and its state are then kept. */
   readonly isLast: boolean;
   readonly keepsPackages: boolean;
   readonly say: (text: string) => void;

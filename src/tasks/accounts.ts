@@ -1,4 +1,5 @@
 // Works on the files of an account that a machine had before it joined.
+import { randomUUID } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { storageFacts } from '../integrations/gluster/facts.ts';
 import { sharedFolder } from '../model/home.ts';
@@ -49,7 +50,7 @@ export async function renumber({ database, name, from, to }: InputOf<'renumber'>
       isUser ? '-uid' : '-gid',
       String(from),
     ];
-    await stream(['find', ...search, '-printf', '\\n', ...chown], {
+    const exitCode = await stream(['find', ...search, '-printf', '\\n', ...chown], {
       env: { PATH: '/usr/bin:/bin' },
       onOutput: () => work.progress(`${++count} files`),
       onError(line) {
@@ -57,19 +58,27 @@ export async function renumber({ database, name, from, to }: InputOf<'renumber'>
           problem ||= line.replace(/.*: /, '');
       },
     });
+    // find also exits with 1 for a file that has vanished.
+    if (exitCode !== 0 && exitCode !== 1) problem ||= 'find was killed';
   }
   if (problem !== '') throw new Error(`some files keep their owner: ${problem}`);
   return null;
 }
 
-/** Copies a person's former home with her own rights. A file that is replaced gets the ending ~, so it can be repeated. */
+/** Copies a person's former home with her own rights. A file that is replaced is kept beside the new one, so it can be repeated. */
 export async function copyHome(
   { shared, account, from, to }: InputOf<'copy-home'>,
   work: Work,
 ): Promise<null> {
   topOf(shared);
   const user = [`--reuid=${account.uid}`, `--regid=${account.gids[0]}`, `--groups=${account.gids}`];
-  const options = ['--archive', '--hard-links', '--sparse', '--one-file-system', '--backup', '--fsync'];
+  const options = [
+    ...['--archive', '--hard-links', '--sparse', '--one-file-system', '--fsync'],
+    // With one ending for all runs, the copy from a second member would replace what the first has kept.
+    ...['--backup', `--suffix=.replaced-${randomUUID().slice(0, 8)}`],
+    // The shared home gets the mode of the former one, which may let everybody in.
+    '--chmod=Dgo=',
+  ];
   let count = 0;
   let problem = '';
   const { mode } = statSync(to);
@@ -83,7 +92,6 @@ export async function copyHome(
       },
     },
   );
-  // rsync has given the shared home the mode of the former one, which may let everybody in.
   run(['setpriv', ...user, 'chmod', (mode & 0o777).toString(8), to]);
   if (exitCode !== 0) throw new Error(`not all files were copied: ${problem || 'rsync was killed'}`);
   return null;

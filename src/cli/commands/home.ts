@@ -9,7 +9,7 @@ import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
 import { withProgress } from '../progress.ts';
 import { changeConfig } from '../settings.ts';
-import { confirm, note, plain } from '../shell.ts';
+import { confirm, confirmEffects, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { memberNamed } from './members.ts';
 
@@ -91,14 +91,8 @@ async function relocate(
   { dryRun, yes }: { readonly dryRun: boolean; readonly yes: boolean },
 ): Promise<void> {
   const { client, shell } = session;
-  const what = (await client.relocateHome({ dryRun: true })).effects
-    .map(each => `This will ${each}.`)
-    .join('\n');
-  if (dryRun) {
-    shell.stdout.write(`${what}\n`);
-    return note(shell, 'Nothing was changed.');
-  }
-  await confirm(shell, what, 'relocate', yes);
+  const { effects } = await client.relocateHome({ dryRun: true });
+  if (!(await confirmEffects(shell, effects, 'relocate', { dryRun, yes }))) return;
   const { operation } = await client.relocateHome({});
   await followOperation(session, operation);
   await print(

@@ -4,7 +4,7 @@ import { operationText } from '../../api/operations.ts';
 import { isShared } from '../../model/folders.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { untilDone } from '../progress.ts';
-import { confirm, note } from '../shell.ts';
+import { confirmEffects, note } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 interface Flags {
@@ -49,18 +49,13 @@ async function leave(session: Session, { force, keepPackages, dryRun, yes }: Fla
       (wasOut ? [] : ['end the jobs on this machine. The cluster keeps it as a dead member'])),
     `stop the cluster's services here, and remove their accounts, mounts${keepPackages ? ' and settings' : ', settings and packages'}. No file of a user is deleted`,
   ];
-  const what = effects.map(each => `This will ${each}.`).join('\n');
-  if (dryRun) {
-    shell.stdout.write(`${what}\n`);
-    return note(shell, 'Nothing was changed.');
-  }
-  await confirm(shell, what, plan?.name ?? 'leave', yes);
-  if (plan && !plan.isLast) await handOver(session, isOut);
-  const isLast = plan?.isLast ?? !wasOut;
+  if (!(await confirmEffects(shell, effects, plan?.name ?? 'leave', { dryRun, yes }))) return;
+  // An agent that has stopped does not prove a hand-over: it also does that with a wrong key, and after a "leave" on the last machine.
+  const isLast = plan?.isLast ?? true;
+  if (!isLast) await handOver(session, isOut);
   const places = await undoSetup({ isLast, keepsPackages: keepPackages, say: text => note(shell, text) });
   note(shell, 'This machine has left the cluster.');
   const lines = [
-    ...(isLast ? [] : ['The shared folders are on the other members.']),
     places.length === 0 ? "No user's file is left on this machine." : 'These files stay on this machine:',
     ...places.map(each => `  ${each}`),
   ];

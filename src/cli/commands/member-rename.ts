@@ -1,7 +1,7 @@
 // `clusterctl member rename`: starts the operation that renames a member, and follows it.
 import { followOperation } from '../follow.ts';
 import { detailFormats, print } from '../output.ts';
-import { confirm, note } from '../shell.ts';
+import { confirmEffects } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
 export function addRename(member: Verb): void {
@@ -26,12 +26,7 @@ async function rename(
 ): Promise<void> {
   const { client, shell } = session;
   const { effects } = await client.renameMember({ member, name, dryRun: true });
-  const what = effects.map(each => `This will ${each}.`).join('\n');
-  if (dryRun) {
-    shell.stdout.write(`${what}\n`);
-    return note(shell, 'Nothing was changed.');
-  }
-  await confirm(shell, what, name, yes);
+  if (!(await confirmEffects(shell, effects, name, { dryRun, yes }))) return;
   const { operation } = await client.renameMember({ member, name });
   await followOperation(session, operation);
   await print(session, { name, operation }, `${member} is now named ${name}.\n`);

@@ -10,7 +10,7 @@ import { waitTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, print } from '../output.ts';
 import { untilDone } from '../progress.ts';
 import { configOf } from '../settings.ts';
-import { agrees, confirm, hint, note, type Shell } from '../shell.ts';
+import { agrees, confirm, hint, note, type Shell, willText } from '../shell.ts';
 import { durationFrom, type Session, type Verb } from '../verb.ts';
 import { addApproval } from './approval.ts';
 import { addStick } from './stick.ts';
@@ -97,8 +97,6 @@ function report(shell: Shell, findings: readonly Finding[], outcome: string): vo
   if (findings.some(({ isWarning }) => !isWarning))
     throw new CliError(exitCode.failed, `this machine cannot be set up yet; ${outcome}`);
 }
-
-const willText = (disruptions: readonly string[]) => disruptions.map(each => `This will ${each}.`).join('\n');
 
 /** Shows the plan, and asks for consent. Resolves with false if the command ends here. @throws CliError */
 async function agree(

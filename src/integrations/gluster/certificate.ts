@@ -4,7 +4,7 @@ import 'reflect-metadata';
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
 import { X509CertificateGenerator } from '@peculiar/x509';
-import { textOf } from '../../host/file-text.ts';
+import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { hasOriginal, keepOriginal, restoreOriginal } from '../../host/originals.ts';
 import { SerialQueue } from '../../host/serial.ts';
@@ -72,6 +72,15 @@ async function linkCertificate(host: Host): Promise<void> {
   await systemctl(host, 'try-restart', 'glusterd');
 }
 
+/** Whether `text` is this certificate, or its private key. */
+function belongsTo(certificate: string, text: string): boolean {
+  try {
+    return text === certificate || new X509Certificate(certificate).checkPrivateKey(createPrivateKey(text));
+  } catch {
+    return false;
+  }
+}
+
 /** Deletes the certificate, and puts back the one that the machine had before it joined. */
 export async function restoreCertificate(host: Host): Promise<void> {
   if (!(await hasOwnCertificate(host))) return;
@@ -86,8 +95,10 @@ export async function restoreCertificate(host: Host): Promise<void> {
       '-delete',
     ]);
   if (!(await hasOriginal(host, files.authority))) await host.removeFile(files.secureAccess);
+  const own = await textOrEmpty(host, files.authority);
   for (const path of certificateFiles.toReversed()) {
-    await host.removeFile(path);
+    // An interrupted attempt may have put the original back already.
+    if (belongsTo(own, await textOrEmpty(host, path))) await host.removeFile(path);
     await restoreOriginal(host, path);
   }
 }
