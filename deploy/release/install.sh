@@ -134,7 +134,7 @@ set_up() {
   read_sources
   unpack_programs
   say 'Checking this machine.'
-  missing=$(with_secrets env LD_LIBRARY_PATH="$work/root/usr/lib/$(uname -m)-linux-gnu" "$work/root/usr/bin/clusterctl" "$@" --prepare)
+  missing=$(with_secrets env LD_LIBRARY_PATH="$work/root/usr/lib/$(uname -m)-linux-gnu" "$work/root/usr/bin/clusterctl" "$@" --prepare "$work/agreed")
   missing="$missing "
   case " $* " in *' --dry-run '*) return ;; esac
   case $missing in *tailscale*) [ -e /etc/apt/sources.list.d/tailscale.list ] || add_tailscale_source ;; esac
@@ -151,7 +151,7 @@ set_up() {
   note_packages $missing
   # shellcheck disable=SC2086
   install_packages $missing
-  with_secrets clusterctl "$@" --prepared
+  with_secrets clusterctl "$@" --prepared "$work/agreed"
 }
 
 main() {

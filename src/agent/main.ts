@@ -99,7 +99,7 @@ withSettings(program.command('withdraw'))
   .description("Stop the cluster's services on this machine, and remove their settings")
   .action(async flags => {
     const { withdraw } = await import('./commands/withdraw.ts');
-    for (const text of await withdraw(await configOf(flags))) console.error(text);
+    await withdraw(await configOf(flags), line => console.error(line));
     await endProcess();
   });
 

@@ -95,7 +95,7 @@ export interface Controller extends Availability {
   /**
    * Stops all of the controller's processes on this node, and deletes its keys and settings. Called when the node leaves the
    * cluster, when no pass is running, and perhaps without an agent. Must leave alone what ClusterOS has not set up.
-   * Resolves with a description of anything left behind, or with an empty string.
+   * Resolves with a remark about what stays on purpose, or with an empty string. Rejects if it could not finish, and can be repeated.
    */
   withdraw?(host: Host): Promise<string>;
 }

@@ -134,7 +134,9 @@ export class Enrolment {
         ? [`replace ${software.removals.join(', ')} with the SLURM of ClusterOS`]
         : []),
       ...((await hasUfw(host))
-        ? ['add rules to ufw that let the members of the cluster connect to this machine']
+        ? [
+            'add rules to ufw that let the members connect to this machine, and let new machines reach its agent',
+          ]
         : []),
       ...renumbering.map(renumberingText),
     ];

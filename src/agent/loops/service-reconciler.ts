@@ -6,7 +6,6 @@ import { SerialQueue } from '../../host/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { decidePhases } from '../../model/availability.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import { messageOf } from '../../model/service-error.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import type { Command } from '../../model/state/command.ts';
 import { type ClusterView, type Decision, isOnLoopback } from '../../model/view.ts';
@@ -15,6 +14,7 @@ import { decideReboots } from '../../operations/reboot/reboot.ts';
 import { decideDepartures } from '../../operations/rename-member.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
+import { withdrawAll } from '../../reconcile/withdraw.ts';
 import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
@@ -141,12 +141,12 @@ export class ServiceReconciler {
     const { options, environment, log } = this.#context;
     await this.#closeExecutors();
     if (isOnLoopback(this.view())) return;
-    for (const controller of options.controllers) {
-      const stayed = await controller.withdraw?.(environment.host).catch(messageOf);
-      if (stayed === undefined) continue;
-      const message = `stopped the cluster's ${controller.name} service and removed its configuration`;
-      if (stayed === '') log.report('service.withdrawn', message);
-      else log.report('service.withdrawn', `${message}; ${stayed}`, { level: 'warn' });
+    for await (const { name, isDone, text } of withdrawAll(options.controllers, environment.host)) {
+      const outcome = isDone
+        ? `stopped the cluster's ${name} service and removed its configuration`
+        : `cannot remove the cluster's ${name} service`;
+      if (text === '') log.report('service.withdrawn', outcome);
+      else log.report('service.withdrawn', `${outcome}; ${text}`, { level: 'warn' });
     }
   }
 

@@ -1,4 +1,5 @@
 // `clusterctl init`, `join` and `invite`: create a cluster, and add machines to it.
+import { readFile, writeFile } from 'node:fs/promises';
 import { Option } from 'commander';
 import { AdminError } from '../../api/admin-client.ts';
 import { activeReports } from '../../api/health.ts';
@@ -24,9 +25,12 @@ environment. For headscale, also set TAILSCALE_LOGIN_SERVER on the first machine
 type Flags = Omit<Wish, 'ticket' | 'env' | 'say' | 'installer'> & {
   readonly dryRun: boolean;
   readonly yes: boolean;
-  /** install.sh calls the command before it installs the packages, and again afterwards. The first call asks the questions. */
-  readonly prepare?: true;
-  readonly prepared?: true;
+  /**
+   * install.sh calls the command before it installs the packages, and again afterwards. The first call notes in this file what the user has
+   * agreed to, and the second one asks only about what is new by then.
+   */
+  readonly prepare?: string;
+  readonly prepared?: string;
 };
 
 export function addSetup(program: Verb): void {
@@ -38,8 +42,8 @@ export function addSetup(program: Verb): void {
       .option('--address <IP>', "without Tailscale: this machine's address (default: chosen by its routes)")
       .option('--dry-run', 'run the checks and print the missing packages, without changing anything', false)
       .option('--yes', 'agree to the changes to this machine without asking', false)
-      .addOption(new Option('--prepare').hideHelp())
-      .addOption(new Option('--prepared').hideHelp())
+      .addOption(new Option('--prepare <FILE>').hideHelp())
+      .addOption(new Option('--prepared <FILE>').hideHelp())
       .addHelpText('after', signInHelp);
   verb('init', 'Create a cluster on this machine.')
     .option('--cluster-name <NAME>', 'name of the cluster (default: lab)')
@@ -98,6 +102,17 @@ function report(shell: Shell, findings: readonly Finding[], outcome: string): vo
     throw new CliError(exitCode.failed, `this machine cannot be set up yet; ${outcome}`);
 }
 
+/** Asks about the disruptions that the user has not agreed to yet. @throws CliError */
+async function confirmNew(
+  shell: Shell,
+  all: readonly string[],
+  agreed: readonly string[],
+  yes: boolean,
+): Promise<void> {
+  const more = all.filter(each => !agreed.includes(each));
+  if (more.length > 0) await confirm(shell, willText(more), 'yes', yes);
+}
+
 /** Shows the plan, and asks for consent. Resolves with false if the command ends here. @throws CliError */
 async function agree(
   shell: Shell,
@@ -110,8 +125,10 @@ async function agree(
     findings.filter(({ isWarning }) => !(prepared && isWarning)),
     'nothing was changed',
   );
+  const agreed = prepared ? (await readFile(prepared, 'utf8')).split('\n') : [];
   if (dryRun) for (const each of disruptions) note(shell, willText([each]));
-  else if (disruptions.length > 0 && !prepared) await confirm(shell, willText(disruptions), 'yes', yes);
+  else await confirmNew(shell, disruptions, agreed, yes);
+  if (prepare) await writeFile(prepare, disruptions.join('\n'));
   const names = [...software.packages, ...software.removals.map(name => `${name}-`)];
   if (prepare && dryRun) note(shell, `This will install ${software.packages.join(', ')}.`);
   else if (prepare || dryRun)
@@ -144,8 +161,7 @@ async function enrol(session: Session, flags: Flags, ticket: string | undefined)
       plan.findings.filter(({ isWarning }) => !isWarning),
       'it is on the tailnet, but not in the cluster',
     );
-    const more = plan.disruptions.filter(each => !agreed.includes(each));
-    if (more.length > 0) await confirm(shell, willText(more), 'yes', flags.yes);
+    await confirmNew(shell, plan.disruptions, agreed, flags.yes);
   }
   const busy = await enrolment.start(plan);
   if (busy.length > 0)

@@ -18,7 +18,7 @@ import {
   standingFailure,
 } from '../../model/backup.ts';
 import { isHere } from '../../model/drains.ts';
-import { messageOf, oneLine } from '../../model/service-error.ts';
+import { oneLine } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { Controller, RoleGroup, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -83,7 +83,7 @@ export function backupsController(parts: Parts) {
     settings: settingsValidator,
     capabilities: async host =>
       (await host.which('restic')) || (await sizeOf(host, privateRestic)) > 0 ? ['restic'] : [],
-    withdraw: host => endTasks(host).then(() => '', messageOf),
+    withdraw: host => endTasks(host).then(() => ''),
     requests: {
       ...restoreRequests(viewAt),
       'backup.save': async (host, request) => runner.save(host, await viewAt(host, request.version), request),

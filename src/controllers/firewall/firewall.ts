@@ -25,10 +25,10 @@ export function firewallController({ ports }: Pick<Context, 'ports'>) {
     name: service,
     settings,
     async withdraw(host) {
-      return await removeTable(host)
-        .then(() => releasePorts(host))
-        .then(() => keepUfw(host, []))
-        .then(() => '', messageOf);
+      await removeTable(host);
+      await releasePorts(host);
+      await keepUfw(host, []);
+      return '';
     },
     roleGroups: [group],
   } satisfies Controller;

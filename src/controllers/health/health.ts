@@ -2,7 +2,6 @@
 
 import { decideHealth, service } from '../../model/checks.ts';
 import { scratchFolder } from '../../model/scratch.ts';
-import { messageOf } from '../../model/service-error.ts';
 import { isOnLoopback } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -55,7 +54,7 @@ export function healthController({
     name: service,
 
     decide: decideHealth,
-    withdraw: host => endUpkeep(host).then(() => '', messageOf),
+    withdraw: host => endUpkeep(host).then(() => ''),
     resume: host => runner.overrule(host),
     requests: {
       ...connectRequest(currentView),

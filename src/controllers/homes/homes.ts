@@ -13,7 +13,6 @@ import {
   sharedFolder,
 } from '../../model/home.ts';
 import type { Refused } from '../../model/schema.ts';
-import { messageOf } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
@@ -36,8 +35,8 @@ export function homesController(parts: Parts) {
     decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...storage.decide(view)],
     async withdraw(host) {
       // The storage must stop whatever happens to the mount, because the firewall is removed next.
-      const problem = await detachHome(host).then(() => '', messageOf);
-      return await storage.withdraw(host).then(() => problem, messageOf);
+      await detachHome(host).finally(() => storage.withdraw(host));
+      return '';
     },
     roleGroups: [new MountRole(parts, storage), ...storage.roleGroups],
   } satisfies Controller;

@@ -8,7 +8,6 @@ import { hasSystemd } from '../../host/systemd.ts';
 import { loginCapability } from '../../model/division.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
-import { messageOf } from '../../model/service-error.ts';
 import { hasOwner } from '../../model/tags.ts';
 import { settingsIn } from '../../model/users.ts';
 import { type ClusterView, type Decision, isOnLoopback, type ViewNode } from '../../model/view.ts';
@@ -74,7 +73,7 @@ export function loginsController({
 
     capabilities: async host => ((await hasSystemd(host)) ? [loginCapability] : []),
     decide: decideDrains,
-    withdraw: host => cleanUp(host).catch(messageOf),
+    withdraw: cleanUp,
     async resume() {
       isOverruled = true;
     },

@@ -25,7 +25,8 @@ export function packagesController(parts: Parts) {
     decide: view => [...(parts.flag('mpi') ? mpiFromStart(view) : []), ...decideDrains(view)],
     async withdraw(host) {
       await forgetDrivers(host);
-      return (await matchSources(host, [])).join('; ');
+      await matchSources(host, []);
+      return '';
     },
     requests: { 'packages.simulate': simulateInstall },
     roleGroups: [listGroup(parts), softwareGroup(parts)],

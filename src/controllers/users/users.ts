@@ -56,7 +56,9 @@ export function usersController({ configDir, view: currentView }: Pick<Context, 
       await markVerified(host, []);
       await removeSshKeys(host);
       if (await textOf(host, listFile)) await matchSudo(host, []);
-      return (await matchAccounts(host, listFile, noUsers)).join('; ');
+      const problems = await matchAccounts(host, listFile, noUsers);
+      if (problems.length > 0) throw new Error(problems.join('; '));
+      return '';
     },
     roleGroups: [
       {

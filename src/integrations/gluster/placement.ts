@@ -132,7 +132,7 @@ export function decideHome(view: ClusterView): Decision[] {
   const [first] = present;
   const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
   const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);
-  // Only a storage member can restore, and the backups may be on a disk of one member.
+  // The member that makes the backups reads a copy of its own fastest.
   const hasBackups = ({ name }: ViewNode) =>
     Number(name === backupPlace.safeParse(view.settings.backup?.settings).data?.member);
   // Prefer members that have a wired connection and are at the same site as the other copies, because each write waits for all copies.

@@ -27,7 +27,7 @@ step('a renamed server has its new name in Kubernetes, and the data stays', asyn
   publishK3s(site, lab.hosts);
   await site.serve(a);
   for (const host of lab.hosts) site.useAsMirror(host);
-  await asRoot(a, 'clusterctl k3s enable --yes');
+  await asRoot(a, 'clusterctl k3s enable');
   await waitForHealthy(a);
   await asRoot(a, 'k3s kubectl create configmap kept; clusterctl member rename node-b gpu-1 --yes');
   await waitForHealthy(a);
@@ -36,7 +36,7 @@ step('a renamed server has its new name in Kubernetes, and the data stays', asyn
 });
 
 step('a server that leaves runs nothing of Kubernetes any more', async () => {
-  await asRoot(c, 'clusterctl leave --yes');
+  await asRoot(c, 'rm /etc/systemd/system/k3s.service.d/20-slow-machine.conf; clusterctl leave --yes');
   await untilNodes('gpu-1', 'node-a');
   const left =
     "pgrep -l 'k3s|containerd'; ls /etc/systemd/system | grep k3s; which k3s; findmnt | grep -E 'kubelet|k3s'";

@@ -187,8 +187,11 @@ test('removing the package deletes the programs, but keeps the settings and the 
     assert.ok(left.includes(path), `${path} was deleted`);
 });
 
-test('a purge leaves no files', async () => {
+test("a purge leaves no files but the lab's own checks", async () => {
+  await tree.must(['install', '-D', '/bin/true', '/etc/clusteros/checks.d/own']);
   await tree.must(['apt-get', 'purge', '--yes', 'clusteros']);
+  await tree.must(['rm', '/etc/clusteros/checks.d/own']);
+  await tree.must(['rmdir', '/etc/clusteros/checks.d', '/etc/clusteros']);
   assert.deepEqual(await tree.files(), pristine);
 });
 

@@ -21,9 +21,10 @@ async function buildRack(): Promise<Rack> {
   const slurm = await slurmPackage(downloadSources(work.path), ownArchitecture, join(cacheFolder, 'slurm'));
   makeDeb(slurm, { work: join(work.path, 'work'), out: work.path, epoch: 1, compression: 'zstd' });
   const customizations = [
-    ...slurmMachine.customizations,
     `cp ${work.path}/clusteros-slurm_*.deb "$1/tmp/slurm.deb"`,
     'chroot "$1" apt-get install --yes /tmp/slurm.deb',
+    // These remove resolv.conf.
+    ...slurmMachine.customizations,
   ];
   return await Rack.build(1, 2, { ...slurmMachine, name: 'ownslurm', customizations });
 }

@@ -200,8 +200,10 @@ export async function runFreely(
 export async function forgetUnit(host: Host, kind: Kind): Promise<void> {
   if ((await textOrEmpty(host, unitFile(kind))).startsWith(mark)) await host.removeFile(unitFile(kind));
   await host.removeFile(dropInFile(kind));
-  if (await hasSystemd(host))
-    await host.run('systemctl', ['daemon-reload'], { timeoutMs: systemdReloadTimeoutMs });
+  if (!(await hasSystemd(host))) return;
+  // rmdir leaves a folder that has drop-ins of the machine's owner.
+  await host.run('rmdir', [`${unitFile(kind)}.d`], { timeoutMs: commandTimeoutMs });
+  await host.run('systemctl', ['daemon-reload'], { timeoutMs: systemdReloadTimeoutMs });
 }
 
 export function missingK3s(): ServiceError {

@@ -6,11 +6,12 @@ PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # A local account may be another person than the one who has this UID on the member that has submitted the job.
 if [ "${SLURM_JOB_UID:-0}" -ge 100 ] && [ ! -e "$verified/$SLURM_JOB_UID" ] && grep -q "^[^:]*:[^:]*:$SLURM_JOB_UID:" /etc/passwd; then
   clash=$(clusterctl user find "$SLURM_JOB_UID" 2>&1 >/dev/null)
-  case $clash in *"UID $SLURM_JOB_UID is "*)
+  # If the agent does not answer, the controller's own check at the submission has to do (controller/submitters.ts).
+  if [ $? -eq 6 ]; then
     scontrol update JobId="$SLURM_JOB_ID" Comment="$(echo "$clash" | head -n 1)"
     scontrol requeuehold "$SLURM_JOB_ID" || scancel "$SLURM_JOB_ID"
-    exit 1 ;;
-  esac
+    exit 1
+  fi
 fi
 # shellcheck disable=SC2174
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 "$gpu_jobs" && echo "$SLURM_JOB_GPUS" >"$gpu_jobs/$SLURM_JOB_ID"; }
