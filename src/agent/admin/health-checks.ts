@@ -201,6 +201,12 @@ function reportChecks(members: readonly Member__Output[]): Check[] {
     : [check('reports', 'starting', `waiting for the first reports of ${listed(names)}`)];
 }
 
+const storesHomes = ({ services }: Member__Output) =>
+  services.some(
+    ({ service, role, state }) =>
+      service === 'home' && role === 'storage' && !['released', 'absent'].includes(state),
+  );
+
 function serviceChecks(members: readonly Member__Output[]): Check[] {
   // Skip dead members: `membersCheck` already reports them, and their last service reports are stale.
   const reports = members
@@ -212,8 +218,8 @@ function serviceChecks(members: readonly Member__Output[]): Check[] {
       if (name === 'backup') return check(name, 'ok', all[0]?.detail ?? '');
       const count = (state: string) => all.filter(each => each.state === state).length;
       const others = ['draining', 'drained'].filter(count).map(state => `, ${count(state)} ${state}`);
-      const copies = name === 'home' ? all.filter(({ role }) => role === 'storage') : [];
-      if (copies.length === 1) others.push(`; only ${copies[0]?.member} has a copy of the files`);
+      const [keeper, second] = name === 'home' ? members.filter(storesHomes) : [];
+      if (keeper && !second) others.push(`; only ${keeper.name} has a copy of the files`);
       return check(name, 'ok', `${countText(count('ready'), 'node')} ready${others.join('')}`);
     }
     // Report a cause that several members share only once.

@@ -196,3 +196,18 @@ test('top does not pass control characters from other members to the terminal', 
   assert.match(stdout, /atlas is drained: new fans\?\[2J/);
   assert.ok(!stdout.includes('\u001b'));
 });
+
+test('status says when only one member has a copy, whichever of its reports comes first', async () => {
+  const [mount, storage] = [report('home', 'mount'), report('home', 'storage')];
+  const status = async (ofAtlas: (typeof mount)[], ofBorea: (typeof mount)[]) => {
+    return (
+      await clusterctlWith(
+        { ...healthy(), listMembers: { members: [runs('atlas', ...ofAtlas), runs('borea', ...ofBorea)] } },
+        'status',
+      )
+    ).stdout;
+  };
+  const released = report('home', 'storage', 'released');
+  assert.match(await status([released, mount], [mount, storage]), /only borea has a copy/);
+  assert.doesNotMatch(await status([storage, mount], [mount, storage]), /has a copy/);
+});
