@@ -44,13 +44,14 @@ function follow(entry: Entry, { on = () => a, values, ...options }: Options = {}
 }
 
 /** Like `follow`, but the editor replaces a section with the YAML example under the heading. */
-function followWithExample(task: Entry): Promise<string> {
+function followWithExample(task: Entry, mayExitWith = 0): Promise<string> {
   const names = { atlas: b.name, ceres: c.name, dione: a.name };
   a.writeFile('/root/example.yaml', replaced(exampleOf(task), names));
   const [section = ''] = exampleOf(task).split(':');
   a.writeFile('/root/edit', `sed -i '${withoutSection(section)}' "$1"; cat /root/example.yaml >>"$1"`);
   return follow(task, {
     values: { 'clusterctl config edit': "EDITOR='sh /root/edit' clusterctl config edit" },
+    mayExitWith,
   });
 }
 
@@ -119,7 +120,7 @@ test('change the SLURM settings, and restore them from a backup', async () => {
 });
 
 test('change the Kubernetes settings before k3s is installed', async () => {
-  await followWithExample('Change Kubernetes settings');
+  assert.match(await followWithExample('Change Kubernetes settings', 6), /no effect until .*k3s enable/);
   assert.match(await control(a, 'config', 'show'), /serviceCidr: 10.96.0.0\/16/);
   const plan = await control(a, 'backup', 'restore', '--file', '/root/cluster.json', '--dry-run');
   assert.match(plan, /^k3s settings: not restored because the backup has none/m);

@@ -47,7 +47,7 @@ test('a new user has the same UID on all members, and can log in with an SSH key
       stderr,
     );
   }
-  assert.match(await done(a, ['getent', 'shadow', 'ada']), /^ada:!/, 'the user has a password');
+  assert.match(await done(a, ['getent', 'shadow', 'ada']), /^ada:\*:/, 'the user has a password');
 });
 
 test('the user can run a job on all members', async () => {
