@@ -55,7 +55,7 @@ test("a machine's own /cluster is not hidden", async () => {
 useradd -m -u 20002 ada; useradd -m -u 20000 bob; echo local >~ada/file; mkdir -p /cluster/data; echo theirs >/cluster/data/file`,
   );
   const join = async () => await attempt(d, `timeout 40 env ${await asRoot(a, 'clusterctl invite')}`);
-  assert.match((await join()).text, /ada has UID 20002 here/);
+  assert.match((await join()).text, /change the UID of ada from 20002.*confirmation required/s);
   await shell(d, 'userdel ada; userdel bob');
   await join();
   await untilStatus(a, /^home +failing +node-d: \/cluster\/data is not from this cluster/m);

@@ -36,7 +36,7 @@ step('a renamed server has its new name in Kubernetes, and the data stays', asyn
 });
 
 step('a server that leaves runs nothing of Kubernetes any more', async () => {
-  await asRoot(c, 'rm /etc/systemd/system/k3s.service.d/20-slow-machine.conf; clusterctl leave --yes');
+  await asRoot(c, 'clusterctl leave --yes');
   await untilNodes('gpu-1', 'node-a');
   const left =
     "pgrep -l 'k3s|containerd'; ls /etc/systemd/system | grep k3s; which k3s; findmnt | grep -E 'kubelet|k3s'";
