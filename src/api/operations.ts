@@ -83,11 +83,14 @@ export function standingFailures<
   Operation extends Pick<Operation__Output, 'id' | 'service' | 'role' | 'outcome' | 'reason'>,
 >(operations: readonly Operation[], memberOf: (operation: Operation) => string): Operation[] {
   const latest = new Map<string, Operation>();
-  for (const operation of operations.toSorted((a, b) => a.id - b.id))
-    latest.set(
-      `${operation.service}/${operation.role}/${operation.role === 'restore' ? '' : memberOf(operation)}`,
-      operation,
-    );
+  for (const operation of operations.toSorted((a, b) => a.id - b.id)) {
+    const { service, role, outcome } = operation;
+    const member = role === 'restore' ? '' : memberOf(operation);
+    // Nobody can repair anything on a member that has been removed.
+    if (role === 'remove' && outcome === 'done')
+      for (const key of latest.keys()) if (key.endsWith(`/${member}`)) latest.delete(key);
+    latest.set(`${service}/${role}/${member}`, operation);
+  }
   return [...latest.values()].filter(
     ({ role, outcome, reason }) => outcome === 'failed' && !leaveNoFault.has(role) && !noProblem.has(reason),
   );

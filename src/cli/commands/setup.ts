@@ -242,8 +242,11 @@ async function progressOf({ client }: Session, needsAccounting: boolean): Promis
     const isIn = (role: string, ...states: readonly string[]) =>
       own.services.some(each => each.role === role && states.includes(each.state));
     const hasFirewall = own.drainReasons.health?.includes('firewall');
+    // The health check of the shared folders fails until they have been mounted for the first time.
+    const awaitsHome = /\bhome\b/.test(own.drainReasons.health ?? '') && !isIn('mount', 'failing');
     const isDone =
-      isIn('worker', 'ready', 'draining', 'drained') &&
+      (isIn('worker', 'ready') || (own.drain !== '' && isIn('worker', 'draining', 'drained'))) &&
+      !awaitsHome &&
       !isIn('accounts', 'starting') &&
       !isIn('checks', 'starting') &&
       (!needsAccounting || isIn('accounting', 'ready'));

@@ -35,7 +35,7 @@ step('the files stay usable while one member has the next release, and status sa
   site.publish('next', upgradePackages(debianTree('trixie'), c));
   await asRoot(
     c,
-    `clusterctl member drain node-c --yes; sed -i s/bookworm/next/g /etc/apt/sources.list; apt-get update
+    `clusterctl member drain node-c; sed -i s/bookworm/next/g /etc/apt/sources.list; apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get full-upgrade --yes --no-install-recommends; sync`,
   );
   await lab.powerOff(c.name);

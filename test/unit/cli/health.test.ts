@@ -87,6 +87,19 @@ const cases: readonly (readonly [
     'operations    failed     slurm worker setup on borea failed at step 0 of 0: munge-missing',
   ],
   [
+    'a failed operation does not count once its member has been removed',
+    ({ listOperations: operations, getStatus: status }) => {
+      operations.operations = [
+        operation(21, 'dione', 'failed'),
+        operation(22, 'borea', 'failed', { steps: [] }),
+        operation(30, 'dione', 'done', { kind: 'remove', service: 'machine', role: 'remove' }),
+      ];
+      status.operationsFailed = 1;
+    },
+    'DEGRADED',
+    'operations    failed     slurm worker setup on borea failed at step 0 of 0: munge-missing',
+  ],
+  [
     'a leader without a majority needs attention',
     cluster => {
       cluster.getLeader = refusal('UNAVAILABLE', 'no-quorum', 'this node cannot reach a majority');
@@ -200,12 +213,8 @@ test('top does not pass control characters from other members to the terminal', 
 test('status says when only one member has a copy, whichever of its reports comes first', async () => {
   const [mount, storage] = [report('home', 'mount'), report('home', 'storage')];
   const status = async (ofAtlas: (typeof mount)[], ofBorea: (typeof mount)[]) => {
-    return (
-      await clusterctlWith(
-        { ...healthy(), listMembers: { members: [runs('atlas', ...ofAtlas), runs('borea', ...ofBorea)] } },
-        'status',
-      )
-    ).stdout;
+    const listMembers = { members: [runs('atlas', ...ofAtlas), runs('borea', ...ofBorea)] };
+    return (await clusterctlWith({ ...healthy(), listMembers }, 'status')).stdout;
   };
   const released = report('home', 'storage', 'released');
   assert.match(await status([released, mount], [mount, storage]), /only borea has a copy/);
