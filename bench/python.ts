@@ -6,7 +6,7 @@ import type { Host } from '../test/harness/lab/host.ts';
 
 const runs = 5;
 const places = {
-  'local disk': 'unset UV_PREVIEW_FEATURES; cd /scratch/ada',
+  'local disk': 'PATH=/usr/bin:$PATH; cd /scratch/ada',
   'home folder': 'cd',
 };
 
@@ -30,7 +30,7 @@ try {
         };
       };
       for (const host of [b, a])
-        await ssh('ada', host, `${enter}; rm -rf project "$UV_CACHE_DIR"; ${newProject}; sync`);
+        await ssh('ada', host, `${enter}; rm -rf project /scratch/ada/.cache; ${newProject}; sync`);
       await measure('create', a, `uv add -q ${sciencePackages.join(' ')}`);
       if (place === 'local disk')
         await ssh(

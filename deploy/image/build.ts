@@ -52,7 +52,7 @@ await endWithBuildError(async () => {
         }),
       sizeOf,
     ),
-    ...settings.keyrings,
+    ...settings.extraDebs,
     settings.tailscale ??
       (await step('tailscale', () => tailscalePackage(kept, epoch, architecture), sizeOf)),
   ];

@@ -8,6 +8,8 @@ const suitesWithRepart: ReadonlySet<string> = new Set(['bookworm', 'jammy', 'nob
 
 /** What researchers need on their first day. The build adds uv. */
 const researchTools = ['acl', 'git', 'g++', 'make', 'python3-dev', 'python3-venv', 'tmux'];
+/** A release adds Apptainer itself. */
+const forApptainer = ['fuse-overlayfs', 'fuse3', 'squashfs-tools', 'squashfuse'];
 
 export function imagePackages({
   hasFirmware,
@@ -60,7 +62,7 @@ export function imagePackages({
     'mariadb-server',
     'glusterfs-server',
     'nfs-common',
-    'crun',
+    ...forApptainer,
     'libpmix-dev',
     'openmpi-bin',
     // Backups.

@@ -30,8 +30,8 @@ export interface ImageSettings extends PackageSettings {
   readonly authorizedKeys: string | undefined;
   /** Path to a Tailscale Debian package; undefined to build from source. */
   readonly tailscale: string | undefined;
-  /** Packages that add apt sources and their keys, so that the machine gets updates. */
-  readonly keyrings: readonly string[];
+  /** Files of additional packages, such as those with the apt sources that bring updates. */
+  readonly extraDebs: readonly string[];
   /** k3s files; undefined for an image without Kubernetes. */
   readonly k3s: K3sFiles | undefined;
   readonly formats: readonly Format[];
@@ -91,9 +91,9 @@ export function imageSettings(root: string, environment: Environment): ImageSett
     clusterKey: clusterKeyFrom(root, environment),
     authorizedKeys: publicKeysFrom(root, environment),
     tailscale: file('TAILSCALE'),
-    keyrings: (environment.KEYRING_DEBS?.split(',') ?? [])
+    extraDebs: (environment.EXTRA_DEBS?.split(',') ?? [])
       .filter(Boolean)
-      .map(path => readableFile('KEYRING_DEBS', resolve(root, path))),
+      .map(path => readableFile('EXTRA_DEBS', resolve(root, path))),
     k3s: program === undefined ? undefined : k3sFiles({ program, images }, packages.architecture),
     formats: formats.filter(format => wanted.includes(format)),
   };

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { protoFilesIn } from '../../src/api/proto-files.ts';
+import { jobProgram } from '../../src/model/containers.ts';
 import type { Entry, Package } from './deb.ts';
 import { debianChangelog, manualPage, type Page } from './pages.ts';
 import { addonName } from './program/native-addon.ts';
@@ -18,6 +19,7 @@ export type ContentOptions = Pick<PackageSettings, 'root' | 'version' | 'epoch'>
 export interface ProgramParts {
   readonly executable: string;
   readonly addon: string;
+  readonly plugins: readonly Entry[];
   /** Licences of Node and of all bundled packages. */
   readonly notices: string;
 }
@@ -72,7 +74,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       Recommends:
         'munge, clusteros-slurm | slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, rsync, chrony | time-daemon',
       Suggests:
-        'clusteros-machine, crun, glusterfs-server, iw, mariadb-server-core, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
+        'clusteros-apptainer | apptainer, clusteros-machine, glusterfs-server, iw, mariadb-server-core, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
     },
     summary: 'SLURM and Kubernetes cluster for the machines of a tailnet',
     description: [
@@ -112,10 +114,12 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
   };
 }
 
-function programs({ executable, addon }: ProgramParts): Entry[] {
+function programs({ executable, addon, plugins }: ProgramParts): Entry[] {
   return [
     { path: '/usr/lib/clusteros/clusteros', copy: executable, mode: 0o755 },
     { path: `/usr/lib/clusteros/${addonName}`, copy: addon },
+    { path: jobProgram, link: 'clusteros' },
+    ...plugins,
     ...pages.map(({ name }) => ({ path: `/usr/bin/${name}`, link: '../lib/clusteros/clusteros' })),
   ];
 }

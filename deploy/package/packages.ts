@@ -11,12 +11,19 @@ import { makeExecutable } from './executable.ts';
 import { workFolder } from './folders.ts';
 import { runtimeFor } from './runtime.ts';
 import type { PackageSettings } from './settings.ts';
+import { compilerPackage, spankPlugins } from './spank.ts';
 import { megabytes, requirePrograms, sizeOf, step } from './tools.ts';
 
 /** The programs that `buildPackages` runs, each with its Debian package. */
 export function programsForPackages(architecture: ArchitectureName): Readonly<Record<string, string>> {
   const { binutils } = architectures[architecture];
-  return { 'dpkg-deb': 'dpkg', npm: 'npm', tar: 'tar', [`${binutils.prefix}strip`]: binutils.package };
+  return {
+    'dpkg-deb': 'dpkg',
+    npm: 'npm',
+    tar: 'tar',
+    [`${binutils.prefix}strip`]: binutils.package,
+    ...compilerPackage(architecture),
+  };
 }
 
 /** @returns the paths of the packages clusteros and clusteros-machine @throws BuildError if a program is missing or a step fails */
@@ -42,9 +49,10 @@ export async function buildPackages(settings: PackageSettings): Promise<readonly
     () => makeExecutable({ architecture, runtime: runtime.program, code, work: join(work, 'executable') }),
     sizeOf,
   );
+  const plugins = await step('SPANK plugin', () => spankPlugins(root, architecture, work));
   const notices = `Node.js\n\n${runtime.licence}\n${noticesOf(root, packages)}`;
   const debs = await step('manual pages', () => [
-    clusteros(settings, { executable, addon, notices }),
+    clusteros(settings, { executable, addon, notices, plugins }),
     clusterosMachine(settings),
   ]);
   const files: string[] = [];

@@ -31,7 +31,7 @@ const installPackages = fileURLToPath(new URL('../dev/install-packages', import.
 export function requirePrograms(needed: Readonly<Record<string, string>>): void {
   const missing = Object.keys(needed).filter(program => !isOnPath(program));
   if (missing.length === 0) return;
-  const packages = [...new Set(missing.map(program => needed[program] ?? ''))];
+  const packages = [...new Set(missing.flatMap(program => needed[program]?.split(' ') ?? []))];
   const canInstall = process.getuid?.() === 0 && process.env.DEMO_INSTALL !== '0';
   const argv = ['--for', 'this build', ...packages];
   if (canInstall && spawnSync(installPackages, argv, { stdio: 'inherit' }).status === 0) return;

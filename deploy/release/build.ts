@@ -26,6 +26,7 @@ import { BuildError, endWithBuildError, requirePrograms, run, sizeOf, step, warn
 import { uvPackage } from '../package/uv.ts';
 import { publishedSources, slurmPackage } from '../slurm/package.ts';
 import { downloadSources } from '../slurm/sources.ts';
+import { apptainerArchitecture, apptainerPackage, apptainerReleaseUrl } from './apptainer.ts';
 import { resticPackage } from './debian.ts';
 import { downloadK3s, downloadTailscale } from './downloads.ts';
 import { k3sPackage, k3sReleaseUrl, ownKeyring, tailscaleKeyring } from './packages.ts';
@@ -51,6 +52,7 @@ function releaseSettings(environment: Environment) {
     ...packageSettings(root, { RELEASE: '1', OUT: 'dist/release', ...environment }),
     url: address('URL', ''),
     k3sUrl: address('K3S_URL', k3sReleaseUrl),
+    apptainerUrl: address('APPTAINER_URL', apptainerReleaseUrl),
     tailscaleUrl: address('TAILSCALE_URL', 'https://pkgs.tailscale.com/stable'),
     signingKey: resolve(
       root,
@@ -145,6 +147,8 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
   // Download first, so that a wrong address does not cost a build.
   const tailscale = settings.hasImage ? downloadTailscale(`${tailscaleUrl}/debian`, suite, work) : undefined;
   const sources = settings.hasSlurm ? downloadSources(work) : undefined;
+  const hasApptainer = settings.hasImage || settings.targets.includes(apptainerArchitecture);
+  const apptainer = hasApptainer && (await make(apptainerPackage(settings.apptainerUrl, work)));
   for (const architecture of settings.targets) {
     await make(k3sPackage(await downloadK3s(settings.k3sUrl, architecture, work), architecture));
     await make(await uvPackage(architecture, join(root, 'build/uv')));
@@ -158,7 +162,10 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
     const second = await make(
       tailscaleKeyring({ version, url: `${tailscaleUrl}/debian`, keys: tailscale.keys }, suite),
     );
-    buildImage(settings, folder, work, { TAILSCALE: tailscale.deb, KEYRING_DEBS: `${keyring},${second}` });
+    buildImage(settings, folder, work, {
+      TAILSCALE: tailscale.deb,
+      EXTRA_DEBS: `${keyring},${second},${apptainer}`,
+    });
   }
   // A released file never changes, even if k3s has the same version again.
   for (const name of earlier) cpSync(join(settings.out, name), join(folder, name));
@@ -179,7 +186,13 @@ async function buildRelease(settings: Settings, signer: Signer, folder: string, 
 await endWithBuildError(async () => {
   const settings = releaseSettings(process.env);
   const { out, url, version } = settings;
-  requirePrograms({ gpg: 'gnupg', 'gpg-agent': 'gnupg', 'apt-ftparchive': 'apt-utils', curl: 'curl' });
+  requirePrograms({
+    gpg: 'gnupg',
+    'gpg-agent': 'gnupg',
+    'apt-ftparchive': 'apt-utils',
+    curl: 'curl',
+    readelf: 'binutils',
+  });
   if (!url.startsWith('https:'))
     warn('URL does not use https, so anyone on the network can replace install.sh.');
   if (!settings.hasSlurm) warn('With SLURM=0, only machines with the same release can form a cluster.');

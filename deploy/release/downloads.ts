@@ -7,7 +7,7 @@ import { privateApt } from '../package/private-apt.ts';
 import { sumOf } from '../package/sums.ts';
 import { BuildError, run } from '../package/tools.ts';
 
-const curl = (url: string, ...args: readonly string[]) =>
+export const curl = (url: string, ...args: readonly string[]) =>
   run('curl', [url, '--fail', '--silent', '--show-error', '--location', ...args]);
 
 /** Returns the path of the k3s program. @param url the folder of a k3s release @throws BuildError */

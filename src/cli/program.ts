@@ -1,6 +1,7 @@
 // Defines the clusterctl commands, and runs the one given on the command line.
 import { CommanderError } from 'commander';
 import { version } from '../api/version.ts';
+import { JobError } from '../jobs/job-error.ts';
 import { addBackup } from './commands/backup.ts';
 import { addCluster } from './commands/cluster.ts';
 import { addCompletion } from './commands/completion.ts';
@@ -21,6 +22,7 @@ import { addProject } from './commands/project.ts';
 import { addRun } from './commands/run.ts';
 import { addService } from './commands/service.ts';
 import { addSetup } from './commands/setup.ts';
+import { addStage } from './commands/stage.ts';
 import { addStatus } from './commands/status.ts';
 import { addTop } from './commands/top.ts';
 import { addUpgrade } from './commands/upgrade.ts';
@@ -56,7 +58,7 @@ const groups = {
     addCluster,
     addWait,
   ],
-  'User commands:': [addUser, addProject, addHome, addWorkspace],
+  'User commands:': [addUser, addProject, addHome, addWorkspace, addStage],
   'Software commands:': [addPackage, addUpgrade, addRun, addService, addK3s, addGpu],
   'Key and backup commands:': [addKey, addBackup],
   'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],
@@ -97,9 +99,9 @@ export async function run(argv: readonly string[], shell: Shell): Promise<number
     // Commander throws a CommanderError after printing the help or the version. The exit code is 0 if the user explicitly requested that
     // output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.done : exitCode.usage;
-    if (!(error instanceof CliError)) throw error;
+    if (!(error instanceof CliError || error instanceof JobError)) throw error;
     note(shell, `error: ${error.message}`);
     if (error.hint !== '') hint(shell, error.hint);
-    return error.code;
+    return error instanceof CliError ? error.code : exitCode.failed;
   }
 }

@@ -113,6 +113,8 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   const hasMpi =
     wish.hasMpi &&
     (await add(missing(mpiPackages), isNew ? without('MPI') : 'the agent will try to install MPI'));
+  if (installer === 'script' && !(await host.which('apptainer')))
+    await add(['clusteros-apptainer'], 'this machine cannot run containers');
   // Its apt source is added later.
   if (usesTailnet && !(await host.which('tailscaled'))) {
     const fix = 'install it (tailscale.com/download), or create the cluster with --no-tailscale';

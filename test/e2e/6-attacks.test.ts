@@ -180,22 +180,17 @@ step('a user cannot create the home folder of somebody else', async () => {
 });
 
 step('a user cannot become root through a container', async () => {
-  // SLURM runs the commands that query and delete a container as root, in a shell, and with a folder of the user.
+  // slurmstepd, which is root, reads the options. This stand-in for Apptainer shows who gets them.
+  a.writeFile('/usr/local/bin/apptainer', '#!/bin/sh\nid -un\n', { mode: 0o755 });
   const output = await login(
     'eve',
     a,
-    `sh /opt/clusteros/test/harness/fixtures/make-bundle.sh; cp -a bundle '/tmp/b;id>injected'
-srun --mem=10 -w node-a --container '/tmp/b;id>injected' sh -c 'echo ran'`,
+    `touch '/tmp/b;id>injected'
+srun --mem=10 -w node-a --container-image='/tmp/b;id>injected' --container-mounts='$(id>/injected)' true`,
   );
-  assert.equal(output, 'ran\n');
+  assert.equal(output, 'eve\n');
   await until(a, { what: 'the job to end' }, async () => (await done(a, ['squeue', '--noheader'])) === '');
   assert.equal(await exists(a, '/injected'), false);
-  await shell(
-    a,
-    'install -d -o eve /var/tmp/step; mkdir /var/tmp/step/crun; touch /var/tmp/step/crun/of-root',
-  );
-  const { stderr } = await a.run(['/etc/slurm/clusteros-container', 'delete', '/var/tmp/step/crun', 'id']);
-  assert.match(stderr, /of-root.*Permission denied/, "the clean-up does not run as the folder's owner");
 });
 
 step('the account slurm cannot make root change a file', async () => {

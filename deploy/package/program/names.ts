@@ -3,6 +3,7 @@
 export const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   'node-agent': () => import('../../../src/agent/main.ts'),
   clusterctl: () => import('../../../src/cli/main.ts'),
+  'clusteros-job': () => import('../../../src/jobs/main.ts'),
   'tailscale-auth': () => import('../../../src/boot/tailscale-auth.ts'),
   'wait-for-tailscale': () => import('../../../src/boot/wait-for-tailscale.ts'),
   'first-boot': () => import('../../../src/boot/first-boot.ts'),

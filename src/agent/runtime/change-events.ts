@@ -3,6 +3,7 @@
 
 import type { MemberRecord } from '../../membership/member.ts';
 import { accusersOf } from '../../membership/member.ts';
+import { mainServices } from '../../model/main-services.ts';
 import type { Operation } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterState, SavedRecord } from '../../model/state/cluster-state.ts';
@@ -36,10 +37,15 @@ export function reportMember(
     const former = before?.services.find(
       each => each.service === report.service && each.role === report.role,
     );
+    const isRoutine = !mainServices.includes(report.service) && !hasProblem(report) && !hasProblem(former);
+    if (isRoutine) continue;
     if (former?.state !== report.state || former.token !== report.token || former.reason !== report.reason)
       reportService(log, member, report);
   }
 }
+
+const hasProblem = (report: ServiceReport | undefined) =>
+  report?.state === 'failing' || Boolean(report?.reason);
 
 function reportService(
   log: EventLog,
@@ -47,7 +53,7 @@ function reportService(
   { service, role, token, state, reason, detail }: ServiceReport,
 ): void {
   const details = { member, fields: { service, role, token, reason } };
-  const what = `${service} ${role} on ${member}`;
+  const what = `${service === role ? service : `${service} ${role}`} on ${member}`;
   if (state === 'ready' && reason === '') log.report('service.ready', `${what} is ready`, details);
   else if (state === 'ready')
     log.report('service.warned', `${what} is ready, with a warning: ${detail}`, details);

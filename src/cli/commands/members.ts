@@ -1,8 +1,9 @@
 // `clusterctl members`: lists the members and their states, as seen by this node.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MemberList__Output } from '../../api/gen/clusteros/v1/MemberList.ts';
-import { worstReports } from '../../api/health.ts';
+import { levelOf, worstReports } from '../../api/health.ts';
 import { countText, listed, tallyText } from '../../api/text.ts';
+import { mainServices } from '../../model/main-services.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { addressColumn, lossText, rttText, seenText, tagsText } from '../member-text.ts';
 import { formats, isTable, type Noun, printChanges, printList } from '../output.ts';
@@ -138,9 +139,13 @@ function advise(shell: Shell, problem: string, names: readonly string[], advice:
     );
 }
 
-/** Lists a member's services, such as `slurm,k3s:failing`. If a service is ready but has a problem, its reason code follows the colon. */
+const placeOf = (service: string) => [...mainServices, service].indexOf(service);
+
+/** Lists a member's main services, and the others if they are not ready, such as `slurm,k3s:failing`. If a service is ready but has a problem, its reason code follows the colon. */
 function servicesText(member: Member__Output): string {
   return worstReports(member)
+    .filter(report => mainServices.includes(report.service) || levelOf(report) !== 'ready')
+    .sort((a, b) => placeOf(a.service) - placeOf(b.service) || a.service.localeCompare(b.service))
     .map(({ service, state, reason }) =>
       [service, state === 'ready' ? reason : state].filter(Boolean).join(':'),
     )

@@ -1,6 +1,7 @@
 #!/bin/bash
 # The job of "clusterctl workspace". It runs sshd as the user, so sshd cannot admit anybody else, and all sessions stay within the job.
 # The job puts its port into its comment, or "error: " and a reason. It expects its host key in WORKSPACE_KEY.
+: "${image?}"
 say() {
   for delay in 1 2 4 8 16 32 64; do scontrol update "JobId=$SLURM_JOB_ID" "Comment=$1" && return; sleep $delay; done
   exit 1
@@ -13,6 +14,12 @@ trap 'grep -lszx "CLUSTEROS_WORKSPACE=$SLURM_JOB_ID" /proc/[0-9]*/environ | cut 
 trap exit TERM
 (umask 077; echo "$WORKSPACE_KEY" >"$work/key")
 unset WORKSPACE_KEY
+if [ -n "$image" ]; then
+  say "pulling $image"
+  "${container:?}" "container-image=$image" -- true 2>"$work/errors" || fail "$(sed -n 's/^\(error\|hint\|FATAL\): *//p' "$work/errors" | paste -sd ' ')"
+  printf '%s' "${enter:?}" >"$work/enter"
+  chmod +x "$work/enter"
+fi
 {
   cat <<END
 HostKey "$work/key"
@@ -21,11 +28,12 @@ AllowUsers $(id -un)
 AuthenticationMethods publickey
 AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/clusteros/%u
 AcceptEnv LANG LC_*
-Subsystem sftp internal-sftp
+Subsystem sftp /usr/lib/openssh/sftp-server
 END
-  # sshd starts each session with an empty environment.
+  [ -z "$image" ] || echo "ForceCommand $work/enter"
+  # sshd starts each session with an empty environment. SLURM's variables stay out, because new jobs would take them as options.
   printf 'SetEnv CLUSTEROS_WORKSPACE=%s' "$SLURM_JOB_ID"
-  env -0 | grep -zE '^((SLURMD?|CUDA|ROCR|GPU|ZE|NCCL|GLOO|TP|UCX|OMPI|UV|PIP|HF)_|(TMPDIR|CONDA_PKGS_DIRS|USE_LIBUV|CLUSTEROS_INTERFACE)=)' |
+  env -0 | grep -zE '^((SLURM_CLUSTEROS|APPTAINER|CUDA|ROCR|GPU|ZE|NCCL|GLOO|TP|UCX|OMPI|UV|PIP|HF)_|(TMPDIR|CONDA_PKGS_DIRS|USE_LIBUV|CLUSTEROS_INTERFACE)=)' |
     sed -z 's/[\\"]/\\&/g; s/.*/ "&"/' | tr -d '\0\n'
   echo
 } >"$work/config"

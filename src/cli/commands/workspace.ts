@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
-import { readScript } from '../../host/scripts.ts';
+import { readScript, withVariables } from '../../host/scripts.ts';
+import { containerScript } from '../../model/containers.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { waitTimeoutMsDefault } from '../limits.ts';
@@ -16,6 +17,7 @@ import { countFrom, durationFrom, mibFrom, type Session, type Verb } from '../ve
 const examples = `Examples:
   clusterctl workspace start --gpus 1 --time 4h
   clusterctl workspace start big --cores 16 --memory 64G   # a second one
+  clusterctl workspace start --image python:3.13
   clusterctl workspace stop
 `;
 
@@ -41,6 +43,7 @@ export function addWorkspace(program: Verb): void {
     .option('--cores <N>', 'number of cores', '1')
     .option('--memory <SIZE>', 'memory', '2G')
     .option('--time <DURATION>', 'the workspace ends after this time', '4h')
+    .option('--image <IMAGE>', 'run all sessions in this container image, such as python:3.13')
     .option('--partition <PARTITION>', 'SLURM partition')
     .option('--node <NAME>', 'run on this member')
     .run(start);
@@ -106,14 +109,20 @@ interface StartFlags {
   readonly cores: string;
   readonly memory: string;
   readonly time: string;
+  readonly image?: string;
   readonly partition?: string;
   readonly node?: string;
+}
+
+async function pinned({ shell }: Session, image: string): Promise<string> {
+  const { resolveImage } = await import('../../jobs/images/resolve.ts');
+  return await resolveImage(image, line => note(shell, line));
 }
 
 /** Returns the ID of the job. All of a user's workspaces have the same host key, so SSH never warns that it has changed. */
 async function submit(
   session: Session,
-  { gpus = '0', cores, memory, time, partition, node }: StartFlags,
+  { gpus = '0', cores, memory, time, image = '', partition, node }: StartFlags,
   name: string,
 ): Promise<string> {
   const { homedir } = userInfo();
@@ -132,9 +141,14 @@ async function submit(
     await runLocal(session, ['mkdir', '-p', '-m', '700', `${homedir}/.ssh`]);
     await runLocal(session, ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', keyFile]);
   }
+  const variables = { image, container: containerScript };
+  const enter = withVariables(readScript(new URL('./workspace-enter.sh', import.meta.url)), variables);
   const inputs = {
-    input: readScript(new URL('./workspace-job.sh', import.meta.url)),
-    env: { WORKSPACE_KEY: (await readInput(keyFile)).toString() },
+    input: withVariables(readScript(new URL('./workspace-job.sh', import.meta.url)), { ...variables, enter }),
+    env: {
+      WORKSPACE_KEY: (await readInput(keyFile)).toString(),
+      ...(image && { SLURM_CLUSTEROS_IMAGE: image, SLURM_CLUSTEROS_PINNED: await pinned(session, image) }),
+    },
   };
   return (
     await runLocal(
@@ -168,7 +182,7 @@ async function start(session: Session, flags: StartFlags, name: string): Promise
         `job ${job} has ended: ${/^error: (.*)/.exec(own?.comment ?? '')?.[1] ?? own?.state}`,
       );
     if (!isOpen(own))
-      return `job ${job} is ${own.reason === 'None' ? 'starting' : `waiting (${own.reason}), also if you press Ctrl-C`}`;
+      return `job ${job} is ${own.reason === 'None' ? own.comment.replace('(null)', '') || 'starting' : `waiting (${own.reason}), also if you press Ctrl-C`}`;
     note(shell, `The workspace runs on ${own.node} as job ${job}, and has ${own.left} left.`);
     return undefined;
   });

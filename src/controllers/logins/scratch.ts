@@ -1,6 +1,7 @@
 // Gives each user a folder on this machine's own disk, points caches there, and deletes what has not been used for a month.
+import { basename, dirname } from 'node:path';
 import { z } from 'zod';
-import { confMark, keepFiles, textOf } from '../../host/file-text.ts';
+import { confMark, keepFiles, sizeOf, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
@@ -8,7 +9,17 @@ import { mountedVolume, type Scratch, scratchOf } from '../../host/scratch.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { reloadSshd } from '../../host/sshd.ts';
 import { runAsUser, runUnconfined } from '../../host/systemd.ts';
-import { cacheVariables, scratchFolder, scratchReadyFile, tmpdirsName } from '../../model/scratch.ts';
+import { jobProgram } from '../../model/containers.ts';
+import {
+  cacheVariables,
+  environmentsName,
+  imagesName,
+  scratchFolder,
+  scratchReadyFile,
+  stagedName,
+  tmpdirsName,
+  uvCommand,
+} from '../../model/scratch.ts';
 import type { User } from '../../model/users.ts';
 import { isAtLimit, isNearlyFull, keepLimitsOn, limitFor, subvolumesOn } from './scratch-limits.ts';
 
@@ -42,6 +53,30 @@ const sshdText = (users: readonly User[]) =>
     )
     .join('')}`;
 
+const uv = '/usr/bin/uv';
+const uvScriptFile = '/etc/clusteros-uv';
+const uvScript = withVariables(
+  readScript(new URL('./uv.sh', import.meta.url)),
+  { job_program: jobProgram, uv },
+  confMark,
+);
+
+async function hasUv(host: Host): Promise<boolean> {
+  const isInstalled = (await host.listFolder(dirname(jobProgram))).includes(basename(jobProgram));
+  return isInstalled && (await sizeOf(host, uv).catch(() => 0)) > 0;
+}
+
+/** A uv that the lab has put in that place stays. Its environments are then in the shared folders, which is slow but correct. */
+export async function keepUv(host: Host, isWanted: boolean): Promise<void> {
+  const { text: present, size } = await host.readEnd(uvCommand, 4096).catch(() => ({ text: '', size: 1 }));
+  if (size > 0 && !present.includes(confMark)) return;
+  const text = isWanted && (await hasUv(host)) ? uvScript : undefined;
+  // The agent's own /usr is read-only.
+  if (size > 0 && text === undefined) await runUnconfined(host, ['rm', uvCommand]);
+  await keepFiles(host, { [uvScriptFile]: text }, 0o755);
+  if (size === 0 && text !== undefined) await runUnconfined(host, ['ln', '-s', uvScriptFile, uvCommand]);
+}
+
 /** Without users, removes the settings. */
 export async function keepVariables(host: Host, users: readonly User[]): Promise<void> {
   const ifUsed = (text: string) => (users.length > 0 ? text : undefined);
@@ -59,9 +94,22 @@ async function foldersAt(host: Host, paths: readonly string[]): Promise<Readonly
   });
 }
 
+const mountPoints = async (host: Host) =>
+  (await textOrEmpty(host, '/proc/self/mounts')).split('\n').map(line => line.split(' ')[1]);
+
+/** A subvolume has a device number of its own, and Apptainer refuses to build an image in a folder whose device is not that of a mount. */
+async function mountOnThemselves(host: Host, folders: readonly string[]): Promise<void> {
+  const present = await mountPoints(host);
+  for (const folder of folders)
+    if (!present.includes(folder)) await runUnconfined(host, ['mount', '--bind', folder, folder]);
+}
+
 const folderOf = (name: string) => `${scratchFolder}/${name}`;
 export const cleanScript = withVariables(readScript(new URL('./clean-scratch.sh', import.meta.url)), {
   tmpdirs: tmpdirsName,
+  images: imagesName,
+  environments: environmentsName,
+  staged: stagedName,
 });
 const createdShape = z.record(z.string(), z.string());
 
@@ -83,7 +131,7 @@ export class ScratchFolders {
       isNearlyFull(space),
       ...all.map(each => [limitFor(each, all, space), isAtLimit(each)]),
     ];
-    return `${volume} ${await textOf(host, scratchReadyFile)} ${limits}`;
+    return `${volume} ${await textOf(host, scratchReadyFile)} ${limits} ${await hasUv(host)}`;
   }
 
   /** Gives each user her folder and her limit. @throws Error if somebody cannot use the scratch space */
@@ -106,6 +154,11 @@ export class ScratchFolders {
       if (entry && !created.has(user.name)) foreign.push(user);
       else await this.#create(host, scratch, user, entry);
     }
+    if (scratch.volume)
+      await mountOnThemselves(
+        host,
+        users.filter(each => !foreign.includes(each)).map(({ name }) => folderOf(name)),
+      );
     const shortage = scratch.volume ? await keepLimitsOn(host, scratch.volume, scratch) : '';
     await keepVariables(
       host,
@@ -124,6 +177,8 @@ export class ScratchFolders {
     const rename = (from: string, to: string) =>
       run('mv', '--no-target-directory', folderOf(from), folderOf(to));
     const aside = former ? [`${name}~${former.uid}`] : [];
+    if (former && (await mountPoints(host)).includes(folderOf(name)))
+      await run('umount', '--lazy', folderOf(name));
     for (const each of aside) await rename(name, each);
     // A crash must not leave a folder of root under the user's name.
     const unfinished = `${name}~new`;

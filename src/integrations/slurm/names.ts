@@ -1,4 +1,5 @@
 // Names, ports and paths used by the SLURM integration. SLURM's own paths match the Debian packages.
+import { containerScript } from '../../model/containers.ts';
 import type { SecretKey } from '../../reconcile/controller.ts';
 
 export const service = 'slurm';
@@ -35,9 +36,9 @@ export const files = {
   epilog: '/etc/slurm/clusteros-epilog',
   /** Script that runs before each task of a job. */
   taskProlog: '/etc/slurm/clusteros-task-prolog',
-  /** Specifies how slurmd runs containers. SLURM requires this file name. */
-  containerConf: '/etc/slurm/oci.conf',
-  containerScript: '/etc/slurm/clusteros-container',
+  /** Lists the SPANK plugins: the machine's own, and the one for containers. */
+  pluginsConf: '/etc/slurm/clusteros-plugstack.conf',
+  containerScript,
   /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Each line has a UID whose jobs the script refuses, and the reason. */

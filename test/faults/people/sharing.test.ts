@@ -91,11 +91,8 @@ test('only its owner can enter a workspace and reach Jupyter in it, and nothing 
   const [config = '', host] = /^Host (\S+)\n( {2}.*\n)+/m.exec(output) ?? [];
   await shell(outside, `echo '${config}' >>/root/.ssh/config`);
   assert.match(
-    await shell(
-      outside,
-      `ssh ${host} 'echo $(hostname) $SLURM_JOB_ID $CUDA_VISIBLE_DEVICES $TMPDIR; srun hostname'`,
-    ),
-    /^node-c (\d+) 0 \/scratch\/ada\/\.tmpdirs\/\1\nnode-c\n$/,
+    await shell(outside, `ssh ${host} 'echo $(hostname) $CLUSTEROS_WORKSPACE $CUDA_VISIBLE_DEVICES $TMPDIR'`),
+    /^node-c (\d+) 0 \/scratch\/ada\/\.tmpdirs\/\1\n$/,
   );
   await shell(
     outside,

@@ -1,4 +1,4 @@
-// Runs the MPI and container jobs from docs/first-jobs.md on two members with systemd and shared home folders.
+// Runs MPI jobs, and jobs with awkward names, on two members with systemd and shared home folders.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
@@ -26,11 +26,6 @@ async function asAda(script: string): Promise<string> {
   const { exitCode, stdout, stderr } = await lab.host('node-a').run(argv, { timeoutMs: 60_000 });
   assert.equal(exitCode, 0, `${script}: ${stdout}${stderr}`);
   return stdout;
-}
-
-async function saveBundleConfig(config: object): Promise<void> {
-  lab.host('node-a').writeFile('/opt/config.json', JSON.stringify(config), { mode: 0o644 });
-  await asAda('cp /opt/config.json bundle/config.json');
 }
 
 const fixture = (name: string) =>
@@ -62,48 +57,6 @@ test('MPI programs can run on two members, even if both have the same address on
     'node-a',
     'node-b',
   ]);
-});
-
-test('a container can run on two members without root privileges', async () => {
-  const a = lab.host('node-a');
-  a.writeFile('/opt/make-bundle.sh', fixture('make-bundle.sh'), { mode: 0o644 });
-  await asAda('sh /opt/make-bundle.sh');
-  assert.equal(await asAda('srun --mem=10 -N2 -n2 --container ~/bundle cat /etc/where'), 'inside\ninside\n');
-  // docs/first-jobs.md describes these changes.
-  const config = JSON.parse(await asAda('cat bundle/config.json'));
-  config.mounts.push({ destination: '/cluster', source: '/cluster', type: 'none', options: ['rbind'] });
-  const isolated = config.linux.namespaces as readonly { readonly type: string }[];
-  config.linux.namespaces = isolated.filter(({ type }) => type !== 'network');
-  await saveBundleConfig(config);
-  await asAda("srun --mem=10 --container ~/bundle sh -c 'echo inside > /cluster/home/ada/written'");
-  assert.equal(await asAda('cat written; stat -c %U written'), 'inside\nada\n');
-  await asAda('printf "#!/bin/sh\\ncat /etc/where\\n" > job.sh');
-  assert.equal(
-    await asAda('sbatch --quiet --mem=10 --wait -o where --container ~/bundle job.sh && cat where'),
-    'inside\n',
-  );
-});
-
-test('two members can create the missing mount points of a shared container at the same time', async () => {
-  const config = JSON.parse(await asAda('cat bundle/config.json'));
-  for (let i = 0; i < 10; i++)
-    config.mounts.push({ destination: `/data/${i}/a/b`, source: '/opt', type: 'none', options: ['rbind'] });
-  await saveBundleConfig(config);
-  // The members collide only occasionally, and mostly on a busy computer, so run several rounds.
-  const round = 'rm -rf bundle/rootfs/data && srun --mem=10 -N2 -n2 --container ~/bundle cat /etc/where';
-  for (let i = 0; i < 10; i++) assert.equal(await asAda(round), 'inside\ninside\n');
-});
-
-test('a mount point error is retried three times, but a failed job is not retried', async () => {
-  const failing = await asAda("srun --mem=10 --container ~/bundle sh -c 'echo ran; exit 3'; echo $?");
-  assert.equal(failing, 'ran\n3\n');
-  // This bundle belongs to root, so the user cannot create mount points in it.
-  const a = lab.host('node-a');
-  await asAda('cp -a bundle /var/tmp/bundle && rm -r /var/tmp/bundle/rootfs/data');
-  await done(a, ['chown', '-R', 'root', '/var/tmp/bundle']);
-  const output = await asAda('srun --mem=10 -w node-a --container /var/tmp/bundle cat 2>&1; echo $?');
-  assert.equal(output.match(/trying again/g)?.length, 3, output);
-  assert.match(output, /Permission denied\n.*\n1\n$/);
 });
 
 test('clusterctl top lists the jobs, even if a name contains line breaks and separators', async () => {

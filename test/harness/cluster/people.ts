@@ -8,6 +8,7 @@ import { must } from '../command.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { atHome, type ClusterOptions, loginPackages, shell, startCluster } from './cluster.ts';
+import { untilOutput } from './observe.ts';
 import { wheelsOf } from './wheels.ts';
 
 export async function startLab(options: ClusterOptions = {}) {
@@ -38,12 +39,13 @@ export const sciencePackages = ['numpy', 'scipy', 'pandas'];
 
 /** Installs uv on the members. The outside machine stands in for PyPI. */
 export async function giveUv({ a, b, c, outside }: People): Promise<void> {
-  const wheels = wheelsOf(debianTree('trixie', loginPackages), [...sciencePackages, 'jupyter-server']);
-  must('cp', ['-a', wheels, outside.outside('/opt/wheels')]);
+  for (const names of [[...sciencePackages, 'jupyter', 'tzdata', 'six==1.17.0'], ['six==1.16.0']])
+    must('cp', ['-aT', wheelsOf(debianTree('trixie', loginPackages), names), outside.outside('/opt/wheels')]);
   await shell(outside, 'systemd-run python3 -m http.server -d /opt/wheels 8000');
   for (const host of [a, b, c]) {
     copyFileSync(join(await downloadUv(ownArchitecture, cacheFolder), 'uv'), host.outside('/usr/bin/uv'));
     host.writeFile('/etc/uv/uv.toml', `no-index = true\nfind-links = ["http://${outside.ip}:8000/"]\n`);
+    await untilOutput(host, 'ls /usr/local/bin', /^uv$/m);
   }
 }
 

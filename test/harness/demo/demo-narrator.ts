@@ -2,14 +2,15 @@
 import type { AgentEvent, RunningAgent } from '../agents/agent-host.ts';
 import { narrationDelayMs } from '../lab/limits.ts';
 
-/** Events that are not printed, because they concern only one agent or are too detailed for the demo. */
-const silent: ReadonlySet<string> = new Set([
-  'agent.started',
-  'agent.ready',
-  'agent.waiting',
-  'agent.stopping',
-  'cluster.raised',
-  'member.refuted',
+/** The events that are printed. The others concern only one agent, or are too detailed for the demo. */
+const milestones: ReadonlySet<string> = new Set([
+  'cluster.founded',
+  'leader.elected',
+  'member.alive',
+  'member.failed',
+  'service.ready',
+  'service.failed',
+  'operation.failed',
 ]);
 
 export class Narrator {
@@ -48,7 +49,7 @@ export class Narrator {
     const heard = this.#waiting.sort((one, other) => one.event.atMs - other.event.atMs);
     this.#waiting = [];
     for (const { from, event } of heard) {
-      if (silent.has(event.event)) continue;
+      if (!milestones.has(event.event)) continue;
       if (event.event === 'member.alive') this.#sees(from, event);
       else if (this.#isNew(event)) this.#printAt(event.atMs, event.text);
     }

@@ -40,10 +40,12 @@ for number in {0..99}; do mknod -m 600 "$root/dev/loop$number" b 7 "$number"; do
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
-for device in null zero full random urandom tty fuse; do
+for device in null zero full random urandom tty; do
   : > "$root/dev/$device"
   mount --bind "/dev/$device" "$root/dev/$device"
 done
+# udev would let users open it, which containers need.
+mknod -m 666 "$root/dev/fuse" c 10 229
 
 # Disable control groups in SLURM. Otherwise, slurmd would not start on a computer that has both cgroup versions.
 mkdir -p "$root/etc/slurm"

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
 import { shell } from '../cluster/cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
+import { apptainerDependencies } from '../containers/apptainer.ts';
 import { treeWith } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -19,6 +20,7 @@ const dependencies = [
   ...'liblua5.4-0 openssh-server passwd procps rsync slurm-wlm systemd-timesyncd'.split(' '),
   ...accountingPackages,
   ...mpiPackages,
+  ...apptainerDependencies,
 ];
 
 export interface CleanOptions {
@@ -28,6 +30,8 @@ export interface CleanOptions {
   readonly packages?: readonly string[];
   /** Whether the release has clusteros-slurm. The first build takes ten minutes. */
   readonly ownSlurm?: boolean;
+  /** Whether its Apptainer can run containers. */
+  readonly realApptainer?: boolean;
 }
 
 /** Ubuntu 26.04 has about the libraries of forky, and uses the coreutils and the sudo that are written in Rust. */
@@ -54,7 +58,7 @@ export async function startCleanMachines(options: CleanOptions = {}) {
   const [a, b, c, server] = lab.hosts as [Host, Host, Host, Host];
   const site = new Site(server.ip);
   for (const [path, debs] of pools) site.publish(path, debs);
-  site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' });
+  site.release({ VERSION: '0.3.0', SLURM: ownSlurm ? '1' : '0' }, options.realApptainer);
   for (const [at, host] of lab.hosts.entries()) {
     await untilBooted(host);
     site.useAsMirror(host, pathOf(suites[at]));

@@ -26,6 +26,7 @@ import { installPackage } from '../cluster/installed-package.ts';
 import { untilOutput } from '../cluster/observe.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { must } from '../command.ts';
+import { publishApptainer } from '../containers/apptainer.ts';
 import { debianTree } from '../lab/debian-tree.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -74,7 +75,8 @@ export class Site {
   }
 
   /** Runs the build of `make release`. k3s is only the header of a program. */
-  release(settings: Readonly<Record<string, string>>): string {
+  release(settings: Readonly<Record<string, string>>, hasRealApptainer = false): string {
+    publishApptainer(this.folder, hasRealApptainer);
     for (const [name, { elfMachine }] of Object.entries(architectures)) {
       const [file, head] = [
         name === 'amd64' ? 'k3s' : `k3s-${name}`,
@@ -89,6 +91,7 @@ export class Site {
       OUT: join(this.folder, 'release'),
       SIGNING_KEY: this.keyFile,
       K3S_URL: `file://${this.folder}`,
+      APPTAINER_URL: `file://${this.folder}`,
       TAILSCALE_URL: `${this.url}/tailscale`,
       ARCH: ownArchitecture,
       IMAGE: '0',

@@ -36,6 +36,7 @@ const rules: Readonly<Record<string, Rule>> = {
     folders: ['model', 'host', 'integrations'],
     why: 'a task gets all that it needs as its input, and runs without the agent',
   },
+  jobs: { folders: ['model', 'host'], why: 'it runs as the user, without the agent' },
   agent: {
     folders: [
       'tasks',
@@ -52,7 +53,7 @@ const rules: Readonly<Record<string, Rule>> = {
     why: 'the agent connects the other parts',
   },
   cli: {
-    folders: ['model', 'api', 'host', 'setup'],
+    folders: ['model', 'api', 'host', 'setup', 'jobs'],
     why: 'clusterctl is a thin client of the API, once the machine has an agent',
   },
   setup: {

@@ -1,44 +1,39 @@
-#!/bin/sh
-# Runs a container of a job as the job's user. Usage: container.sh run|state|kill|delete FOLDER ID [BUNDLE]
-folder=$2 id=$3
-# SLURM has created the parent folder for the job's user. As root, crun would run the hooks and kill the processes that the user lists there.
-if [ "$(id -u)" = 0 ]; then
-  owner=$(stat --format='--reuid=%u --regid=%g' "${folder%/crun}") || exit
-  # shellcheck disable=SC2086
-  [ "${owner%% *}" = --reuid=0 ] || exec env -i PATH=/usr/bin:/bin setpriv $owner --clear-groups "$0" "$@"
+#!/bin/bash
+# Starts a command in a container, as the user. Usage: container-image=IMAGE [OPTION=VALUE...] -- COMMAND (see src/jobs/spank.c)
+# Every task pays for this script, so it starts a program of ours only if the image is not here yet.
+: "${job_program:?}" "${scratch:?}" "${scratch_ready:?}" "${images:?}" "${shared:?}" "${spool:?}"
+verb=exec flags=(--no-eval)
+for (( ; $# > 0; )); do
+  option=${1%%=*} value=${1#*=}
+  shift
+  case $option in
+    container-image) name=$value ;;
+    container-mounts) flags+=(--bind "$value") ;;
+    container-workdir) flags+=(--cwd "$value") ;;
+    container-env) for each in ${value//,/ }; do [ ! -v "$each" ] || export "APPTAINERENV_$each=${!each}"; done ;;
+    container-entrypoint) verb=run ;;
+    container-remap-root) flags+=(--fakeroot --ignore-subuid --ignore-fakeroot-command) ;;
+    container-writable) flags+=(--writable-tmpfs) ;;
+    --) break ;;
+  esac
+done
+if ! apptainer=$(PATH=/usr/local/bin:/usr/bin:$PATH command -v apptainer); then
+  echo "error: $HOSTNAME cannot run containers, because it has no Apptainer" >&2
+  echo 'hint: ask an administrator to run "clusterctl package add clusteros-apptainer"' >&2
+  exit 1
 fi
-run_crun() { crun --rootless=true --root="$folder" "$@"; }
-case $1 in
-  run)
-    mkdir -p "$folder"
-    log=$folder/log
-    # crun creates missing mount points in the bundle before it starts the job. On a shared file system, this can fail while another
-    # machine creates the same mount point, so try again after a delay that differs between tasks.
-    for delay in 0.$(($$ % 10)) 1.$(($$ % 7)) 2 never; do
-      : > "$log"
-      run_crun --log="$log" run --bundle "$4" "$id"
-      code=$?
-      # shellcheck disable=SC2015,SC2016
-      [ "$code" != 0 ] && [ "$delay" != never ] && grep -Eq '(creating|open) `/|mkdir `' "$log" || break
-      echo "could not create a mount point in the container; trying again" >&2
-      sleep "$delay"
-    done
-    rm -rf "$folder"
-    exit "$code"
-    ;;
-  state)
-    state=$([ ! -e "$folder/$id" ] || run_crun state "$id")
-    case $state in
-      *running* | *created*) echo "$state" ;;
-      *)
-        rm -rf "$folder"
-        echo '{"status": "stopped"}'
-        ;;
-    esac
-    ;;
-  kill) [ ! -e "$folder/$id" ] || run_crun kill --all "$id" KILL ;;
-  delete)
-    [ ! -e "$folder/$id" ] || run_crun delete --force "$id"
-    rm -rf "$folder"
-    ;;
-esac
+
+file=$SLURM_CLUSTEROS_PINNED
+[ "$name" = "$SLURM_CLUSTEROS_IMAGE" ] || file=$("$job_program" resolve-image "$name") || exit
+own=$scratch/${SLURM_JOB_USER:-$USER}
+if [ -e "$scratch_ready" ] && [ -O "$own" ]; then flags+=(--bind "$scratch"); else own=~; fi
+if [[ $file != /* ]]; then
+  pinned=$file file=$own/$images/${file##*:}-$HOSTTYPE.sif
+  [ -e "$file" ] || "$job_program" pull-image "$name" "$pinned" "$file" "$apptainer" </dev/null >&2 || exit
+fi
+
+# The spool folder has the batch script, and the sockets of MPI.
+for folder in "$shared" "$spool"; do [ ! -d "$folder" ] || flags+=(--bind "$folder"); done
+[ -z "$CUDA_VISIBLE_DEVICES" ] || flags+=(--nv)
+[ -z "$ROCR_VISIBLE_DEVICES" ] || [ ! -e /dev/kfd ] || flags+=(--rocm)
+exec "$apptainer" --quiet "$verb" "${flags[@]}" "$file" "$@"

@@ -2,7 +2,15 @@
 import { confMark } from '../../../host/file-text.ts';
 import { homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
-import { cacheVariables, scratchFolder, scratchReadyFile, tmpdirsName } from '../../../model/scratch.ts';
+import { jobProgram } from '../../../model/containers.ts';
+import { sharedFolder } from '../../../model/folders.ts';
+import {
+  cacheVariables,
+  imagesName,
+  scratchFolder,
+  scratchReadyFile,
+  tmpdirsName,
+} from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
 import { storageFacts } from '../../gluster/facts.ts';
 import { epilogsKept } from '../limits.ts';
@@ -13,11 +21,13 @@ import type { GeneratedFile } from './generated-files.ts';
  * @param ips IPv4 addresses of all members
  * @param device local network interface that has one of these addresses, such as `tailscale0`
  * @param confines whether slurmd can limit jobs to the resources that they requested
+ * @param plugin path of the SPANK plugin for this machine's SLURM
  */
 export function jobFiles(
   ips: readonly string[],
   device: string | undefined,
   confines: boolean,
+  plugin?: string,
 ): readonly GeneratedFile[] {
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
@@ -25,7 +35,7 @@ export function jobFiles(
     { path: files.epilog, text: epilog, mode: 0o755 },
     { path: files.taskProlog, text: taskProlog(ips, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
-    { path: files.containerConf, text: containerConf, mode: 0o644 },
+    { path: files.pluginsConf, text: pluginsConf(plugin), mode: 0o644 },
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf, mode: 0o644 }] : []),
   ];
 }
@@ -96,18 +106,20 @@ export function networkOf(ips: readonly string[]): string {
   return `${[24, 16, 8, 0].map(shift => Math.floor(start / 2 ** shift) % 256).join('.')}/${length}`;
 }
 
-/**
- * oci.conf(5), for "srun --container". SLURM passes these lines to a shell without quoting, and runs all but the first as root. Only the
- * first line may therefore contain the bundle's path (%b), which the user chooses. %m is the job step's own folder.
- */
-const containerConf = `${confMark}
-EnvExclude="^(SLURM_CONF|SLURM_CONF_SERVER)="
-RunTimeEnvExclude="^(SLURM_CONF|SLURM_CONF_SERVER)="
-RunTimeRun="${files.containerScript} run %m/crun %n.%u.%j.%s.%t %b"
-RunTimeQuery="${files.containerScript} state %m/crun %n.%u.%j.%s.%t"
-RunTimeKill="${files.containerScript} kill %m/crun %n.%u.%j.%s.%t"
-RunTimeDelete="${files.containerScript} delete %m/crun %n.%u.%j.%s.%t"
-`;
+const containerScript = withVariables(
+  readScript(new URL('./container.sh', import.meta.url)),
+  {
+    job_program: jobProgram,
+    scratch: scratchFolder,
+    scratch_ready: scratchReadyFile,
+    images: imagesName,
+    shared: sharedFolder,
+    spool: folders.spool,
+  },
+  confMark,
+);
 
-/** SLURM also queries containers that have exited. Because crun may have deleted them by then, this script reports "stopped" itself. */
-const containerScript = withVariables(readScript(new URL('./container.sh', import.meta.url)), {}, confMark);
+/** spank(8). The plugin is optional, so that SLURM's commands still work while a package is replaced. */
+const pluginsConf = (plugin: string | undefined) => `${confMark}
+include ${folders.conf}/plugstack.conf
+${plugin === undefined ? '' : `optional ${plugin}\n`}`;

@@ -1,14 +1,17 @@
 // Writes SLURM's configuration on each node, for slurmd, job steps and SLURM's commands. When another node becomes the controller,
 // slurm.conf changes, and slurmd must reread it. SLURM's commands read the file every time they run.
 
+import { basename, dirname } from 'node:path';
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
+import { pluginFor } from '../../../model/containers.ts';
 import { loginCapability } from '../../../model/division.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
 import { files, folders, mungeKey } from '../names.ts';
 import { controllerCandidates, ownNode } from '../plan/candidates.ts';
+import { releaseOf, versionOf } from '../plan/versions.ts';
 import { generate } from './generated-files.ts';
 import { jobFiles } from './job-files.ts';
 import { settingsIn } from './node-resources.ts';
@@ -53,7 +56,12 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
-  for (const file of jobFiles(ips, host.interfaceWith(view.self.ip), confines(view)))
+  for (const file of jobFiles(
+    ips,
+    host.interfaceWith(view.self.ip),
+    confines(view),
+    await pluginOn(host, view),
+  ))
     if (await generate(host, file)) isNew = true;
   const text = nodeConfText(view);
   const present = await textOrEmpty(host, files.slurmConf);
@@ -67,6 +75,12 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
     await host.signal(pid, 'SIGHUP');
   }
   await host.writeFile(files.slurmConf, text, { mode: 0o644 });
+}
+
+/** Undefined for a SLURM that is too old, and for an agent that runs from a checkout. */
+async function pluginOn(host: Host, view: ClusterView): Promise<string | undefined> {
+  const plugin = pluginFor(releaseOf(versionOf(ownNode(view))) ?? '');
+  return (await host.listFolder(dirname(plugin))).includes(basename(plugin)) ? plugin : undefined;
 }
 
 /**

@@ -59,6 +59,7 @@ export function slurmConfText({
   const isAccounted = accountingHost !== undefined;
   const defaults = Object.entries({
     MailProg: files.mailProgram,
+    PlugStackConfig: files.pluginsConf,
     // Otherwise, a job would get the groups that its user has on the controller, whose numbers can mean docker or sudo here.
     LaunchParameters: 'disable_send_gids',
     // Each task of an array counts as a job. A longer queue could not be copied to the standbys.
@@ -120,7 +121,7 @@ const billing = { TRESBillingWeights: 'CPU=1,Mem=0.25G,GRES/gpu=16,GRES/shard=4'
 
 /** Keys that ClusterOS sets but operators can override. If a key appears more than once, SLURM uses the last value. */
 const changeable =
-  /^(MpiDefault|LaunchParameters|MailProg|MaxArraySize|MaxJobCount|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
+  /^(MpiDefault|LaunchParameters|MailProg|PlugStackConfig|MaxArraySize|MaxJobCount|GresTypes|TaskPluginParam|Prolog|Epilog|TaskProlog|ReturnToService|SlurmctldTimeout|MessageTimeout|BatchStartTimeout|SlurmdTimeout|KillWait|InactiveLimit)$/i;
 /** Keys reserved for ClusterOS, even though they do not always appear in slurm.conf. */
 const reserved = /^(FirstJobId|Include|JobSubmitPlugins|NodeName|NodeSet|SlurmctldParameters|DefMemPerCPU)$/i;
 /** While accounting is disabled, operators can set these keys to use their own slurmdbd. */

@@ -29,8 +29,8 @@ if [ -n "$SLURM_JOB_GPUS$SLURM_STEP_GPUS" ]; then
   renumber ROCR_VISIBLE_DEVICES "$ROCR_VISIBLE_DEVICES"
 fi
 own=$scratch/$SLURM_JOB_USER
-# A container does not have the folder. The agent may not have noticed yet that the mount is dead.
-if [ -z "$SLURM_JOB_USER" ] || [ -n "$SLURM_CONTAINER" ] || [ ! -e "$scratch_ready" ] ||
+# The agent may not have noticed yet that the mount is dead.
+if [ -z "$SLURM_JOB_USER" ] || [ ! -e "$scratch_ready" ] ||
   ! timeout --signal=KILL 10 test -O "$own" >/dev/null 2>&1; then
   case $TMPDIR in "$scratch"/*) echo 'export TMPDIR=/tmp' ;; esac
   # A login on another machine has set these.

@@ -1,0 +1,3 @@
+#!/bin/sh
+unset VIRTUAL_ENV
+exec "${uv:?}" run --quiet --project "$(dirname "$0")/../.." python "$@"

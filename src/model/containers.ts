@@ -1,0 +1,10 @@
+// Where the parts of "srun --container-image" are (docs/decisions/0024-containers.md).
+
+/** The program in src/jobs. It is not on the PATH, because only our scripts call it. */
+export const jobProgram = '/usr/lib/clusteros/clusteros-job';
+/** Starts a task in its container. */
+export const containerScript = '/etc/slurm/clusteros-container';
+
+/** SLURM loads only a plugin for its own release. Releases before 23.11 lack spank_prepend_task_argv. */
+export const pluginReleases: readonly string[] = ['23.11', '24.05', '24.11', '25.05', '25.11'];
+export const pluginFor = (release: string) => `/usr/lib/clusteros/spank-${release}.so`;

@@ -1,0 +1,14 @@
+// The examples of docs/first-jobs.md. faults/fleet/containers.test.ts runs those of one heading, and faults/people/first-jobs.test.ts the rest.
+import { readFileSync } from 'node:fs';
+
+export const containerHeading = 'Run a container';
+
+/** Each code block, with the heading above it. */
+export const firstJobs = readFileSync(new URL('../../docs/first-jobs.md', import.meta.url), 'utf8')
+  .split(/^##? (?=[A-Z])/m)
+  .flatMap(text =>
+    [...text.matchAll(/```sh\n(.*?)```/gs)].map(([, script = '']) => ({
+      heading: text.slice(0, text.indexOf('\n')),
+      script,
+    })),
+  );
