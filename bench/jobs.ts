@@ -3,7 +3,7 @@
 import { cpSync } from 'node:fs';
 import { loginPackages, shell } from '../test/harness/cluster/cluster.ts';
 import { startLab } from '../test/harness/cluster/people.ts';
-import { apptainerDependencies, realApptainer } from '../test/harness/containers/apptainer.ts';
+import { apptainerDependencies, realApptainer, relocation } from '../test/harness/containers/apptainer.ts';
 import { Registry } from '../test/harness/containers/registry.ts';
 import { median, milliseconds, summary } from './testbed/samples.ts';
 
@@ -34,7 +34,7 @@ try {
 
   for (const path of ['usr/bin/apptainer', 'usr/libexec/apptainer', 'etc/apptainer'])
     cpSync(`${realApptainer()}/${path}`, a.outside(`/${path}`), { recursive: true });
-  await shell(a, 'mkdir -p /var/lib/apptainer/mnt/session /usr/var/apptainer/mnt/session');
+  await shell(a, `${relocation}; mkdir -p /var/lib/apptainer/mnt/session`);
   await using registry = await new Registry(`${outside.ip}:5000`, {
     namespace: outside.port.namespace,
   }).start();

@@ -4,7 +4,7 @@ import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { definitionModule } from './definitions.ts';
-import { pageModule } from './page-module.ts';
+import { pageModule, pagePackages } from './page-module.ts';
 
 export interface BundleOptions {
   /** Path of the checkout. */
@@ -40,13 +40,13 @@ export async function bundle(options: BundleOptions): Promise<Bundle> {
     minifySyntax: true,
     legalComments: 'none',
     banner: requireBanner,
-    plugins: [inside(options), lateBuiltins],
+    plugins: [inside(options, await pageModule()), lateBuiltins],
     write: false,
     outfile: 'clusteros.mjs',
     metafile: true,
     logLevel: 'silent',
   });
-  const packages = new Set<string>();
+  const packages = new Set(pagePackages);
   for (const input of Object.keys(metafile.inputs)) {
     const name = /.*\bnode_modules\/((?:@[^/]+\/)?[^/]+)/.exec(input)?.[0];
     if (name !== undefined) packages.add(name);
@@ -71,7 +71,7 @@ const lateBuiltins: Plugin = {
 };
 
 /** Replaces modules that would read files from the checkout. */
-function inside({ root, version, addonSha256 }: BundleOptions): Plugin {
+function inside({ root, version, addonSha256 }: BundleOptions, page: string): Plugin {
   const addon = join(root, 'deploy/package/program/native-addon.ts');
   const replaced = new Set<string>();
   return {
@@ -87,7 +87,7 @@ function inside({ root, version, addonSha256 }: BundleOptions): Plugin {
       const load = `module.exports = require(${JSON.stringify(addon)}).loadAddon('${addonSha256}');`;
       replace(/\/package\.json$/, JSON.stringify({ version }), 'json');
       replace(/\/src\/api\/definition\.ts$/, definitionModule(root), 'ts');
-      replace(/\/src\/agent\/http\/page-files\.ts$/, pageModule(root), 'ts');
+      replace(/\/src\/agent\/http\/page-files\.ts$/, page, 'ts');
       replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js'); // The scripts next to the code become strings.
       onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => ({
         contents: readFileSync(path, 'utf8').replace(

@@ -205,8 +205,6 @@ export const historyMessageMax = 500;
 export const workloadLifeMs = 5000;
 /** Refresh interval for an open web page. */
 export const overviewIntervalMs = 2000;
-/** Number of events shown on the web page. `clusterctl events` shows the full history. */
-export const overviewEventsMax = 50;
 /** Maximum size of a request from the web page. The longest field is the drain reason. */
 export const httpBodyBytesMax = 4096;
 /** Retry interval when the agent cannot listen for user connections on the tailnet, for example because another program is temporarily using the port. */

@@ -1,6 +1,5 @@
 // Combines the agent's replies into a single view of the cluster, for the web page and `clusterctl top`. Has no side effects.
 import type { Disk__Output } from './gen/clusteros/v1/Disk.ts';
-import type { Event__Output } from './gen/clusteros/v1/Event.ts';
 import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
@@ -34,6 +33,8 @@ export interface OverviewMember {
   readonly memoryAvailableMib: number;
   readonly coresAllocated: number;
   readonly gpusAllocated: number;
+  /** What new jobs can get. */
+  readonly free: { readonly cores: number; readonly memoryMib: number; readonly gpus: number };
   /** IDs of the SLURM jobs running on the member. */
   readonly jobs: readonly string[];
   readonly pods: readonly string[];
@@ -58,8 +59,6 @@ export interface Overview {
   readonly jobsRunning: number;
   readonly jobsWaiting: number;
   readonly operations: readonly { readonly id: number; readonly text: string; readonly outcome: string }[];
-  /** Newest first. */
-  readonly events: readonly Event__Output[];
   /** Messages that explain why some data is missing, if any. */
   readonly problems: readonly string[];
 }
@@ -67,7 +66,6 @@ export interface Overview {
 export function overviewOf(
   health: Health,
   { jobs, jobCounts, nodes, problems }: Workload__Output,
-  events: readonly Event__Output[],
   atMs: number,
 ): Overview {
   const { status, members, operations, verdict } = health;
@@ -109,6 +107,7 @@ export function overviewOf(
         memoryAvailableMib: use?.memoryAvailableMib ?? 0,
         coresAllocated: use?.coresAllocated ?? 0,
         gpusAllocated: use?.gpusAllocated ?? 0,
+        free: { cores: use?.coresFree ?? 0, memoryMib: use?.memoryFreeMib ?? 0, gpus: use?.gpusFree ?? 0 },
         jobs: jobsOn.get(name) ?? [],
         pods: use?.pods ?? [],
         services: activeReports(member).map(({ service, state: is, detail }) => ({
@@ -122,7 +121,6 @@ export function overviewOf(
       .filter(({ outcome }) => outcome === 'running' || outcome === 'failed')
       .map(operation => ({ id: operation.id, text: operationText(operation), outcome: operation.outcome }))
       .reverse(),
-    events: events.toReversed(),
   };
 }
 

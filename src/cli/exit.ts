@@ -44,6 +44,7 @@ export const usageError = (message: string, hint = '') => new CliError(exitCode.
 
 /** Hints for "not found" errors, keyed by error code. A hint is empty if the error message already says what to do. */
 const notFoundHints: Readonly<Record<string, string>> = {
+  'unknown-job': 'run "squeue" or "sacct" to list your jobs',
   'no-role': '',
   'no-such-service': 'run "clusterctl members" to see the services',
   'no-such-verb': 'run "clusterctl version" to check that the agent and clusterctl versions match',

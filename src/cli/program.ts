@@ -10,6 +10,7 @@ import { addDoctor } from './commands/doctor.ts';
 import { addEvents } from './commands/events.ts';
 import { addGpu } from './commands/gpu.ts';
 import { addHome } from './commands/home.ts';
+import { addJob } from './commands/job.ts';
 import { addK3s } from './commands/k3s.ts';
 import { addKey } from './commands/key.ts';
 import { addLeave } from './commands/leave.ts';
@@ -58,7 +59,7 @@ const groups = {
     addCluster,
     addWait,
   ],
-  'User commands:': [addUser, addProject, addHome, addWorkspace, addStage],
+  'User commands:': [addUser, addProject, addHome, addJob, addWorkspace, addStage],
   'Software commands:': [addPackage, addUpgrade, addRun, addService, addK3s, addGpu],
   'Key and backup commands:': [addKey, addBackup],
   'Troubleshooting commands:': [addDoctor, addOperations, addEvents, addLogs],

@@ -1,13 +1,18 @@
 // Limits the work that users can cause by asking. One answer is computed at a time, and the longer it took, the longer it is reused.
 import { SerialQueue } from './serial.ts';
 
-/** Repeating a question costs at most a hundredth of the time. */
-const lifeFactor = 100;
 const questionsMax = 8;
 
 export class CostlyAnswers<Answer> {
   readonly #queue = new SerialQueue();
   readonly #kept = new Map<string, { readonly answer: Promise<Answer>; untilMs: number }>();
+
+  readonly #lifeFactor: number;
+
+  /** By default, repeating a question costs at most a hundredth of the time. */
+  constructor(lifeFactor = 100) {
+    this.#lifeFactor = lifeFactor;
+  }
 
   /** Rejects if `compute` does, or if too many different questions were asked recently. */
   async get(question: string, compute: () => Promise<Answer>): Promise<Answer> {
@@ -23,7 +28,7 @@ export class CostlyAnswers<Answer> {
           entry.untilMs = startMs + factor * (performance.now() - startMs);
         };
         const answer = compute();
-        answer.then(keep(lifeFactor), keep(lifeFactor / 10));
+        answer.then(keep(this.#lifeFactor), keep(this.#lifeFactor / 10));
         return answer;
       }),
     };

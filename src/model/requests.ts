@@ -4,11 +4,12 @@ import { accountName, accountShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, taskStatus, versionShape } from './backup.ts';
 import { shareShape } from './division.ts';
 import { homeUsage } from './home.ts';
+import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
 import { rawPath } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
-import { finishedShape, hoursShape, workloadShape } from './workload.ts';
+import { hoursShape, workloadShape } from './workload.ts';
 
 const none = z.null();
 const text = z.string();
@@ -69,9 +70,21 @@ const slurm = {
   /** Replaces the accounting database with the dump that the member `from` has taken out of a backup. */
   'slurm.restoreAccounts': request(z.object({ from: z.object({ id: text, address: text }) }), none),
   'slurm.hours': request(z.object({ seconds: count }), hoursShape),
-  'slurm.finished': request(none, finishedShape),
-  /** If `account` is not empty, the job must belong to that account. */
-  'slurm.cancelJob': request(z.object({ id: text, account: text }), none),
+  'slurm.load': request(z.object({ isWeek: z.boolean() }), loadShape),
+  'slurm.jobs': request(
+    jobFilterShape,
+    z.object({ jobs: z.array(jobRowShape), total: count, users: z.array(text), problem: text }),
+  ),
+  /** Answers with null for an unknown job. */
+  'slurm.job': request(z.object({ id: jobId }), jobFactsShape.nullable()),
+  /** The last lines of a file of this user. */
+  'slurm.jobOutput': request(
+    z.object({ uid: count, path: text.regex(/^\/[^\0]*$/) }),
+    z.object({ text, problem: text }),
+  ),
+  'slurm.gpuUse': request(z.object({ id: text }), gpuUseShape.nullable()),
+  /** If `account` is not empty, the job must belong to that account. `by` names the person who cancels it. */
+  'slurm.cancelJob': request(z.object({ id: text, account: text, by: text.optional() }), none),
 };
 
 const snapshots = list(z.object({ name: text, bytes: count, atMs: count }));

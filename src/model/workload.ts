@@ -21,8 +21,14 @@ const job = z.object({
   /** 0 if the job has not started. */
   startedAtMs: count,
 });
-/** The resources allocated to jobs on one machine. */
-const allocation = z.object({ name: z.string(), cores: count, memoryMib: count, gpus: count });
+/** The resources allocated to jobs on one machine, and what new jobs can get there. */
+const allocation = z.object({
+  name: z.string(),
+  cores: count,
+  memoryMib: count,
+  gpus: count,
+  free: z.object({ cores: count, memoryMib: count, gpus: count }).optional(),
+});
 const kubernetesNode = z.object({ name: z.string(), ready: z.boolean(), pods: z.array(z.string()) });
 const jobCount = z.object({ partition: z.string(), state: z.string(), count });
 export const workloadShape = z.object({
@@ -44,14 +50,4 @@ export type Workload = z.infer<typeof workloadShape>;
 
 export const hoursShape = z.array(
   z.object({ user: z.string(), coreHours: z.number(), gpuHours: z.number() }),
-);
-export const finishedShape = z.array(
-  z.object({
-    id: z.string(),
-    name: z.string(),
-    user: z.string(),
-    state: z.string(),
-    exitCode: z.string(),
-    endedAtMs: z.number(),
-  }),
 );

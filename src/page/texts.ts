@@ -1,7 +1,9 @@
 // Labels and colours for numbers, times and states.
 
-export const plural = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`;
-export const gib = (mib: number) => `${(mib / 1024).toFixed(mib < 10_240 ? 1 : 0)} GiB`;
+export const plural = (count: number, what: string) =>
+  `${count.toLocaleString()} ${what}${count === 1 ? '' : 's'}`;
+export const sum = <Item>(items: readonly Item[], amount: (item: Item) => number) =>
+  items.reduce((total, each) => total + amount(each), 0);
 
 export function ago(atMs: number): string {
   const seconds = Math.max(0, Math.round((Date.now() - atMs) / 1000));
@@ -29,30 +31,13 @@ const tones: Readonly<Record<string, string>> = {
   draining: 'warn',
   drained: 'warn',
   starting: 'warn',
-  running: 'warn',
+  pending: 'warn',
+  running: 'active',
+  completing: 'active',
   warn: 'warn',
   dead: 'bad',
   failing: 'bad',
   failed: 'bad',
   error: 'bad',
 };
-export const toneOf = (word: string) => tones[word] ?? 'quiet';
-
-/** Explains why SLURM has not started a job (squeue(1), JOB REASON CODES). */
-const reasons: Readonly<Record<string, string>> = {
-  Priority: 'waiting for higher-priority jobs',
-  Resources: 'waiting for free cores, memory or GPUs',
-  Dependency: 'waiting for another job',
-  AssocGrpJobsLimit: "waiting, because of its owner's limit on jobs",
-  AssocGrpCpuLimit: "waiting, because of its owner's limit on cores",
-  AssocGrpGRES: "waiting, because of its owner's limit on GPUs",
-  BeginTime: 'waiting for its start time',
-  JobHeldUser: 'held by its owner',
-  JobHeldAdmin: 'held by an administrator',
-  ReqNodeNotAvail: 'waiting for an unavailable node',
-  PartitionTimeLimit: 'requests more time than the partition allows',
-  PartitionNodeLimit: 'requests more nodes than the partition allows',
-};
-
-export const reasonText = (reason: string) =>
-  reasons[/^\w+/.exec(reason)?.[0] ?? ''] ?? (reason === '' ? 'waiting' : `waiting (${reason})`);
+export const toneOf = (word: string) => tones[word.toLowerCase()] ?? 'quiet';

@@ -1,9 +1,7 @@
 // In-process admin API client for the web server. Returns the same replies that clusterctl receives over the admin socket.
 import { AdminError } from '../../api/admin-client.ts';
-import type { Event__Output } from '../../api/gen/clusteros/v1/Event.ts';
 import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { apiMethods } from '../../api/proto.ts';
-import { wireEvent } from './events.ts';
 import type { AdminContext } from './handler.ts';
 import type { HealthSource } from './health-checks.ts';
 import { showLeader } from './leader.ts';
@@ -12,14 +10,12 @@ import { membersOf, operationsOf, statusOf } from './replies.ts';
 
 export interface LocalAdmin extends HealthSource {
   getWorkload(): Promise<Workload__Output>;
-  /** The most recent history entries, oldest first. */
-  history(max: number): readonly Event__Output[];
 }
 
 const service = apiMethods;
 
 /** Fills in default values for the fields that a reply omits, as gRPC does for a client. */
-function complete<Reply, Output>(
+export function complete<Reply, Output>(
   method: { responseSerialize(reply: Reply): Buffer; responseDeserialize(bytes: Buffer): Output },
   reply: unknown,
 ): Output {
@@ -41,7 +37,5 @@ export function localAdmin(admin: AdminContext): LocalAdmin {
       }
     },
     getWorkload: async () => complete(service.GetWorkload, await admin.workload()),
-    history: max =>
-      agent.state.history.slice(-max).map(each => complete(service.StreamEvents, wireEvent(each))),
   };
 }

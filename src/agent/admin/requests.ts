@@ -26,6 +26,7 @@ import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { healthOf } from './health-checks.ts';
 import { checkDisk, getDiskMove, homeUsageOf, moveDisk, relocateHome, repairHome } from './homes.ts';
 import { invite } from './invite.ts';
+import { getJob, getLoad, listJobs } from './job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
 import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { localAdmin } from './local-admin.ts';
@@ -77,7 +78,10 @@ export const requests: {
   ListRecoveredJobs: ['viewer', recoveredJobs],
   GetWorkload: ['viewer', ({ workload }) => workload()],
   GetUsage: ['viewer', forwards.calls(pastUse)],
+  ListJobs: ['viewer', forwards.calls(listJobs)],
+  GetLoad: ['viewer', forwards.calls(getLoad)],
   // These handlers check who is asking.
+  GetJob: ['viewer', forwards.calls(getJob)],
   ListVersions: ['viewer', forwards.calls(listVersions)],
   ListBackups: ['viewer', forwards.calls(listBackups)],
   RestoreFiles: ['viewer', forwards.calls(restoreFiles)],

@@ -1,6 +1,5 @@
 // Lets users and administrators look at the backups, and restore from them.
 import { normalize } from 'node:path';
-import { commandTimeoutMs } from '../../host/limits.ts';
 import { restoreRequest } from '../../model/backup.ts';
 import {
   settingsIn as homeSettingsIn,
@@ -10,7 +9,7 @@ import {
   storageInUse,
 } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
-import { type SignedRequest, signedText } from '../../model/signed-request.ts';
+import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
 import { restoreCluster as clusterSequence } from '../../operations/restore-cluster.ts';
 import { restoreFiles as filesSequence } from '../../operations/restore-files.ts';
@@ -20,6 +19,7 @@ import { authorise } from './caller.ts';
 import { openOperation, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { denied, invalid, notFound, rejected } from './refusal.ts';
+import { signerOf } from './signer.ts';
 import { restoreState } from './state-backup.ts';
 
 interface Requester {
@@ -30,8 +30,7 @@ interface Requester {
 }
 
 /**
- * Identifies the user who has signed `request` with munge(1), as SLURM's commands do. munged accepts each credential only once. Without a
- * credential, the caller must be an administrator.
+ * Identifies the user who has signed `request`. Without a credential, the caller must be an administrator.
  * @throws Refusal
  */
 async function requesterOf(
@@ -43,13 +42,9 @@ async function requesterOf(
     authorise(caller, 'administrator');
     return { uid: 0, folders: [sharedFolder] };
   }
-  const options = { input: credential, timeoutMs: commandTimeoutMs };
-  const { exitCode, stdout, stderr } = await host.run('unmunge', ['--numeric', '--keys=UID'], options);
-  const [, uid, signed = ''] = /^UID:\s+(\d+)\n\n(.*)$/s.exec(stdout) ?? [];
-  if (exitCode !== 0 || uid === undefined) throw denied(`cannot tell who you are: ${stderr.trim()}`);
-  if (signed !== signedText(request)) throw denied('the credential is for another request');
+  const uid = await signerOf(host, credential, request);
   const settings = usersIn(agent.view());
-  const user = settings && withProjectGroups(settings).find(each => each.uid === Number(uid));
+  const user = settings && withProjectGroups(settings).find(each => each.uid === uid);
   if (!user)
     throw denied('only the users of the cluster can restore their own files: run the command with sudo');
   const projects = settings.projects.filter(({ name }) => user.groups.includes(name));

@@ -20,10 +20,12 @@ export const cancelJob: Handler<'CancelJob'> = async (admin, { id }) => {
         ? `${name} cannot cancel jobs: run "scancel ${id}" as the job's owner`
         : `${name} is not linked to a cluster account: ask an administrator to run "clusterctl user access grant ${grantee} viewer --account USER"`,
     );
-  await askHolder(admin, service, 'slurm.cancelJob', { id, account: isLimited ? account : '' }).catch(
-    ({ message }: Error) => {
-      throw rejected('not-cancelled', message);
-    },
-  );
+  await askHolder(admin, service, 'slurm.cancelJob', {
+    id,
+    account: isLimited ? account : '',
+    by: account || name,
+  }).catch(({ message }: Error) => {
+    throw rejected('not-cancelled', message);
+  });
   return {};
 };

@@ -13,9 +13,8 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
     answer.catch(({ message }: Error) => void problems.add(message));
   const seconds = Math.ceil(Math.min(sinceMs || 30 * dayMs, 3650 * dayMs) / 1000);
   const view = admin.agent.view();
-  const [hours = [], finished = [], homes] = await Promise.all([
+  const [hours = [], homes] = await Promise.all([
     read(askHolder(admin, 'slurm', 'slurm.hours', { seconds }, serviceCallTimeoutMs)),
-    read(askHolder(admin, 'slurm', 'slurm.finished', null, serviceCallTimeoutMs)),
     view.assignments.some(({ service }) => service === 'home') ? read(homeUsageOf(admin, true)) : undefined,
   ]);
   const users = settingsIn(view)?.users ?? [];
@@ -27,5 +26,5 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
     },
   );
   people.sort((a, b) => b.gpuHours - a.gpuHours || b.coreHours - a.coreHours);
-  return { people, finished, problems: [...problems] };
+  return { people, problems: [...problems] };
 };

@@ -89,6 +89,9 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
       coresAllocated: allocated?.cores ?? 0,
       memoryAllocatedMib: allocated?.memoryMib ?? 0,
       gpusAllocated: allocated?.gpus ?? 0,
+      coresFree: allocated?.free?.cores ?? 0,
+      memoryFreeMib: allocated?.free?.memoryMib ?? 0,
+      gpusFree: allocated?.free?.gpus ?? 0,
       kubernetes: node ? (node.ready ? 'ready' : 'not-ready') : '',
       pods: node?.pods ?? [],
     };

@@ -6,7 +6,7 @@ import { type Overview, overviewOf } from '../../api/overview.ts';
 import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { reused } from '../admin/workload.ts';
-import { overviewEventsMax, overviewIntervalMs } from '../limits.ts';
+import { overviewIntervalMs } from '../limits.ts';
 
 export class OverviewFeed {
   readonly #admin: LocalAdmin;
@@ -56,6 +56,7 @@ export class OverviewFeed {
     asked.catch(() => {});
     // Use the previous job list instead of waiting. Otherwise, an unresponsive member would delay the updates that report its failure.
     const [health, workload] = await Promise.all([healthOf(this.#admin), this.#workload ?? asked]);
-    return overviewOf(health, this.#workload ?? workload, this.#admin.history(overviewEventsMax), Date.now());
+    // The page asks for the jobs that it shows.
+    return { ...overviewOf(health, this.#workload ?? workload, Date.now()), jobs: [] };
   }
 }

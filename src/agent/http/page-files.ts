@@ -1,16 +1,25 @@
-// Loads the web page's files from src/page. That folder is not packaged, so the build replaces this module with a generated module that
-// embeds the files (deploy/package/page-module.ts).
-import { readFileSync } from 'node:fs';
-import { stripTypeScriptTypes } from 'node:module';
+// Builds the web page from src/page at its first use. That folder is not packaged, so the package has a module with the finished files
+// instead (deploy/package/page-module.ts).
+import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 
-const textOf = (name: string) => readFileSync(new URL(`../../page/${name}`, import.meta.url), 'utf8');
-const scriptOf = (name: string) => stripTypeScriptTypes(textOf(name));
+export type PageFiles = Readonly<Record<'page.html' | 'page.css' | 'page.js', string>>;
 
-/** Keyed by the file name that the browser requests. Scripts are served with their type annotations stripped. */
-export const pageFiles = {
-  'page.html': textOf('page.html'),
-  'page.css': textOf('page.css'),
-  'page.ts': scriptOf('page.ts'),
-  'elements.ts': scriptOf('elements.ts'),
-  'texts.ts': scriptOf('texts.ts'),
-};
+const folder = fileURLToPath(new URL('../../page', import.meta.url));
+let built: Promise<PageFiles> | undefined;
+
+async function buildPage(): Promise<PageFiles> {
+  const { build } = await import('esbuild');
+  const bundled = async (entry: string) => {
+    const options = { entryPoints: [entry], absWorkingDir: folder, bundle: true, minify: true, write: false };
+    return (await build({ ...options, format: 'esm' })).outputFiles?.[0]?.text ?? '';
+  };
+  return {
+    'page.html': await readFile(`${folder}/page.html`, 'utf8'),
+    'page.css': await bundled('./page.css'),
+    'page.js': await bundled('./page.tsx'),
+  };
+}
+
+/** Keyed by the file name that the browser requests. */
+export const pageFiles = (): Promise<PageFiles> => (built ??= buildPage());

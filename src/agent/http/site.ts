@@ -5,15 +5,18 @@ import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
+import { apiMethods } from '../../api/proto.ts';
 import type { Caller } from '../admin/caller.ts';
+import { wireEvent } from '../admin/events.ts';
 import type { AdminContext, AdminMethod } from '../admin/handler.ts';
+import { complete } from '../admin/local-admin.ts';
 import { invalid, Refusal } from '../admin/refusal.ts';
 import { answerTo } from '../admin/requests.ts';
 import { httpBodyBytesMax, overviewPagesMax, streamTimeoutMs } from '../limits.ts';
 import { linePage, type Page, type Routes } from './listener.ts';
 import { type Metric, metricsText } from './metrics.ts';
 import type { OverviewFeed } from './overview.ts';
-import { pageFiles } from './page-files.ts';
+import { type PageFiles, pageFiles } from './page-files.ts';
 
 export interface Site {
   readonly admin: AdminContext;
@@ -36,12 +39,10 @@ const securityHeaders = {
   'Referrer-Policy': 'no-referrer',
 };
 
-const types: Readonly<Record<string, string>> = { html: 'text/html', css: 'text/css', ts: 'text/javascript' };
-
 const page = (type: string, body: string): Page => ({ status: 200, type, body, headers: securityHeaders });
 
-const file = ([name, text]: readonly [name: string, text: string]) =>
-  page(`${types[name.split('.')[1] ?? '']}; charset=utf-8`, text);
+const file = (name: keyof PageFiles, type: string) => async () =>
+  page(`${type}; charset=utf-8`, (await pageFiles())[name]);
 
 export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
   /** Handles a web page request the same way as a clusterctl request. */
@@ -49,11 +50,12 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     (method: AdminMethod): Answer =>
     async (caller, request) => {
       const reply = await answerTo({ ...admin, caller }, method, await fieldsOf(request));
-      return page('application/json', JSON.stringify(reply));
+      return page('application/json', JSON.stringify(complete(apiMethods[method], reply)));
     };
   const answers: Readonly<Record<string, Answer>> = {
-    '/': async () => file(['page.html', pageFiles['page.html']]),
-    ...Object.fromEntries(Object.entries(pageFiles).map(each => [`/${each[0]}`, async () => file(each)])),
+    '/': file('page.html', 'text/html'),
+    '/page.css': file('page.css', 'text/css'),
+    '/page.js': file('page.js', 'text/javascript'),
     '/metrics': async () => page('text/plain; version=0.0.4; charset=utf-8', metricsText(await metrics())),
     'POST /api/me': async caller => page('application/json', JSON.stringify(caller)),
     '/api/overview': async (_caller, request, response) => {
@@ -74,6 +76,11 @@ export function routesOf({ admin, feed, metrics, callerOf }: Site): Routes {
     },
     'POST /api/member': api('GetMember'),
     'POST /api/past-use': api('GetUsage'),
+    'POST /api/jobs': api('ListJobs'),
+    'POST /api/job': api('GetJob'),
+    'POST /api/load': api('GetLoad'),
+    'POST /api/history': async () =>
+      page('application/json', JSON.stringify(admin.agent.state.history.map(wireEvent))),
     'POST /api/drain': api('DrainMember'),
     'POST /api/resume': api('ResumeMember'),
     'POST /api/cancel': api('CancelJob'),
@@ -109,14 +116,26 @@ function isOwnName(host: string): boolean {
 }
 
 const field = z.string().default('');
-const fieldsShape = z.object({ member: field, reason: field, id: field });
+const fieldsShape = z.object({
+  member: field,
+  reason: field,
+  id: field,
+  user: field,
+  state: field,
+  text: field,
+  offset: z.int().default(0),
+  isWeek: z.boolean().default(false),
+  /** A browser cannot sign. */
+  credential: z.literal('').default(''),
+});
 
 /** Reads the fields of a JSON request. Missing fields are empty. @throws Refusal if the request is invalid */
-async function fieldsOf(request: IncomingMessage): Promise<Record<'member' | 'reason' | 'id', string>> {
+async function fieldsOf(request: IncomingMessage): Promise<z.output<typeof fieldsShape>> {
   const { 'content-type': type, 'content-length': length } = request.headers;
   if (type !== 'application/json') throw invalid('bad-request', 'the content type must be application/json');
   if (!(Number(length) <= httpBodyBytesMax)) throw invalid('bad-request', 'the request body is too large');
-  const { data } = fieldsShape.safeParse(await json(request).catch(() => ({})));
-  if (!data) throw invalid('bad-request', 'member, reason and id must be strings');
+  const { data, error } = fieldsShape.safeParse(await json(request).catch(() => ({})));
+  if (error)
+    throw invalid('bad-request', `invalid value for ${error.issues[0]?.path.join() || 'the request'}`);
   return data;
 }

@@ -54,7 +54,7 @@ async function printShort({ client, shell }: Session, health: Health): Promise<v
 
 async function workloadText(client: AdminClient, health: Health): Promise<string> {
   try {
-    const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.getWorkload(), [], 0);
+    const { members, jobsRunning, jobsWaiting } = overviewOf(health, await client.getWorkload(), 0);
     const up = members.filter(({ isUp }) => isUp).length;
     return `Nodes: ${up} of ${members.length} up. Jobs: ${jobsRunning} running, ${jobsWaiting} waiting.`;
   } catch (error) {

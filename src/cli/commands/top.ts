@@ -68,7 +68,7 @@ async function top(session: Session): Promise<void> {
   const { isTTY = false, rows = Number.POSITIVE_INFINITY } = shell.stdout;
   for (;;) {
     const [health, workload] = await Promise.all([askHealth(client), client.getWorkload()]);
-    const overview = overviewOf(health, workload, [], shell.nowMs());
+    const overview = overviewOf(health, workload, shell.nowMs());
     const text = textOf(overview);
     if (format !== 'table' || !isTTY) return await print(session, overview, text);
     // Move the cursor to the top left corner, and clear the screen (ECMA-48, CUP and ED).

@@ -42,7 +42,12 @@ const separator = '\x1f';
  * @returns the fields of each job, and whether the output was too long to be read completely
  * @throws ServiceError when slurmctld refuses the request or does not respond
  */
-export async function jobRecords(host: Host, fields: readonly string[], args: readonly string[]) {
+export async function jobRecords(
+  host: Host,
+  fields: readonly string[],
+  args: readonly string[],
+  outputMax = outputBytesMax,
+) {
   const mark = randomUUID();
   // Make squeue print Unix timestamps and complete lists of array tasks.
   const env = {
@@ -50,10 +55,10 @@ export async function jobRecords(host: Host, fields: readonly string[], args: re
     SLURM_TIME_FORMAT: '%s',
     SLURM_BITSTR_LEN: '0',
   };
-  const options = { timeoutMs: slurmQueryTimeoutMs, env };
+  const options = { timeoutMs: slurmQueryTimeoutMs, env, outputMax };
   const { exitCode, stdout, stderr } = await host.run('squeue', ['--noheader', '--all', ...args], options);
   if (exitCode !== 0) throw errorFrom('listing the jobs', stderr);
-  return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputBytesMax };
+  return { records: recordsFrom(stdout, mark), isTruncated: stdout.length >= outputMax };
 }
 
 /** Splits the output of squeue into records that begin with `mark`. The last field of a record may be split further. */

@@ -31,7 +31,6 @@ import {
 } from './accounting/accounting.ts';
 import { assignmentMark, mariadbd } from './accounting/database.ts';
 import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
-import { finishedJobs, usedHours } from './accounting/history.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
 import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
 import { slurmCapabilities } from './capabilities.ts';
@@ -47,7 +46,6 @@ import { jobsOn } from './controller/node-states.ts';
 import { saveState } from './controller/saved-state.ts';
 import { type ConfRefusal, pauseController } from './controller/slurmctld.ts';
 import { endServing, standBy } from './controller/standby.ts';
-import { cancelJob, workloadOn } from './controller/workload.ts';
 import { isReplaced, munged, pidOf, pidsOf, slurmctld, slurmd, slurmdbd } from './daemons/daemons.ts';
 import { protectFolders } from './daemons/folders.ts';
 import { accountsWriteMs, jobsShownMax } from './limits.ts';
@@ -58,6 +56,8 @@ import { folders, mungeKey, partsOf, service } from './names.ts';
 import { slurmDisruptions, slurmWork } from './plan/availability.ts';
 import { controllerAssignment, isServing, ownNode } from './plan/candidates.ts';
 import { decideSlurm } from './plan/decide.ts';
+import { GpuUses } from './reports/gpu-use.ts';
+import { reportRequests } from './reports/requests.ts';
 import { acceptJob, takeoverAfter } from './unsaved-jobs/former-state.ts';
 import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
 import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
@@ -114,6 +114,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     passOf: passesWith(options),
   };
   const { lease, lender, queueUsers } = parts;
+  const gpuUses = new GpuUses(`${dirname(options.takenFile)}/gpu-use.json`);
   return {
     name: service,
 
@@ -151,7 +152,6 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.epilogs': recentEpilogs,
       'slurm.saveState': host => parts.accounting.run(() => saveState(host)),
       'slurm.queueUsers': async () => queueUsers.users,
-      'slurm.workload': host => workloadOn(host),
       'slurm.lendLease': async (host, { token }) =>
         lender.lend(token, await takenBy(host, options.takenFile)),
       'slurm.launches': launchesBefore,
@@ -160,11 +160,15 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.accounts': (host, { offset }) => parts.accounting.run(() => accountsPiece(host, offset)),
       'slurm.restoreAccounts': (host, { from }) =>
         parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
-      'slurm.hours': usedHours,
-      'slurm.finished': finishedJobs,
-      'slurm.cancelJob': cancelJob,
+      ...reportRequests(gpuUses, options.wallMs),
     },
-    roleGroups: [controllerGroup(parts), workerGroup(parts), accountingGroup(parts), recoveryGroup(parts)],
+    roleGroups: [
+      controllerGroup(parts),
+      workerGroup(parts),
+      accountingGroup(parts),
+      recoveryGroup(parts),
+      gpuUses,
+    ],
   };
 }
 

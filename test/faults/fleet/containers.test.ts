@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { attempt, untilOutput } from '../../harness/cluster/observe.ts';
 import { must } from '../../harness/command.ts';
+import { relocation } from '../../harness/containers/apptainer.ts';
 import { missingForRegistry, Registry } from '../../harness/containers/registry.ts';
 import { containerHeading, firstJobs } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
@@ -23,7 +24,7 @@ after(async () => {
 const ssh = 'ssh -i /root/key -o StrictHostKeyChecking=no -o LogLevel=ERROR';
 /** Runs a script in a login of ada. Resolves with all its output, and a last line with the exit code unless that is 0. */
 async function ada(script: string): Promise<string> {
-  world.b.writeFile('/opt/script', `exec 2>&1\n${script}\n`, { mode: 0o644 });
+  world.b.writeFile('/opt/script', `exec 2>&1\nexport APPTAINER_NO_HTTPS=true\n${script}\n`, { mode: 0o644 });
   const { exitCode, text } = await attempt(world.b, `${ssh} -n ada@localhost bash -e /opt/script`);
   return exitCode === 0 ? text : `${text}exit ${exitCode}\n`;
 }
@@ -54,7 +55,7 @@ step('the one line brings Apptainer to both releases', async () => {
     host.writeFile('/usr/local/share/ca-certificates/hub.crt', hub.certificate);
     await asRoot(
       host,
-      `update-ca-certificates; echo '${server.ip} registry-1.docker.io index.docker.io' >>/etc/hosts`,
+      `${relocation}; update-ca-certificates; echo '${server.ip} registry-1.docker.io index.docker.io' >>/etc/hosts`,
     );
   }
 });
@@ -140,6 +141,7 @@ step('a wrong name, a private image and a full disk get clear errors', async () 
     await ada(`sbatch ${image('lab/box:9')} --wrap true`),
     /^error: \S+ has no image lab\/box:9\n.*\nexit 1/,
   );
+  assert.match(await ada(`APPTAINER_NO_HTTPS= srun ${image('other')} true`), /does not use TLS\n.*\nexit 1/);
   locked.push('secret:1', 'private');
   const srun = `srun -Q --container-image=${locked.address}/secret:1 version`;
   assert.match(await ada(srun), /is private, or does not exist\nhint: .*apptainer registry login/);
@@ -158,13 +160,12 @@ step('a wrong name, a private image and a full disk get clear errors', async () 
 
 step('the examples of first-jobs.md run with a stand-in for Docker Hub', async t => {
   hub.push('library/python:3.13', 'trained');
-  await ada('echo version >train.py; mkdir -p datasets/birds');
+  await ada('echo version >train.py');
   const examples = firstJobs.filter(({ heading }) => heading === containerHeading);
   assert.notEqual(examples.length, 0);
   for (const { script } of examples) {
-    const output = await ada(
-      script.startsWith('#!') ? `sbatch -Q -W -o out <<'END'\n${script}END\ncat out` : script,
-    );
+    const typed = script.startsWith('#!') ? `sbatch -Q -W -o out <<'END'\n${script}END\ncat out` : script;
+    const output = await ada(`unset APPTAINER_NO_HTTPS; ${typed}`);
     t.diagnostic(output);
     assert.match(output, /^trained\n$/m);
     assert.doesNotMatch(output, /^exit/m);
@@ -174,7 +175,9 @@ step('the examples of first-jobs.md run with a stand-in for Docker Hub', async t
 step('all sessions of a workspace run in its image, and files can be copied into it', async () => {
   const { b } = world;
   assert.match(await ada('clusterctl workspace start --image python:9'), /has no image.*\n.*\nexit 1/);
-  const output = await ada('clusterctl workspace start --image python:3.13 --gpus 1');
+  const output = await ada(
+    'unset APPTAINER_NO_HTTPS; clusterctl workspace start --image python:3.13 --gpus 1',
+  );
   const [config = '', host] = /^Host (\S+)\n( {2}.*\n)+/m.exec(output) ?? assert.fail(output);
   b.writeFile(
     '/root/.ssh/config',

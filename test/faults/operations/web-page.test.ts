@@ -1,14 +1,11 @@
 // Tests the web page with a real browser, on a cluster with real SLURM.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { after } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
-import type { Overview } from '../../../src/api/overview.ts';
 import { clusterctlProgram, untilCluster } from '../../harness/agents/agent-host.ts';
 import { LabCluster } from '../../harness/agents/lab-cluster.ts';
-import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
+import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import { missingForSlurm } from '../../harness/lab/requirements.ts';
 import { submit } from '../../harness/slurm/slurm-queue.ts';
@@ -28,6 +25,7 @@ after(async () => {
 const pageAddress = 'http://127.0.0.1:7480/';
 const appearMs = 30_000;
 const host = (name: string): Host => cluster.lab.host(name);
+const view = (name: string) => page.getByRole('link', { name, exact: true }).click();
 
 /** Waits until the part of the page with this selector contains the text. */
 async function until(selector: string, text: string | RegExp): Promise<void> {
@@ -44,12 +42,20 @@ test('the page of any member shows the health, the nodes and the jobs', async ()
   page.on('console', message => message.type() === 'error' && errors.push(message.text()));
   await page.goto(pageAddress);
   await until('#health', 'No problems found.');
-  for (const name of ['node-a', 'node-b', 'node-c']) await until(`[data-member=${name}]`, 'alive');
+  await view('Machines');
+  for (const name of ['node-a', 'node-b', 'node-c']) await until(`[data-id=${name}]`, 'alive');
+  await view('Jobs');
   const job = await submit(host('node-c'), 'sleep 300', '--job-name=train', '-N2', '-wnode-b,node-c');
-  await until(`[data-job="${job}"]`, 'running');
+  await until(`[data-id="${job}"]`, 'running');
   const waiting = await submit(host('node-c'), 'true', '--job-name=next', `--dependency=afterok:${job}`);
-  await until(`[data-job="${waiting}"]`, 'waiting for another job');
-  assert.deepEqual(errors, []);
+  await until(`[data-id="${waiting}"]`, 'depends on another job');
+  await view(waiting);
+  await until('#why', `(afterok:${job}`);
+  // This cluster has no accounting, so the request for the plots is refused.
+  assert.deepEqual(
+    errors.filter(each => !each.includes('409')),
+    [],
+  );
 });
 
 test('a drained member and the name of the operator appear in the history', async () => {
@@ -63,8 +69,10 @@ test('a drained member and the name of the operator appear in the history', asyn
     reason,
   ]);
   assert.equal(drained.exitCode, 0, drained.stderr);
-  await until('[data-member=node-a]', reason);
-  await until('#activity', /on node-c drained node-a: new memory on Tuesday/);
+  await view('Machines');
+  await until('[data-id=node-a]', reason);
+  await view('History');
+  await until('#history', /on node-c drained node-a: new memory on Tuesday/);
 });
 
 test('the message at login contains the health', async () => {
@@ -84,72 +92,26 @@ test('the message at login contains the health', async () => {
   });
 });
 
-test('the page works at each width, in light and dark, and has no accessibility faults', async () => {
-  const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-  for (const width of [360, 1024, 1920])
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.setViewportSize({ width, height: 900 });
-      await page.emulateMedia({ colorScheme });
-      const overflow = await page.evaluate(
-        'document.documentElement.scrollWidth - document.documentElement.clientWidth',
-      );
-      assert.equal(overflow, 0, `the page is wider than ${width} pixels`);
-      // The page's own policy forbids scripts from elsewhere, so the browser evaluates the checker directly.
-      await page.evaluate(axe);
-      const { violations } = (await page.evaluate('axe.run()')) as {
-        readonly violations: readonly {
-          readonly id: string;
-          readonly impact: string;
-          readonly nodes: unknown;
-        }[];
-      };
-      assert.deepEqual(violations, [], `${width} ${colorScheme}`);
-    }
+test('without accounting, the overview says why it has no plots', async () => {
+  await view('Overview');
+  await until('main', 'past jobs are not recorded');
+  await assertUsable(page);
 });
 
-test('with 30 nodes and 1,000 jobs, the page is three screens long, and shows a failed node first', async t => {
-  const submitted = await host('node-c').run(
-    ['sh', '-ec', 'for n in $(seq 1000); do sbatch -Q --hold -J sweep-$n --wrap true; done'],
-    { timeoutMs: 240_000 },
-  );
-  assert.equal(submitted.exitCode, 0, submitted.stderr);
-  await until('#jobs', '1001 waiting');
-  const real = await page.evaluate<Overview>(
-    "new Promise(resolve => { new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); }; })",
-  );
-  const members = Array.from({ length: 30 }, (_, at) => ({
-    ...real.members[1],
-    name: `node-${at}`,
-    state: at === 20 ? 'dead' : 'alive',
-  }));
-  const large = await (browser as Browser).newPage({ viewport: { width: 1280, height: 1080 } });
-  t.after(() => large.close());
-  await large.route('**/api/overview', route =>
-    route.fulfill({
-      contentType: 'text/event-stream',
-      body: `data: ${JSON.stringify({ ...real, members })}\n\n`,
-    }),
-  );
-  await large.goto(pageAddress);
-  assert.match((await large.locator('#nodes tbody tr').first().textContent()) ?? '', /^node-20dead/);
-  assert.ok((await large.evaluate<number>('document.documentElement.scrollHeight')) < 3 * 1080);
-});
-
-test('the details of a member can be opened and closed with the keyboard', async () => {
-  await page.getByRole('button', { name: 'node-c', exact: true }).focus();
+test('the details of a member can be opened with the keyboard', async () => {
+  await view('Machines');
+  await page.getByRole('link', { name: 'node-c', exact: true }).focus();
   await page.keyboard.press('Enter');
-  await until('dialog', /Connections/);
-  await until('dialog td', /^up/);
+  await until('[aria-label=Connections] td', /^up/);
   // Everybody on the machine can open the page there, so it is read-only.
-  assert.equal(await page.getByRole('button', { name: /Drain|Cancel/ }).count(), 0);
-  await page.keyboard.press('Escape');
-  assert.equal(await page.locator('dialog[open]').count(), 0);
+  assert.equal(await page.getByRole('button').count(), 0);
+  await page.goBack();
 });
 
 test('the page reports a failed member, and old data when its own agent stops', async () => {
   cluster.agentOn('node-a').kill('SIGKILL');
-  await until('[data-member=node-a]', 'dead');
-  await until('#health', /Needs attention/);
+  await until('[data-id=node-a]', 'dead');
+  await until('header', /Needs attention/);
   cluster.agentOn('node-b').kill('SIGKILL');
   await until('#stale', /This page is out of date/);
 });

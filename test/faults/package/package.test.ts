@@ -138,8 +138,7 @@ test('a node creates a cluster and becomes its leader', async () => {
   for (const [path, text] of Object.entries({
     '': '<title>ClusterOS',
     'page.css': ':root',
-    'page.ts': 'EventSource',
-    'elements.ts': 'createElement',
+    'page.js': 'EventSource',
   }))
     assert.ok((await page(path)).includes(text), path);
 });

@@ -1,5 +1,4 @@
 // Two users share three members with the built package. They log in with SSH from a machine that is not a member.
-// With SCREENSHOTS=1, also writes the pictures of the page for the documentation.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
@@ -152,30 +151,21 @@ test('usage counts GPUs, and user set changes shares, limits, groups and sudo', 
   await ada('scancel --me');
 });
 
-test('the page shows disks, GPUs, exit codes and the use of each person', async () => {
+test('the page shows disks, GPUs, failed jobs and the use of each person', async () => {
   await bob("! srun -J convert sh -c 'exit 3'");
   await ada("sbatch -J train --gres=gpu:1 -o /dev/null --wrap 'sleep 600'");
   await bob('sbatch -J evaluate --gres=gpu:1 --begin=now+600 -o /dev/null --wrap true');
   await using browser = await openBrowser(people.b);
   const page = await browser.newPage();
-  await page.goto('http://127.0.0.1:7480/');
-  const parts = {
-    nodes: /GiB free/,
-    gpus: /Tesla T4.*°C\d+ok/,
-    finished: /convertbob\.bfailed3/,
+  const views = {
+    machines: /GiB free.*Tesla T4.*°C\d+ok/,
+    'jobs?state=failed': /convertbob\.bfailed/,
     people: /ada\d/,
   };
-  for (const [id, hasText] of Object.entries(parts))
-    await page.locator(`#${id}`).filter({ hasText }).waitFor({ timeout: 180_000 });
-  if (process.env.SCREENSHOTS === '1')
-    for (const [width, height, colorScheme] of [
-      [1100, 1450, 'light'],
-      [360, 720, 'dark'],
-    ] as const) {
-      await page.setViewportSize({ width, height });
-      await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: `${import.meta.dirname}/../../../docs/images/page-${colorScheme}.png` });
-    }
+  for (const [view, hasText] of Object.entries(views)) {
+    await page.goto(`http://127.0.0.1:7480/#/${view}`);
+    await page.locator('main').filter({ hasText }).waitFor({ timeout: 180_000 });
+  }
   await shell(people.a, 'scancel -p main');
 });
 

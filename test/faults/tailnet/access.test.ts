@@ -143,9 +143,9 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
     const browser = await openBrowser(world().laptop.host);
     try {
       const page = await browser.newPage();
-      await page.goto(`http://${memberIp}:745/`);
-      await page.locator(`[data-job="${foreign}"]`).waitFor();
-      assert.equal(await page.locator(`[data-job="${foreign}"] button`).count(), 0);
+      await page.goto(`http://${memberIp}:745/#/jobs/${foreign}`);
+      await page.locator('#why').waitFor();
+      assert.equal(await page.getByRole('button').count(), 0);
       const refused = await page.evaluate(async id => {
         const headers = { 'Content-Type': 'application/json' };
         const body = JSON.stringify({ id });
@@ -153,12 +153,13 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
         return response.text();
       }, foreign);
       assert.match(refused, /belongs to root, not to /);
-      await page.locator(`[data-job="${own}"] button`).click();
+      await page.goto(`http://${memberIp}:745/#/jobs/${own}`);
+      await page.getByRole('button', { name: `Cancel job ${own}` }).click();
+      await page.getByRole('button', { name: 'Confirm' }).click();
       await page
-        .locator('dialog')
-        .getByRole('button', { name: `Cancel job ${own}` })
-        .click();
-      await page.locator(`[data-job="${own}"]`).waitFor({ state: 'detached' });
+        .locator('#why')
+        .getByText(/was cancelled by (?!root)/)
+        .waitFor();
     } finally {
       await browser.close();
     }
@@ -192,16 +193,17 @@ testUnless(missing ?? missingForBrowser(), 120_000)(
     const browser = await openBrowser(world().laptop.host);
     try {
       const page = await browser.newPage();
-      await page.goto(`http://${memberIp}:745/`);
-      const open = () => page.getByRole('button', { name: 'node-b', exact: true }).click();
-      await open();
+      const open = (view: string) => page.goto(`http://${memberIp}:745/#/${view}`);
+      await open('machines/node-b');
       await page.getByRole('button', { name: 'Resume' }).click();
-      await page.locator('#activity').getByText(`${login} resumed node-b`).waitFor();
-      await page.locator('[data-member=node-b]').getByText('alive').waitFor();
-      await open();
-      await page.getByLabel('Reason').fill('a new fan');
+      await page.getByRole('button', { name: 'Confirm' }).click();
+      await page.locator('[data-id=node-b]').getByText('alive').waitFor();
       await page.getByRole('button', { name: 'Drain node-b' }).click();
-      await page.locator('#activity').getByText(`${login} drained node-b: a new fan`).waitFor();
+      await page.getByLabel('Reason').fill('a new fan');
+      await page.getByRole('button', { name: 'Confirm' }).click();
+      await open('history');
+      for (const deed of ['resumed node-b', 'drained node-b: a new fan'])
+        await page.locator('#history').getByText(`${login} ${deed}`).waitFor();
     } finally {
       await browser.close();
     }

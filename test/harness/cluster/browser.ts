@@ -1,5 +1,8 @@
 // Opens web pages in Chromium, in the network namespace of a lab host.
-import { type Browser, chromium } from 'playwright-core';
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { type Browser, chromium, type Page } from 'playwright-core';
 import type { Host } from '../lab/host.ts';
 import { isInstalled } from '../lab/requirements.ts';
 
@@ -20,4 +23,25 @@ export function openBrowser(host: Host): Promise<Browser> {
     executablePath: host.outside(launcher),
     args: ['--disable-quic', '--disable-gpu'],
   });
+}
+
+/** Checks that the page fits a phone and a desk, in light and dark, and has no accessibility faults. Calls `each` for each of these. */
+export async function assertUsable(
+  page: Page,
+  each?: (width: number, scheme: string) => Promise<void>,
+): Promise<void> {
+  // The page's own policy forbids scripts from elsewhere, so the browser evaluates the checker directly.
+  await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
+  for (const width of [360, 1200])
+    for (const colorScheme of ['light', 'dark'] as const) {
+      await page.setViewportSize({ width, height: 680 });
+      await page.emulateMedia({ colorScheme });
+      const { violations } = await page.evaluate<{ readonly violations: readonly object[] }>('axe.run()');
+      assert.equal(JSON.stringify(violations), '[]', `${page.url()} ${width} ${colorScheme}`);
+      const overflow = await page.evaluate(
+        'document.documentElement.scrollWidth - document.documentElement.clientWidth',
+      );
+      assert.equal(overflow, 0, `${page.url()} is wider than ${width} pixels`);
+      await each?.(width, colorScheme);
+    }
 }

@@ -19,6 +19,9 @@ export const apptainerDependencies = [
   'squashfuse',
 ];
 
+/** conda-forge's build looks for these folders next to its own. */
+export const relocation = 'ln -s /etc /usr/etc; ln -s /var/lib /usr/var';
+
 /** Returns a folder with the programs in `usr`, and the settings in `etc`. Downloads them once. */
 export function realApptainer(): string {
   const home = join(cacheFolder, build);

@@ -16,7 +16,6 @@ export const quietAdmin: LocalAdmin = {
   listOperations: async () => service.ListOperations.responseDeserialize(nothing),
   getLeader: async () => service.GetLeader.responseDeserialize(nothing),
   getWorkload: async () => service.GetWorkload.responseDeserialize(nothing),
-  history: () => [],
 };
 
 export function quietAgent() {

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 const root = new URL('../../../', import.meta.url).pathname;
 const read = (file: string) => readFileSync(`${root}${file}`, 'utf8');
-const sources = globSync('src/**/*.ts', { cwd: root }).filter(file => !file.startsWith('src/api/gen/'));
+const sources = globSync('src/**/*.{ts,tsx}', { cwd: root }).filter(file => !file.startsWith('src/api/gen/'));
 
 interface Rule {
   /** Other folders in src from which this folder may import. */
@@ -60,7 +60,7 @@ const rules: Readonly<Record<string, Rule>> = {
     folders: ['model', 'api', 'host', 'integrations', 'agent', 'boot'],
     why: 'it prepares a machine for its agent',
   },
-  page: { folders: ['api'], why: 'it runs in a browser, and imports only types' },
+  page: { folders: ['api'], why: 'it runs in a browser' },
   boot: {
     folders: ['model', 'api', 'host', 'integrations'],
     why: 'boot programs run before or without an agent',

@@ -34,6 +34,8 @@ fi
 
 # The spool folder has the batch script, and the sockets of MPI.
 for folder in "$shared" "$spool"; do [ ! -d "$folder" ] || flags+=(--bind "$folder"); done
+# Apptainer insists on this file, which a minimal system lacks.
+[ -e /etc/localtime ] || flags+=(--no-mount /etc/localtime)
 [ -z "$CUDA_VISIBLE_DEVICES" ] || flags+=(--nv)
 [ -z "$ROCR_VISIBLE_DEVICES" ] || [ ! -e /dev/kfd ] || flags+=(--rocm)
 exec "$apptainer" --quiet "$verb" "${flags[@]}" "$file" "$@"

@@ -36,7 +36,7 @@ export function sampleOf(jobs: readonly Job[]): Job[] {
 }
 
 /** Number of tasks in an ID such as `17`, `17_4`, `17_[1-4,7%2]` or `17_[1-99:2]` (sbatch(1), --array). */
-function tasksIn(id: string): number {
+export function tasksIn(id: string): number {
   const ranges = /\[([\d,:-]+)/.exec(id)?.[1]?.split(',') ?? ['1'];
   return ranges.reduce((sum, range) => {
     const [first = 0, last = first, step = 1] = range.split(/[-:]/).map(Number);
@@ -60,17 +60,20 @@ export function jobsFrom(records: readonly (readonly string[])[]): Job[] {
   return [...jobs.filter(job => !waits(job)), ...jobs.filter(waits)];
 }
 
+/** Makes one short line of a text that a user has chosen. */
+export const nameFrom = (text: string, lengthMax = jobNameLengthMax) =>
+  text
+    .trimEnd()
+    .replace(/\p{Cc}/gu, ' ')
+    .slice(0, lengthMax);
+
 function jobFrom(record: readonly string[]): Job {
   const [id = '', user = '', state = '', reason = '', partition = '', nodes = '', ...rest] = record;
   const [cores, submittedS, startedS, ...name] = rest;
   const waits = state === 'PENDING';
   return {
     id,
-    name: name
-      .join(' ')
-      .trimEnd()
-      .replace(/\p{Cc}/gu, ' ')
-      .slice(0, jobNameLengthMax),
+    name: nameFrom(name.join(' ')),
     user,
     state,
     reason: waits && reason !== 'None' ? reason : '',
@@ -87,22 +90,37 @@ function jobFrom(record: readonly string[]): Job {
 export function allocationsFrom(text: string): Allocation[] {
   const lines = text.split('\n').filter(line => line.startsWith('NodeName='));
   return lines.map(line => {
+    const number = (key: string) => Number(wordIn(line, key)) || 0;
     // Example: `gpu:nvidia:2(IDX:0-1)`.
-    const gpus = [...wordIn(line, 'GresUsed').matchAll(/(?:^|,)gpu:(?:[^:,(]+:)?(\d+)/g)];
-    return {
-      name: wordIn(line, 'NodeName'),
-      cores: Number(wordIn(line, 'CPUAlloc')) || 0,
-      memoryMib: Number(wordIn(line, 'AllocMem')) || 0,
-      gpus: gpus.reduce((sum, [, each]) => sum + Number(each), 0),
+    const gpusIn = (key: string) =>
+      [...wordIn(line, key).matchAll(/(?:^|,)gpu:(?:[^:,(]+:)?(\d+)/g)].reduce(
+        (sum, [, each]) => sum + Number(each),
+        0,
+      );
+    const [cores, memoryMib, gpus] = [number('CPUAlloc'), number('AllocMem'), gpusIn('GresUsed')];
+    const state = wordIn(line, 'State');
+    const takesJobs =
+      /^(IDLE|MIXED)/.test(state) && !/DRAIN|NOT_RESPONDING|RESERVED|MAINT|INVALID/.test(state);
+    const left = (count: number) => (takesJobs ? Math.max(0, count) : 0);
+    const free = {
+      cores: left(number('CPUEfctv') - cores),
+      memoryMib: left(number('RealMemory') - number('MemSpecLimit') - memoryMib),
+      gpus: left(gpusIn('Gres') - gpus),
     };
+    return { name: wordIn(line, 'NodeName'), cores, memoryMib, gpus, free };
   });
 }
 
 /** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which can run at once). */
 const jobId = /^\d+(_(\d+|\[([\d,-]+|\d+-\d+:\d+)(%\d+)?\]))?$/;
 
+export const cancelMark = 'cancelled by ';
+
 /** If the request names an account, the job must belong to that account. @throws Error with a message for the operator */
-export async function cancelJob(host: Host, { id, account }: RequestOf<'slurm.cancelJob'>): Promise<void> {
+export async function cancelJob(
+  host: Host,
+  { id, account, by }: RequestOf<'slurm.cancelJob'>,
+): Promise<void> {
   if (!jobId.test(id)) throw new Error(`invalid job ID "${id}"`);
   // For an array task, strip the task suffix, because squeue accepts only the ID of the whole array.
   const [user = ''] = (await squeue(host, '--job', id.replace(/_.*/, ''), '--format', '%u'))
@@ -110,7 +128,11 @@ export async function cancelJob(host: Host, { id, account }: RequestOf<'slurm.ca
     .split('\n');
   if (user === '') throw new Error(`job ${id} has already ended`);
   if (account !== '' && user !== account) throw new Error(`job ${id} belongs to ${user}, not to ${account}`);
-  await outputOf(host, `cancelling job ${id}`, ['scancel', idForScancel(id)]);
+  const tasks = idForScancel(id);
+  // SLURM records only that root has cancelled the job. Tasks of an array that have ended refuse the comment.
+  if (by)
+    await scontrol(host, ['update', `JobId=${tasks}`, `AdminComment=${cancelMark}${by}`], /already finished/);
+  await outputOf(host, `cancelling job ${id}`, ['scancel', tasks]);
 }
 
 /**

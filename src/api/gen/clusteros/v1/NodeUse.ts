@@ -16,6 +16,9 @@ export interface NodeUse {
   'pods'?: readonly (string)[];
   'gpus'?: readonly (_clusteros_v1_Gpu)[];
   'disks'?: readonly (_clusteros_v1_Disk)[];
+  'coresFree'?: (number);
+  'memoryFreeMib'?: (number | string | Long);
+  'gpusFree'?: (number);
 }
 
 export interface NodeUse__Output {
@@ -29,4 +32,7 @@ export interface NodeUse__Output {
   'pods': (string)[];
   'gpus': (_clusteros_v1_Gpu__Output)[];
   'disks': (_clusteros_v1_Disk__Output)[];
+  'coresFree': (number);
+  'memoryFreeMib': (number);
+  'gpusFree': (number);
 }

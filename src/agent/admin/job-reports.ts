@@ -1,0 +1,120 @@
+// Handles the requests that list and explain jobs.
+import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
+import { service } from '../../integrations/slurm/names.ts';
+import { explain } from '../../integrations/slurm/reports/explain.ts';
+import { isShared } from '../../model/folders.ts';
+import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../model/jobs.ts';
+import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
+import type { ViewNode } from '../../model/view.ts';
+import { serviceCallTimeoutMs } from '../limits.ts';
+import { askFirst, askMember } from './ask.ts';
+import type { AdminContext, Handler } from './handler.ts';
+import { invalid, notFound, Refusal, rejected, unavailable } from './refusal.ts';
+import { signerOf } from './signer.ts';
+import { askHolder } from './workload.ts';
+
+/** The figures of a node that takes longer are left out. */
+const nodeTimeoutMs = 3000;
+/** SLURM expects a job without a time limit to run for a year. */
+const estimateMsMax = 300 * 86_400_000;
+
+const askController = <Name extends RequestName>(
+  admin: AdminContext,
+  name: Name,
+  request: RequestOf<Name>,
+): Promise<AnswerTo<Name>> =>
+  askHolder(admin, service, name, request, serviceCallTimeoutMs).catch((error: Error) => {
+    throw error instanceof Refusal ? error : rejected('member-failed', error.message);
+  });
+
+export const listJobs: Handler<'ListJobs'> = async (admin, request) => {
+  const { data } = jobFilterShape.safeParse(request);
+  if (!data) throw invalid('bad-request', `invalid filter: the state must be one of ${jobGroups.join(', ')}`);
+  return await askController(admin, 'slurm.jobs', data);
+};
+
+export const getLoad: Handler<'GetLoad'> = (admin, { isWeek }) =>
+  askController(admin, 'slurm.load', { isWeek });
+
+const onlineNodes = ({ agent }: AdminContext, names: readonly string[]): ViewNode[] =>
+  names.flatMap(wanted =>
+    agent.view().nodes.filter(({ name, state }) => name === wanted && state !== 'dead' && state !== 'left'),
+  );
+
+async function outputAt(admin: AdminContext, { uid, nodes }: JobFacts, path: string): Promise<JobOutput> {
+  // A lost node would keep the caller waiting, and any member can read the shared folders.
+  const isEverywhere = isShared(path) && admin.agent.view().assignments.some(each => each.service === 'home');
+  const own = isEverywhere ? [admin.agent.view().self.name] : [];
+  const offline = unavailable(
+    'nobody-answers',
+    `it is on ${nodes[0] ?? 'another machine'}, which is offline`,
+  );
+  try {
+    const candidates = onlineNodes(admin, [...own, ...nodes.slice(0, 1)]);
+    return { path, ...(await askFirst(admin, candidates, offline, 'slurm.jobOutput', { uid, path })).answer };
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    return { path, problem: error.message };
+  }
+}
+
+async function gpuUseOf(admin: AdminContext, { gpus, nodes, rawId }: JobFacts) {
+  const asked = onlineNodes(admin, gpus > 0 ? nodes : []).map(node =>
+    askMember(admin, node, 'slurm.gpuUse', { id: rawId }, nodeTimeoutMs),
+  );
+  const uses = (await Promise.allSettled(asked)).flatMap(
+    each => (each.status === 'fulfilled' && each.value) || [],
+  );
+  const sum = (key: 'samples' | 'busySum') => uses.reduce((total, each) => total + each[key], 0);
+  return {
+    gpuBusyPercent: uses.length === 0 ? -1 : Math.round(sum('busySum') / sum('samples')),
+    gpuMemoryMib: Math.max(-1, ...uses.map(({ memoryMib }) => memoryMib)),
+  };
+}
+
+export const getJob: Handler<'GetJob'> = async (admin, { id, credential }) => {
+  const { caller, host, agent } = admin;
+  if (!jobId.safeParse(id).success)
+    throw invalid(
+      'bad-request',
+      `invalid job ID "${id}": use a number such as 17, or 17_4 for a task of an array`,
+    );
+  const uid = credential === '' ? undefined : await signerOf(host, credential, { outputOf: id });
+  const job = await askController(admin, 'slurm.job', { id });
+  if (!job)
+    throw notFound(
+      'unknown-job',
+      `job ${id} not found. Without accounting, SLURM forgets a job five minutes after its end`,
+    );
+  const mayRead =
+    caller.role === 'administrator' ||
+    uid === job.uid ||
+    (caller.account !== '' && caller.account === job.user);
+  const isWaiting = groupOf(job.state) === 'waiting';
+  const hasEstimate = isWaiting && job.startedAtMs > 0 && job.startedAtMs - agent.wallMs < estimateMsMax;
+  const elapsedMs =
+    isWaiting || job.startedAtMs === 0
+      ? 0
+      : Math.max(0, Math.round((job.endedAtMs || agent.wallMs) - job.startedAtMs));
+  const [outputs, gpuUse] = await Promise.all([
+    Promise.all(
+      job.outputs.map(path =>
+        mayRead
+          ? outputAt(admin, job, path)
+          : { path, problem: `only ${job.user} and administrators may read it` },
+      ),
+    ),
+    gpuUseOf(admin, job),
+  ]);
+  return {
+    ...job,
+    ...explain(job, hasEstimate),
+    ...gpuUse,
+    elapsedMs,
+    startedAtMs: isWaiting ? 0 : job.startedAtMs,
+    expectedAtMs: hasEstimate ? job.startedAtMs : 0,
+    usedCores: job.usedCpuMs > 0 && elapsedMs > 0 ? job.usedCpuMs / elapsedMs : -1,
+    usedMemoryMib: job.usedMemoryMib || -1,
+    outputs,
+  };
+};

@@ -1,0 +1,12 @@
+// Original file: proto/clusteros/v1/job.proto
+
+
+export interface GetJobRequest {
+  'id'?: (string);
+  'credential'?: (string);
+}
+
+export interface GetJobRequest__Output {
+  'id': (string);
+  'credential': (string);
+}

@@ -1,0 +1,68 @@
+// Describes a job in the same words for `clusterctl job show` and the page.
+import type { JobDetails__Output } from './gen/clusteros/v1/JobDetails.ts';
+import type { TaskCount__Output } from './gen/clusteros/v1/TaskCount.ts';
+import { spanText } from './text.ts';
+
+const stateTexts: Readonly<Record<string, string>> = {
+  PENDING: 'waiting',
+  TIMEOUT: 'out of time',
+  NODE_FAIL: 'machine lost',
+};
+export const stateText = (state: string) => stateTexts[state] ?? state.toLowerCase().replaceAll('_', ' ');
+
+export const tasksText = (tasks: readonly TaskCount__Output[]) =>
+  tasks.map(({ state, count }) => `${count} ${stateText(state)}`).join(', ');
+
+export const mibText = (mib: number) =>
+  mib < 1024 ? `${mib} MiB` : `${(mib / 1024).toFixed(mib < 10_240 ? 1 : 0)} GiB`;
+
+export interface ResourceRow {
+  readonly what: string;
+  readonly asked: string;
+  readonly used: string;
+  /** The share that was used, from 0 to 1; undefined if it is unknown. */
+  readonly share: number | undefined;
+}
+
+/** What a job has asked for and used. */
+export function resourcesOf(job: JobDetails__Output): readonly ResourceRow[] {
+  const unknown = job.startedAtMs === 0 ? '' : 'not measured';
+  const row = (what: string, limit: number, asked: string, amount: number, used: string) => ({
+    what,
+    asked,
+    used: amount < 0 ? unknown : used,
+    share: amount < 0 || limit === 0 ? undefined : Math.min(1, amount / limit),
+  });
+  const {
+    cores,
+    usedCores,
+    memoryMib,
+    usedMemoryMib,
+    gpus,
+    gpuBusyPercent,
+    gpuMemoryMib,
+    timeLimitMs,
+    elapsedMs,
+  } = job;
+  const gpuText = `${gpuBusyPercent} % busy${gpuMemoryMib < 0 ? '' : `, ${mibText(gpuMemoryMib)} at most`}`;
+  return [
+    row('memory', memoryMib, mibText(memoryMib), usedMemoryMib, `${mibText(usedMemoryMib)} at most`),
+    row('cores', cores, String(cores), usedCores, `${usedCores.toFixed(1)} on average`),
+    ...(gpus > 0 ? [row('GPUs', 100, String(gpus), gpuBusyPercent, gpuText)] : []),
+    row(
+      'time',
+      timeLimitMs,
+      timeLimitMs === 0 ? 'no limit' : spanText(timeLimitMs),
+      job.startedAtMs === 0 ? -1 : elapsedMs,
+      spanText(elapsedMs),
+    ),
+  ];
+}
+
+/** Empty if SLURM has no estimate. */
+export function startText({ expectedAtMs }: JobDetails__Output, nowMs: number): string {
+  if (expectedAtMs === 0) return '';
+  return expectedAtMs - nowMs < 1000
+    ? 'It may start at any moment.'
+    : `It may start in ${spanText(expectedAtMs - nowMs)}.`;
+}

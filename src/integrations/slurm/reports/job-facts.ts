@@ -1,0 +1,270 @@
+// Collects what SLURM knows about one job. slurmctld knows it until some minutes after its end, and only the accounting knows what it used.
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import { logEnd } from '../../../host/file-text.ts';
+import { entriesOf } from '../../../host/getent.ts';
+import type { Host } from '../../../host/host.ts';
+import { groupOf, type JobFacts } from '../../../model/jobs.ts';
+import type { RequestOf } from '../../../model/requests.ts';
+import { sendsRecords } from '../accounting/registration.ts';
+import { outputOf } from '../commands.ts';
+import { cancelMark, nameFrom, tasksIn } from '../controller/workload.ts';
+import { errorFrom } from '../errors.ts';
+import { slurmQueryTimeoutMs } from '../limits.ts';
+import { files } from '../names.ts';
+
+/** The name of each field in squeue(1) and in sacct(1). */
+const fields = {
+  id: ['JobArrayID', 'JobID'],
+  rawId: ['JobID', 'JobIDRaw'],
+  uid: ['UserId', 'UID'],
+  user: ['UserName', 'User'],
+  state: ['State', 'State'],
+  reason: ['Reason', ''],
+  exitCode: ['exit_code', 'ExitCode'],
+  partition: ['Partition', 'Partition'],
+  nodes: ['NodeList', 'NodeList'],
+  failedNode: ['', 'FailedNode'],
+  submitted: ['SubmitTime', 'Submit'],
+  started: ['StartTime', 'Start'],
+  ended: ['EndTime', 'End'],
+  limit: ['TimeLimit', 'Timelimit'],
+  resources: ['tres-alloc', 'AllocTRES'],
+  requested: ['', 'ReqTRES'],
+  usage: ['', 'TRESUsageInTot'],
+  cpuTime: ['', 'TotalCPU'],
+  adminComment: ['admin_comment', 'AdminComment'],
+  comment: ['Comment', ''],
+  dependency: ['Dependency', ''],
+  folder: ['WorkDir', 'WorkDir'],
+  stdout: ['STDOUT', 'StdOut'],
+  stderr: ['STDERR', 'StdErr'],
+  name: ['Name', 'JobName'],
+} as const;
+type Field = keyof typeof fields;
+export type Row = Partial<Record<Field, string>>;
+
+const unknownJob = /Invalid job id/;
+/** A job with thousands of steps. */
+const outputMax = 8 * 2 ** 20;
+
+async function ask(host: Host, [program = '', ...args]: readonly string[], env = {}): Promise<string> {
+  const options = {
+    timeoutMs: slurmQueryTimeoutMs,
+    outputMax,
+    env: { ...env, SLURM_TIME_FORMAT: '%s', SLURM_BITSTR_LEN: '0' },
+  };
+  const { exitCode, stdout, stderr } = await host.run(program, args, options);
+  if (exitCode !== 0 && !unknownJob.test(stderr)) throw errorFrom('looking up the job', stderr);
+  return stdout;
+}
+
+/** Users choose some of the fields, so a random text ends each one. */
+async function rowsOf(host: Host, source: 'squeue' | 'sacct', id: string): Promise<Row[]> {
+  const column = source === 'squeue' ? 0 : 1;
+  // SLURM 22.05 lacks some.
+  const offered = source === 'sacct' ? (await ask(host, ['sacct', '--helpformat'])).split(/\s+/) : undefined;
+  const keys = (Object.keys(fields) as Field[]).filter(
+    key => fields[key][column] !== '' && offered?.includes(fields[key][column]) !== false,
+  );
+  const [names, end] = [keys.map(key => fields[key][column]), `z${randomUUID()}`];
+  const text = await (source === 'squeue'
+    ? ask(host, ['squeue', '-h', '--all', '--states=all', `--job=${id}`], {
+        SQUEUE_FORMAT2: names.map(name => `${name}:${end}`).join(),
+      })
+    : ask(host, [
+        'sacct',
+        '-anp',
+        '--duplicates',
+        '--noconvert',
+        `--jobs=${id}`,
+        `--delimiter=${end}`,
+        `--format=${names}`,
+      ]));
+  const values = text.split(end);
+  return Array.from({ length: Math.floor(values.length / keys.length) }, (_, row) =>
+    Object.fromEntries(
+      keys.flatMap((key, at) => {
+        const value = values[row * keys.length + at]?.replace(/^\n/, '') ?? '';
+        return /^(\(null\)|None assigned|)$/.test(value) ? [] : [[key, value]];
+      }),
+    ),
+  );
+}
+
+/** The state of the job, or of each task or range of tasks of an array. */
+async function statesOf(host: Host, id: string, isRecorded: boolean): Promise<ReadonlyMap<string, string>> {
+  const pairs = (text: string) =>
+    [...text.matchAll(/^(\S+?)\|(\w+)/gm)].map(([, task = '', state = '']) => [task, state] as const);
+  const queue = pairs(
+    await ask(host, ['squeue', '-h', '--all', '--states=all', `--job=${id}`, '--format=%i|%T']),
+  );
+  const recorded = isRecorded
+    ? pairs(await ask(host, ['sacct', '-aXnP', `--jobs=${id}`, '--format=jobid,state']))
+    : [];
+  // The accounting's range of waiting tasks lags behind.
+  return new Map([...recorded.filter(([task]) => queue.length === 0 || !task.includes('[')), ...queue]);
+}
+
+/** Parses `[DAYS-][HOURS:]MINUTES:SECONDS`; 0 for anything else, such as UNLIMITED. */
+function durationMs(text = ''): number {
+  const [, days = 0, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:(\d+)-)?(?:(\d+):)?(\d+):([\d.]+)$/.exec(text) ?? [];
+  return Math.round(
+    (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000,
+  );
+}
+
+const resourceIn = (list: string | undefined, name: string) =>
+  new RegExp(`(?:^|,)${name}=([^,]*)`).exec(list ?? '')?.[1] ?? '';
+
+function mibFrom(text: string): number {
+  const [, count = 0, unit = ''] = /^([\d.]+)([KMGT]?)$/.exec(text) ?? [];
+  return Math.ceil(Number(count) * 1024 ** (['', 'K', 'M', 'G', 'T'].indexOf(unit) - 2));
+}
+
+/** Replaces the symbols of sbatch(1), "filename pattern". */
+export function outputPath(pattern: string, job: Row, node: string): string {
+  const { id = '', rawId = '', user = '', name = '', folder = '' } = job;
+  const [array = '', task = '4294967294'] = id.split('_');
+  const numbers: Readonly<Record<string, string>> = {
+    A: array,
+    a: task,
+    b: task.slice(-1),
+    j: rawId,
+    J: rawId,
+    n: '0',
+    t: '0',
+  };
+  const texts: Readonly<Record<string, string>> = { '%': '%', N: node, s: 'batch', u: user, x: name };
+  const path = pattern.includes('\\')
+    ? pattern.replace(/\\(.)/g, '$1')
+    : pattern.replace(
+        /%(\d*)(.)/g,
+        (all, width, symbol) =>
+          numbers[symbol]?.padStart(Math.min(Number(width), 10), '0') ?? texts[symbol] ?? all,
+      );
+  return path.startsWith('/') ? path : `${folder}/${path}`;
+}
+
+/**
+ * Combines the rows of a job. Pure.
+ * @param recorded each attempt, followed by its steps
+ * @param running the steps that run now
+ */
+export function factsFrom(
+  queued: Row | undefined,
+  recorded: readonly Row[],
+  running: readonly Row[],
+  hosts: readonly string[],
+) {
+  const isAttempt = ({ id = '' }: Row) => !id.includes('.');
+  const attempts = recorded.filter(
+    each => isAttempt(each) && (queued === undefined || each.uid === queued.uid),
+  );
+  const last = attempts.at(-1);
+  const isCurrent = last !== undefined && (queued === undefined || queued.submitted === last.submitted);
+  const job = { ...(isCurrent && last), ...queued };
+  const steps = [...(isCurrent ? recorded.slice(recorded.indexOf(last) + 1) : []), ...running];
+  const [state = ''] = (job.state ?? '').split(' ');
+  const resources = job.resources ?? job.requested;
+  const [exitCode = 0, signal = 0] = (job.exitCode ?? '').split(':').map(Number);
+  const msOf = (seconds = '') => (Number(seconds) || 0) * 1000;
+  const lost = attempts.filter(each => each.state === 'NODE_FAIL' && each.uid === job.uid).at(-1);
+  const outputs =
+    state === 'PENDING' && !lost ? [] : [job.stdout, job.stderr].filter(each => each !== undefined);
+  return {
+    id: job.id ?? '',
+    rawId: job.rawId ?? '',
+    name: nameFrom(job.name ?? ''),
+    user: job.user ?? '',
+    uid: Number(job.uid),
+    state,
+    reason: job.reason ?? '',
+    remark: nameFrom(job.dependency ?? job.comment ?? '', 300),
+    exitCode,
+    signal,
+    partition: job.partition ?? '',
+    nodes: [...hosts],
+    lostNode: lost ? (lost.failedNode ?? lost.nodes ?? '') : '',
+    submittedAtMs: msOf(job.submitted),
+    startedAtMs: msOf(job.started),
+    endedAtMs: ['waiting', 'running'].includes(groupOf(state)) ? 0 : msOf(job.ended),
+    timeLimitMs: durationMs(job.limit),
+    cores: Number(resourceIn(resources, 'cpu')),
+    memoryMib: mibFrom(resourceIn(resources, 'mem')),
+    gpus: Number(resourceIn(resources, 'gres/gpu')),
+    usedCpuMs: steps.reduce(
+      (sum, step) => sum + (durationMs(step.cpuTime) || durationMs(resourceIn(step.usage, 'cpu'))),
+      0,
+    ),
+    usedMemoryMib: steps.reduce((most, { usage }) => Math.max(most, mibFrom(resourceIn(usage, 'mem'))), 0),
+    isStepOutOfMemory: steps.some(each => each.state === 'OUT_OF_MEMORY'),
+    cancelledBy: job.adminComment?.startsWith(cancelMark) ? job.adminComment.slice(cancelMark.length) : '',
+    outputs: [...new Set(outputs.map(pattern => outputPath(pattern, job, hosts[0] ?? '')))].filter(
+      path => path !== '/dev/null',
+    ),
+  };
+}
+
+async function cancellerOf(host: Host, rawId: string, recorded: readonly Row[]): Promise<string> {
+  const inRecord = /by (\d+)/.exec(recorded.findLast(({ id }) => !id?.includes('.'))?.state ?? '')?.[1];
+  const inLog = async () =>
+    new RegExp(
+      `REQUEST_KILL_JOB JobId=${Number(rawId)} uid (\\d+)(?!.*KILL_JOB JobId=${Number(rawId)} )`,
+      's',
+    ).exec(await logEnd(host, files.controllerLog))?.[1];
+  const uid = inRecord ?? (await inLog());
+  return uid === undefined ? '' : (await entriesOf(host, 'passwd', [uid]))[0]?.[0] || `UID ${uid}`;
+}
+
+const jsonShape = z.object({
+  jobs: z.array(z.object({ exit_code: z.object({ return_code: z.object({ number: z.int().min(0) }) }) })),
+});
+
+/** sacct's table takes 128 off the higher exit codes, so a killed program (137) looks like another error. Undefined before SLURM 23.11. */
+async function exactExitCode(host: Host, id: string): Promise<number | undefined> {
+  const read = async () =>
+    jsonShape.parse(JSON.parse(await ask(host, ['sacct', '-aX', '--json', `--jobs=${id}`])));
+  return (await read().catch(() => undefined))?.jobs.at(-1)?.exit_code.return_code.number;
+}
+
+/** Of an array, describes the first task that has failed, or else the most advanced one. Resolves with null for an unknown job. */
+export async function jobFacts(host: Host, { id }: RequestOf<'slurm.job'>): Promise<JobFacts | null> {
+  const isRecorded = await sendsRecords(host);
+  const states = [...(await statesOf(host, id, isRecorded))];
+  const order = ['failed', 'running', 'waiting', 'cancelled', 'completed'];
+  const [[chosen] = []] = states.toSorted(
+    ([a, one], [b, other]) =>
+      order.indexOf(groupOf(one)) - order.indexOf(groupOf(other)) ||
+      a.localeCompare(b, 'en', { numeric: true }),
+  );
+  if (chosen === undefined) return null;
+  const task = chosen.replace(/\[(\d+).*/, '$1');
+  const [queued] = await rowsOf(host, 'squeue', task);
+  const recorded = isRecorded ? await rowsOf(host, 'sacct', queued || task === chosen ? task : id) : [];
+  const { nodes, rawId = '' } = queued ?? recorded.findLast(each => !each.id?.includes('.')) ?? {};
+  if (rawId === '') return null;
+  const hosts = nodes
+    ? (await outputOf(host, 'listing the nodes', ['scontrol', 'show', 'hostnames', nodes])).trim().split('\n')
+    : [];
+  // sstat fails if a node is down or a step has just ended. The use is then unknown.
+  const sstat = () =>
+    host.run('sstat', ['-anP', '--noconvert', `--jobs=${rawId}`, '--format=TRESUsageInTot'], {
+      timeoutMs: slurmQueryTimeoutMs,
+    });
+  const running =
+    queued?.state === 'RUNNING' ? (await sstat()).stdout.split('\n').map(usage => ({ usage })) : [];
+  const facts = factsFrom(queued, recorded, running, hosts);
+  const counts = [...Map.groupBy(states, ([, state]) => state)].map(([state, same]) => ({
+    state,
+    count: same.reduce((sum, [each]) => sum + tasksIn(each), 0),
+  }));
+  return {
+    ...facts,
+    exitCode: (!queued && facts.exitCode > 0 && (await exactExitCode(host, task))) || facts.exitCode,
+    cancelledBy:
+      facts.state === 'CANCELLED' ? facts.cancelledBy || (await cancellerOf(host, rawId, recorded)) : '',
+    tasks: states.length > 1 || task !== chosen ? counts : [],
+  };
+}

@@ -1,0 +1,19 @@
+// The requests behind `clusterctl job show`, `clusterctl top` and the page.
+import type { RequestHandlers } from '../../../reconcile/counterparts.ts';
+import { loadOver, usedHours } from '../accounting/history.ts';
+import { cancelJob, workloadOn } from '../controller/workload.ts';
+import type { GpuUses } from './gpu-use.ts';
+import { jobFacts } from './job-facts.ts';
+import { listJobs } from './job-list.ts';
+import { jobOutput } from './output.ts';
+
+export const reportRequests = (gpuUses: GpuUses, wallMs: () => number): RequestHandlers => ({
+  'slurm.workload': host => workloadOn(host),
+  'slurm.cancelJob': cancelJob,
+  'slurm.hours': usedHours,
+  'slurm.load': (host, period) => loadOver(host, period, wallMs()),
+  'slurm.jobs': listJobs,
+  'slurm.job': jobFacts,
+  'slurm.jobOutput': jobOutput,
+  'slurm.gpuUse': (host, { id }) => gpuUses.of(host, id),
+});

@@ -1,0 +1,84 @@
+// What the SLURM controller tells other members about jobs, for `clusterctl job show` and the page. Times are milliseconds since the Unix
+// epoch, and 0 if unknown.
+import { z } from 'zod';
+
+const [text, count] = [z.string(), z.int().min(0)];
+
+export const jobGroups = ['waiting', 'running', 'failed', 'cancelled', 'completed'] as const;
+
+/** Sorts SLURM's job states (squeue(1), JOB STATE CODES) into the groups that people filter by. */
+export function groupOf(state: string): (typeof jobGroups)[number] {
+  if (/^(PENDING|REQUEUE|RESV_DEL_HOLD|SPECIAL_EXIT)/.test(state)) return 'waiting';
+  if (/ING$|^(SUSPENDED|STOPPED|STAGE_OUT)$/.test(state)) return 'running';
+  return state === 'COMPLETED' ? 'completed' : state === 'CANCELLED' ? 'cancelled' : 'failed';
+}
+
+const common = {
+  id: text,
+  name: text,
+  user: text,
+  state: text,
+  partition: text,
+  cores: count,
+  submittedAtMs: count,
+  startedAtMs: count,
+  endedAtMs: count,
+  /** How many tasks have each state; empty unless this is an array. */
+  tasks: z.array(z.object({ state: text, count })),
+};
+
+export const jobRowShape = z.object({ ...common, nodes: text, note: text });
+export type JobRow = z.infer<typeof jobRowShape>;
+
+export const jobFilterShape = z.object({
+  user: text,
+  state: z.enum(['', ...jobGroups]),
+  text,
+  offset: count,
+});
+
+/** For a waiting job, `startedAtMs` is SLURM's estimate. */
+export const jobFactsShape = z.object({
+  ...common,
+  /** The number of its own that each task of an array has. */
+  rawId: text,
+  uid: count,
+  reason: text,
+  /** The job's dependency or its comment. */
+  remark: text,
+  exitCode: count,
+  signal: count,
+  /** The first one runs the batch script. */
+  nodes: z.array(text),
+  /** The node whose loss has ended this or an earlier attempt. */
+  lostNode: text,
+  timeLimitMs: count,
+  /** On all nodes together. */
+  memoryMib: count,
+  gpus: count,
+  usedCpuMs: count,
+  /** The peak of the largest step. */
+  usedMemoryMib: count,
+  isStepOutOfMemory: z.boolean(),
+  cancelledBy: text,
+  /** Paths that the job's owner has chosen. */
+  outputs: z.array(text),
+});
+export type JobFacts = z.infer<typeof jobFactsShape>;
+
+/** Each sample is one look at one card. `busySum` is in percent, and `memoryMib` is the peak on one card. */
+export const gpuUseShape = z.object({ samples: count, busySum: z.number(), memoryMib: z.number() });
+export type GpuUse = z.infer<typeof gpuUseShape>;
+
+/** `17`, or `17_4` for a task of an array. */
+export const jobId = text.regex(/^\d{1,10}(_\d{1,10})?$/);
+
+const series = z.array(z.number());
+/** Means over periods of `stepMs`, the last of which ends at `endMs`. */
+export const loadShape = z.object({
+  endMs: count,
+  stepMs: count,
+  cores: series,
+  gpus: series,
+  waiting: series,
+});

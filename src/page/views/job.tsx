@@ -1,0 +1,102 @@
+// One job, as in `clusterctl job show`.
+import type { JobDetails__Output } from '../../api/gen/clusteros/v1/JobDetails.ts';
+import { type ResourceRow, resourcesOf, startText, stateText, tasksText } from '../../api/job-text.ts';
+import { linkTo, type Me, useAnswer } from '../data.ts';
+import { Action, Ago, type Column, Problem, Share, State, Table } from '../parts.tsx';
+import { toneOf } from '../texts.ts';
+
+const columns: readonly Column<ResourceRow>[] = [
+  { title: 'Resource', cell: ({ what }) => what },
+  { title: 'Asked for', cell: ({ asked }) => asked },
+  { title: 'Used', cell: ({ used, share }) => <Share of={share}>{used}</Share> },
+];
+
+function Facts({ user, partition, nodes, submittedAtMs, startedAtMs, endedAtMs }: JobDetails__Output) {
+  const times = Object.entries({ Submitted: submittedAtMs, Started: startedAtMs, Ended: endedAtMs }).filter(
+    ([, atMs]) => atMs > 0,
+  );
+  return (
+    <dl class="card">
+      <div>
+        <dt>User</dt>
+        <dd>
+          <a href={linkTo('/jobs', { user })}>{user}</a>
+        </dd>
+      </div>
+      <div>
+        <dt>Partition</dt>
+        <dd>{partition}</dd>
+      </div>
+      {nodes.length > 0 && (
+        <div>
+          <dt>Machines</dt>
+          <dd>
+            {nodes.map(name => (
+              <a key={name} href={`#/machines/${name}`}>
+                {name}
+              </a>
+            ))}
+          </dd>
+        </div>
+      )}
+      {times.map(([what, atMs]) => (
+        <div key={what}>
+          <dt>{what}</dt>
+          <dd>
+            <Ago atMs={atMs} />
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export function Job({ id, me }: { readonly id: string; readonly me: Me }) {
+  const { reply: job, problem } = useAnswer<JobDetails__Output>('job', { id }, 5000);
+  if (!job) return problem ? <Problem text={problem} /> : <p class="quiet">Asking SLURM…</p>;
+  const { name, user, state, tasks, why, fix, outputs } = job;
+  const isActive = [job, ...tasks].some(each => /^(PENDING|RUNNING|SUSPENDED)$/.test(each.state));
+  return (
+    <>
+      <div class="bar">
+        <h2>
+          Job {id}: {name}
+        </h2>
+        <State word={state}>{tasks.length > 0 ? tasksText(tasks) : stateText(state)}</State>
+        {isActive && (me.role !== 'viewer' || me.account === user) && (
+          <span class="end">
+            <Action title={`Cancel job ${id}`} request="cancel" body={{ id }}>
+              <p>
+                This will cancel {user}'s job "{name}".
+              </p>
+            </Action>
+          </span>
+        )}
+      </div>
+      <Problem text={problem} />
+      {tasks.length > 0 && <p class="quiet">This is an array. The details are those of its task {job.id}.</p>}
+      <section id="why" class={`card health ${toneOf(state)}`} aria-label="Explanation">
+        <p>
+          <strong>{why}</strong> {startText(job, Date.now())}
+        </p>
+        {fix && <p>{fix}</p>}
+      </section>
+      <div class="pair">
+        <Facts {...job} />
+        <Table label="Resources" columns={columns} rows={resourcesOf(job)} idOf={({ what }) => what} />
+      </div>
+      {outputs.map(({ path, text, problem: refusal }) => (
+        <div key={path}>
+          <h3>The end of {path}</h3>
+          {refusal ? (
+            <p class="quiet">
+              Cannot show it: {refusal}. On a member, its owner can run "clusterctl job show {id}".
+            </p>
+          ) : (
+            <pre class="card">{text || '(empty)'}</pre>
+          )}
+        </div>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,143 @@
+// Opens the page of 30 real members with 5,000 jobs. With SCREENSHOTS=1, also writes the pictures for the documentation; with
+// SCREENSHOTS=FOLDER, one of each view.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import type { Browser, Page } from 'playwright-core';
+import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
+import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
+import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
+import { installPackage } from '../../harness/cluster/installed-package.ts';
+import { untilOutput } from '../../harness/cluster/observe.ts';
+import { untilBooted } from '../../harness/cluster/systemd-cluster.ts';
+import { cards } from '../../harness/gpu/recorded.ts';
+import { giveCards } from '../../harness/gpu/stand-ins.ts';
+import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import { Lab } from '../../harness/lab/lab.ts';
+
+const step = journey(missingForBrowser());
+let [lab, a, browser, page] = [] as unknown as [Lab, Host, Browser, Page];
+after(async () => {
+  await browser?.close();
+  await lab?.stop();
+});
+
+const as = async (user: string, script: string) =>
+  (await asRoot(a, `runuser -u ${user} -- bash -e <<'END'\ncd /tmp\n${script}\nEND`)).trim();
+const until = (selector: string, hasText: string | RegExp) =>
+  page.locator(selector).filter({ hasText }).first().waitFor({ timeout: 180_000 });
+const open = (view: string) => page.goto(`http://127.0.0.1:7480/#/${view}`);
+let [array, failed] = ['', ''];
+
+step('thirty members run a week of work, and have 5,000 jobs', async () => {
+  lab = await Lab.start({ hosts: 30, tree: labTree() });
+  a = lab.host('node-a');
+  for (const host of lab.hosts) await untilBooted(host);
+  await installPackage(lab.hosts);
+  for (const [at, host] of lab.hosts.entries()) {
+    if (at % 5 === 2) await giveCards(host, at < 15 ? [cards.a6000, cards.a6000] : [cards.rtx3080]);
+    await asRoot(host, 'systemctl enable --now node-agent');
+  }
+  await asRoot(a, 'clusterctl wait --for healthy --for members=30 --timeout 15m');
+  for (const user of ['ada', 'bob', 'cem']) await asRoot(a, `clusterctl user add ${user} --timeout 5m`);
+  await waitForHealthy(a);
+  const quiet = 'sbatch -Q -o /dev/null';
+  for (const user of ['ada', 'bob', 'cem'])
+    await as(
+      user,
+      `for n in $(seq 80); do ${quiet} -J prepare-$n -c2 --gres=gpu:$((n % 6 == 0)) --wrap true; done`,
+    );
+  await untilOutput(a, 'squeue -h', /^$/);
+  // Spread these jobs over the last week, mostly in the daytime.
+  const spread = `update lab_job_table set time_submit = @at := unix_timestamp() - (id_job % 7) * 86400 - 9000 - (crc32(id_job) % 200) * (crc32(-id_job) % 300),
+time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = least(unix_timestamp(), @at + 3000 + crc32(3 * id_job) % 20000)`;
+  await asRoot(
+    await controllerOf(lab),
+    `runuser -u slurm -- mariadb --no-defaults --socket=${databaseSocket} slurm_acct_db -e '${spread}'`,
+  );
+  failed = await as('ada', `sbatch --parsable --wait -J convert --wrap 'echo reading; ffmpeg' || true`);
+  await as(
+    'ada',
+    `for n in $(seq 7); do ${quiet} -J train-$n -t 8:00:00 --gres=gpu:1 --wrap 'sleep 3000'; done`,
+  );
+  array = await as(
+    'bob',
+    "sbatch --parsable -o /dev/null -J sweep --array=1-2000%24 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
+  );
+  await as('cem', `for n in $(seq 4751); do ${quiet} --begin=now+9hours -J fold-$n --wrap true; done`);
+  await asRoot(a, "clusterctl member drain node-e --reason 'new fan on Tuesday'");
+  await lab.powerOff('node-t');
+  browser = await openBrowser(a);
+  page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
+});
+
+step('the overview says what is free, as SLURM does, and plots a day and a week', async () => {
+  await untilOutput(a, 'sinfo -h -n node-t -o %T', /drain|down/);
+  await open('');
+  await until('#health', '29 of 30 machines online');
+  const [, idle] = (await asRoot(a, 'sinfo -h -o %C')).split('/');
+  await until('#free', new RegExp(`Cores${idle} of \\d+ free.*GPUs2 of \\d free2 ×`));
+  for (const period of ['Week', 'Day']) {
+    await page.getByRole('link', { name: period }).click();
+    for (const title of ['Cores in use', 'GPUs in use', 'Jobs waiting'])
+      await until('figure:has(canvas)', new RegExp(`${title} (?!0 )`));
+  }
+});
+
+step('all jobs can be filtered, the filter is in the URL, and an array is one row', async () => {
+  await page.getByRole('link', { name: 'Jobs', exact: true }).click();
+  await until('main', /5,0\d\d jobs of the last week/);
+  await until(`[data-id="${array}"]`, /24 running, 1964 waiting, 12 failed/);
+  await page.getByRole('searchbox').fill('fold-4000');
+  await until('main', '1 job of the last week');
+  await page.getByRole('searchbox').fill('');
+  await page.getByLabel('User').selectOption('ada');
+  await page.getByRole('link', { name: 'failed' }).click();
+  assert.match(page.url(), /#\/jobs\?user=ada&state=failed$/);
+  await page.reload();
+  await until('main', '1 job of the last week');
+  await page.getByText('convert').click();
+  await until('#why', 'exit code 127: a command was not found');
+});
+
+step('machines with a problem come first, and the history has no routine', async () => {
+  await open('machines');
+  await until('tbody', /^node-edrained new fan on Tuesday.*?node-tdead.*?node-aalive/);
+  await open('history');
+  await until('#history', /node-t has failed.*drained node-e: new fan/);
+  assert.doesNotMatch(
+    String(await page.locator('#history').textContent()),
+    /was assigned|users accounts on \S+ is ready/,
+  );
+});
+
+step('each view works at each width, in light and dark', async () => {
+  const { SCREENSHOTS: wanted = '' } = process.env;
+  const views = {
+    '': 'canvas',
+    jobs: 'tbody',
+    [`jobs/${failed}`]: '#why',
+    machines: 'tbody',
+    'machines/node-c': '[aria-label=Connections] td',
+    people: 'tbody',
+    history: '#history li',
+  };
+  const pictures: Readonly<Record<string, string>> = {
+    '-1200-light': 'page-light',
+    'jobs-360-dark': 'page-dark',
+    'jobs-1200-light': 'page-jobs',
+  };
+  for (const [view, selector] of Object.entries(views)) {
+    await open(view);
+    await until(selector, '');
+    await assertUsable(page, async (width, scheme) => {
+      const name = `${view.replace('/', '-')}-${width}-${scheme}`;
+      if (wanted.startsWith('/')) await page.screenshot({ path: `${wanted}/view${name}.png` });
+      if (wanted && pictures[name])
+        await page.screenshot({
+          path: join(import.meta.dirname, `../../../docs/images/${pictures[name]}.png`),
+        });
+    });
+  }
+});
