@@ -24,4 +24,4 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       name: ${{ matrix.area }}
-      command: deploy/dev/install-packages --for 'the faults' mariadb-server prometheus slurmdbd && make test-faults ONLY=${{ matrix.area }}
+      command: deploy/dev/install-packages --for 'the faults' docker-registry mariadb-server prometheus slurmdbd && make test-faults ONLY=${{ matrix.area }}

@@ -6,7 +6,7 @@ import * as fs from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { readScript, withVariables } from '../host/scripts.ts';
-import { environmentsName, scratchFolder, uvCommand } from '../model/scratch.ts';
+import { environmentsName, scratchFolder, uvScriptFile } from '../model/scratch.ts';
 import { JobError } from './job-error.ts';
 import { ownScratch } from './programs.ts';
 
@@ -59,10 +59,10 @@ function keepPlaceholder(project: string, mayCreate: boolean): boolean {
   if (entry ? !isOurLink && !present.includes(mark) : !mayCreate) return false;
   const python = withVariables(
     readScript(new URL('./uv-python.sh', import.meta.url)),
-    { uv: uvCommand },
+    { uv: uvScriptFile },
     mark,
   );
-  const variables = { clusteros_uv: uvCommand, clusteros_project: project };
+  const variables = { clusteros_uv: uvScriptFile, clusteros_project: project };
   const wanted = withVariables(readScript(new URL('./uv-activate.sh', import.meta.url)), variables, mark);
   if (present === wanted) return true;
   const fresh = `${venv}.${crypto.randomUUID()}`;

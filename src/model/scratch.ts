@@ -11,8 +11,8 @@ export const tmpdirsName = '.tmpdirs';
 export const imagesName = '.cache/images';
 export const environmentsName = '.cache/environments';
 export const stagedName = '.staged';
-/** The script that comes before uv on the PATH. */
-export const uvCommand = '/usr/local/bin/uv';
+/** The script that comes before uv on the PATH, through a link. */
+export const uvScriptFile = '/etc/clusteros-uv';
 
 /** Only caches move. HF_HOME stays in the home folder, because it has the user's token. */
 export const cacheVariables = (user: string): readonly (readonly [string, string])[] =>

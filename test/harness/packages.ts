@@ -1,5 +1,5 @@
 // The Debian packages that test/run.ts installs before it runs tests. Some packages are left out on purpose, because they would change this
-// computer at its next boot: cloud-init, mariadb-server, prometheus and qemu-user-static. Tests that need a missing package are skipped
+// computer at its next boot: cloud-init, docker-registry, mariadb-server, prometheus and qemu-user-static. Tests that need a missing package are skipped
 // with the reason.
 import { clusterPackages } from './lab/requirements.ts';
 
@@ -27,8 +27,17 @@ const journeys = [
 
 /** The packages of each suite. `quick` is "make test". */
 export const suitePackages: Readonly<Record<string, readonly string[]>> = {
-  quick: [...clusterPackages, ...diskTools, 'fish', 'netplan.io', 'shellcheck', 'wpasupplicant', 'zsh'],
+  quick: [
+    ...clusterPackages,
+    ...compiler,
+    ...diskTools,
+    'fish',
+    'netplan.io',
+    'shellcheck',
+    'wpasupplicant',
+    'zsh',
+  ],
   e2e: journeys,
-  faults: [...journeys, 'chromium', 'iptables'],
+  faults: [...journeys, 'apache2-utils', 'busybox-static', 'chromium', 'iptables', 'zstd'],
   vm: [...virtualMachines, ...k3sCompiler, 'busybox-static', 'libfaketime', 'libseccomp-dev', 'ovmf'],
 };

@@ -18,7 +18,7 @@ import {
   scratchReadyFile,
   stagedName,
   tmpdirsName,
-  uvCommand,
+  uvScriptFile,
 } from '../../model/scratch.ts';
 import type { User } from '../../model/users.ts';
 import { isAtLimit, isNearlyFull, keepLimitsOn, limitFor, subvolumesOn } from './scratch-limits.ts';
@@ -54,7 +54,7 @@ const sshdText = (users: readonly User[]) =>
     .join('')}`;
 
 const uv = '/usr/bin/uv';
-const uvScriptFile = '/etc/clusteros-uv';
+const uvCommand = '/usr/local/bin/uv';
 const uvScript = withVariables(
   readScript(new URL('./uv.sh', import.meta.url)),
   { job_program: jobProgram, uv },

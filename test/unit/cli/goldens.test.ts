@@ -40,6 +40,45 @@ const unreliable = {
   },
 };
 
+const askedJob = {
+  name: 'train',
+  user: 'ada',
+  submittedAtMs: nowMs - 7_200_000,
+  cores: 4,
+  memoryMib: 8192,
+  timeLimitMs: 3_600_000,
+};
+const endedJob = {
+  ...askedJob,
+  id: '17',
+  state: 'TIMEOUT',
+  nodes: ['atlas'],
+  why: 'The job reached its time limit of 1:00:00.',
+  fix: 'Submit it again with more.',
+  startedAtMs: nowMs - 3_660_000,
+  endedAtMs: nowMs - 60_000,
+  elapsedMs: 3_600_000,
+  usedCores: 1.04,
+  usedMemoryMib: 700,
+  gpus: 1,
+  gpuBusyPercent: 12,
+  gpuMemoryMib: 2100,
+  outputs: [
+    { path: '/cluster/home/ada/out', text: 'epoch 7\n\x1b[2Jepoch 8' },
+    { path: '/tmp/errors', problem: 'it is a link' },
+  ],
+};
+const waitingArray = {
+  ...askedJob,
+  id: '18_1',
+  state: 'PENDING',
+  why: 'The job waits because other jobs come first.',
+  expectedAtMs: nowMs + 600_000,
+  usedCores: -1,
+  usedMemoryMib: -1,
+  tasks: [{ state: 'PENDING', count: 50 }],
+};
+
 const slurm = {
   service: 'slurm',
   parts: [
@@ -379,6 +418,11 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['backup restore --file /dev/null --yes', { importState: { changes: ['secret munge-key: restored'] } }],
     ['backup restore --file /dev/null --yes', { importState: {} }],
     ['backup restore --file /nowhere/backup'],
+  ],
+  job: [
+    ['job show 17', { getJob: endedJob }],
+    ['job show 17 -o json', { getJob: endedJob }],
+    ['job show 18', { getJob: waitingArray }],
   ],
 };
 

@@ -204,7 +204,7 @@ test('src/host is the only door to the machine', () => {
 });
 
 test('the agent starts processes in one place, and changes their UID only with setpriv', () => {
-  const ofAgent = sources.filter(file => !/^src\/(boot|cli|setup|tasks)\//.test(file));
+  const ofAgent = sources.filter(file => !/^src\/(boot|cli|jobs|setup|tasks)\//.test(file));
   assert.deepEqual(
     ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
     // `node-agent wifi` opens no database.

@@ -30,13 +30,13 @@ test('running jobs come first, and a name cannot imitate other fields or jobs', 
   assert.deepEqual(jobsFrom(recordsFrom('', mark)), []);
 });
 
-test('allocated cores, memory and GPUs are read for each node', () => {
+test('allocated and free cores, memory and GPUs are read for each node', () => {
   const text =
-    'NodeName=node-a Arch=x86_64 CPUAlloc=3 CPUTot=8 Gres=gpu:a100:4 GresUsed=gpu:a100:2(IDX:0-1) RealMemory=64000 AllocMem=2048 State=MIXED\n' +
-    'NodeName=node-b CPUAlloc=0 CPUTot=8 Gres=(null) GresUsed= RealMemory=64000 AllocMem=0 State=IDLE\n';
+    'NodeName=node-a Arch=x86_64 CPUAlloc=3 CPUEfctv=7 CPUTot=8 Gres=gpu:a100:4 GresUsed=gpu:a100:2(IDX:0-1) RealMemory=64000 AllocMem=2048 State=MIXED\n' +
+    'NodeName=node-b CPUAlloc=0 CPUEfctv=8 CPUTot=8 Gres=(null) GresUsed= RealMemory=64000 AllocMem=0 State=IDLE+DRAIN\n';
   assert.deepEqual(allocationsFrom(text), [
-    { name: 'node-a', cores: 3, memoryMib: 2048, gpus: 2 },
-    { name: 'node-b', cores: 0, memoryMib: 0, gpus: 0 },
+    { name: 'node-a', cores: 3, memoryMib: 2048, gpus: 2, free: { cores: 4, memoryMib: 61952, gpus: 2 } },
+    { name: 'node-b', cores: 0, memoryMib: 0, gpus: 0, free: { cores: 0, memoryMib: 0, gpus: 0 } },
   ]);
 });
 
