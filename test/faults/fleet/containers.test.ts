@@ -75,7 +75,7 @@ step('each machine pulls an image once, and the job has its home, its project an
 step('arguments, exit codes, a terminal and the options of pyxis work on both', async () => {
   for (const node of ['node-a', 'node-b']) {
     const srun = `srun -Q -w ${node} --container-image='${plain.address}#lab/box:1'`;
-    assert.equal(await ada(`${srun} printf '[%s]' "it's" '' '$HOME'`), "[it's][][$HOME]");
+    assert.equal(await ada(`${srun} printf '[%s]' "it's" '' '$HOME'`), "[it's][][$HOME]\n");
     assert.match(await ada(`${srun} sh -c 'exit 3'`), /exit 3\n$/);
     const typed = await attempt(
       world.b,

@@ -37,7 +37,7 @@ mknod "$root/dev/net/tun" c 10 200
 # Loop devices belong to the whole computer, and there is no devtmpfs that would show new ones.
 mknod -m 600 "$root/dev/loop-control" c 10 237
 for number in {0..99}; do mknod -m 600 "$root/dev/loop$number" b 7 "$number"; done
-mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$root/dev/pts"
+mount -t devpts -o newinstance,ptmxmode=0666,gid=5,mode=0620 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
 for device in null zero full random urandom tty; do
