@@ -9,6 +9,7 @@ import type { Entry, Package } from './deb.ts';
 import { debianChangelog, manualPage, type Page } from './pages.ts';
 import { addonName } from './program/native-addon.ts';
 import type { PackageSettings } from './settings.ts';
+import { resolver } from './spank.ts';
 import { run } from './tools.ts';
 
 export const maintainer = 'ClusterOS maintainers <maintainers@clusteros.invalid>';
@@ -120,6 +121,7 @@ function programs({ executable, addon, plugins }: ProgramParts): Entry[] {
     { path: `/usr/lib/clusteros/${addonName}`, copy: addon },
     { path: jobProgram, link: 'clusteros' },
     ...plugins,
+    resolver,
     ...pages.map(({ name }) => ({ path: `/usr/bin/${name}`, link: '../lib/clusteros/clusteros' })),
   ];
 }

@@ -1,6 +1,15 @@
 // Compiles the SPANK plugin (src/jobs/spank.c).
 import { join } from 'node:path';
-import { containerScript, jobProgram, pluginFor, pluginReleases } from '../../src/model/containers.ts';
+import { readScript, withVariables } from '../../src/host/scripts.ts';
+import { manifestTypes } from '../../src/jobs/images/registry.ts';
+import {
+  containerScript,
+  imageRecords,
+  jobProgram,
+  pluginFor,
+  pluginReleases,
+  resolveScript,
+} from '../../src/model/containers.ts';
 import { type ArchitectureName, architectures, ownArchitecture } from './architectures.ts';
 import type { Entry } from './deb.ts';
 import { run } from './tools.ts';
@@ -15,6 +24,17 @@ export const compilerPackage = (architecture: ArchitectureName) => ({
       : `gcc-${architectures[architecture].binutils.prefix.replace('_', '-').slice(0, -1)} libc6-dev-${architecture}-cross`,
 });
 
+/** The script that the plugin calls. */
+export const resolver: Entry = {
+  path: resolveScript,
+  text: withVariables(readScript(new URL('../../src/jobs/images/resolve.sh', import.meta.url)), {
+    job_program: jobProgram,
+    records: imageRecords,
+    manifest_types: manifestTypes,
+  }),
+  mode: 0o755,
+};
+
 /** Returns the plugin for each release of SLURM. @throws BuildError */
 export function spankPlugins(root: string, architecture: ArchitectureName, work: string): Entry[] {
   return pluginReleases.map(release => {
@@ -23,7 +43,7 @@ export function spankPlugins(root: string, architecture: ArchitectureName, work:
     const macros = {
       // SLURM_VERSION_NUM in slurm_version.h.
       SLURM_RELEASE: (year << 16) + (month << 8),
-      JOB_PROGRAM: JSON.stringify(jobProgram),
+      RESOLVE_SCRIPT: JSON.stringify(resolveScript),
       CONTAINER_SCRIPT: JSON.stringify(containerScript),
     };
     run(compilerFor(architecture), [

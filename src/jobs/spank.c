@@ -66,9 +66,9 @@ int slurm_spank_init_post_opt(spank_t spank, int argc, char **argv) {
     if (given[at] && !given[0]) fail("the options for a container need --container-image");
   if (!given[0]) return 0;
   if (setenv("SLURM_CLUSTEROS_IMAGE", strchr(given[0], '=') + 1, 1)) fail("out of memory");
-  FILE *output = popen("exec " JOB_PROGRAM " resolve-image \"$SLURM_CLUSTEROS_IMAGE\"", "r");
+  FILE *output = popen("exec " RESOLVE_SCRIPT " \"$SLURM_CLUSTEROS_IMAGE\"", "r");
   char pinned[4096] = "";
-  if (!output) fail("cannot start " JOB_PROGRAM);
+  if (!output) fail("cannot start " RESOLVE_SCRIPT);
   fread(pinned, 1, sizeof pinned - 1, output);
   // The program has said why.
   if (pclose(output) != 0 || setenv("SLURM_CLUSTEROS_PINNED", pinned, 1)) fail(NULL);

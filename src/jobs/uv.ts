@@ -54,8 +54,7 @@ function keepPlaceholder(project: string, mayCreate: boolean): boolean {
   const entry = fs.lstatSync(venv, { throwIfNoEntry: false });
   // Earlier versions made this link.
   const isOurLink = entry?.isSymbolicLink() && /^\/scratch\/[^/]+\/\.cache\/uv\//.test(fs.readlinkSync(venv));
-  const activate = `${venv}/bin/activate`;
-  const present = !isOurLink && fs.existsSync(activate) ? fs.readFileSync(activate, 'utf8') : '';
+  const present = isOurLink ? '' : activateOf(venv);
   if (entry ? !isOurLink && !present.includes(mark) : !mayCreate) return false;
   const python = withVariables(
     readScript(new URL('./uv-python.sh', import.meta.url)),
@@ -74,7 +73,7 @@ function keepPlaceholder(project: string, mayCreate: boolean): boolean {
       fs.writeFileSync(`${fresh}/bin/${name}`, python, { mode: 0o775 });
     if (isOurLink) fs.rmSync(venv, { force: true });
     // The project has moved.
-    if (present) fs.renameSync(`${fresh}/bin/activate`, activate);
+    if (present) fs.renameSync(`${fresh}/bin/activate`, `${venv}/bin/activate`);
     else fs.renameSync(fresh, venv);
   } catch (error) {
     // The project is read-only for this user, or another task was faster. uv itself does not need the folder.
@@ -88,6 +87,33 @@ function keepPlaceholder(project: string, mayCreate: boolean): boolean {
     fs.rmSync(fresh, { recursive: true, force: true });
   }
   return true;
+}
+
+const isOurs = (path = '') => path.includes(`/${environmentsName}/`);
+
+function activateOf(venv: string): string {
+  const file = `${venv}/bin/activate`;
+  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+}
+
+/** @param isLocal whether the present project has its environment on this machine @throws JobError */
+export function refuseLocalChange(
+  { words: [command, action = ''], options }: UvCall,
+  isLocal: boolean,
+  env: NodeJS.ProcessEnv,
+): void {
+  if (command !== 'pip' || !['install', 'uninstall', 'sync'].includes(action)) return;
+  if (['--target', '--prefix', '--system'].some(each => options.has(each))) return;
+  const python = options.get('--python') ?? options.get('-p') ?? '';
+  const chosen =
+    (/\/|^\.venv$/.test(python) && python.replace(/\/bin\/[^/]+$/, '')) ||
+    env.VIRTUAL_ENV ||
+    env.CONDA_PREFIX;
+  if (chosen ? isOurs(chosen) || activateOf(chosen).includes(mark) : isLocal)
+    throw new JobError(
+      `"uv pip ${action}" would change the environment on this machine only`,
+      `run "uv ${action === 'uninstall' ? 'remove' : 'add'} PACKAGE" or "uv add -r requirements.txt", so that all machines get the same packages. For a slower environment that they share, run "uv venv ~/env"`,
+    );
 }
 
 /**
@@ -105,14 +131,14 @@ export function prepareUv(uv: string, args: readonly string[]): readonly string[
     ),
   );
   const [command = '', action = ''] = call.words;
-  const isOurs = (path = '') => path.includes(`/${environmentsName}/`);
   // An environment in a shared folder needs a Python that is there too.
   const usual = [
     ...(isOurs(env.UV_PROJECT_ENVIRONMENT) ? ['-uUV_PROJECT_ENVIRONMENT'] : []),
     ...(env.UV_PYTHON_INSTALL_DIR?.startsWith(`${scratchFolder}/`) ? ['-uUV_PYTHON_INSTALL_DIR'] : []),
   ];
   const scratch = ownScratch();
-  const project = ask('workspace', 'dir', '--project', startOf(call, env));
+  const found = ask('workspace', 'dir', '--project', startOf(call, env));
+  const project = found && fs.realpathSync(found);
   const isShared = project !== '' && sharedTypes.includes(fs.statfsSync(project).type);
   const hasChosen = env.UV_PROJECT_ENVIRONMENT && !isOurs(env.UV_PROJECT_ENVIRONMENT);
   const isLocal =
@@ -120,13 +146,7 @@ export function prepareUv(uv: string, args: readonly string[]): readonly string[
     !hasChosen &&
     !['init', 'tool'].includes(command) &&
     keepPlaceholder(project, scratch !== undefined);
-  const hasTarget = ['--target', '--prefix', '--system'].some(each => call.options.has(each));
-  const changesLocal = env.VIRTUAL_ENV ? isOurs(env.VIRTUAL_ENV) : isLocal;
-  if (command === 'pip' && ['install', 'uninstall', 'sync'].includes(action) && changesLocal && !hasTarget)
-    throw new JobError(
-      `"uv pip ${action}" would change the environment on this machine only`,
-      `run "uv ${action === 'uninstall' ? 'remove' : 'add'} PACKAGE" or "uv add -r requirements.txt", so that all machines get the same packages`,
-    );
+  refuseLocalChange(call, isLocal, env);
   if (!isLocal || (command === 'venv' && action !== '' && action !== '.venv')) return usual;
   const hash = createHash('sha256').update(project).digest('hex').slice(0, 12);
   const environment = `${scratch ?? homedir()}/${environmentsName}/${basename(project).replace(/[^\w.-]/g, '_')}-${hash}`;

@@ -34,6 +34,8 @@ const jobCount = z.object({ partition: z.string(), state: z.string(), count });
 export const workloadShape = z.object({
   /** Running jobs are listed first. */
   jobs: z.array(job).default([]),
+  /** Whether `jobs` omits some. */
+  isShortened: z.boolean().optional(),
   /** Counts of all jobs, including those that `jobs` omits. */
   jobCounts: z.array(jobCount).default([]),
   /** Submission time of the oldest job that is waiting for resources; 0 if there is no such job. */

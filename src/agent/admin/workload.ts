@@ -98,6 +98,7 @@ export async function collectWorkload({ agent, peers }: Asking): Promise<Workloa
   });
   return {
     jobs: known.flatMap(({ jobs }) => jobs),
+    isShortened: known.some(({ isShortened }) => isShortened),
     nodes,
     problems: [...problems, ...known.map(({ problem }) => problem).filter(each => each !== '')],
     jobCounts: known.flatMap(({ jobCounts }) => jobCounts),

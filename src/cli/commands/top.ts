@@ -8,6 +8,7 @@ import { type Column, detailFormats, print, tableText } from '../output.ts';
 import { plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 
+const shortened = 'the queue is too long, so some jobs are not shown';
 const gib = (mib: number) => (mib / 1024).toFixed(1);
 /** Shows `-` if the member did not report its usage. */
 const used = (member: OverviewMember, text: string) => (member.memoryAvailableMib > 0 ? text : '-');
@@ -68,7 +69,11 @@ async function top(session: Session): Promise<void> {
   const { isTTY = false, rows = Number.POSITIVE_INFINITY } = shell.stdout;
   for (;;) {
     const [health, workload] = await Promise.all([askHealth(client), client.getWorkload()]);
-    const overview = overviewOf(health, workload, shell.nowMs());
+    const overview = overviewOf(
+      health,
+      { ...workload, problems: [...workload.problems, ...(workload.isShortened ? [shortened] : [])] },
+      shell.nowMs(),
+    );
     const text = textOf(overview);
     if (format !== 'table' || !isTTY) return await print(session, overview, text);
     // Move the cursor to the top left corner, and clear the screen (ECMA-48, CUP and ED).

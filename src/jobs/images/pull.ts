@@ -32,7 +32,12 @@ async function build({ name, pinned, file, apptainer }: Pull, say: Say): Promise
     const pulling = run([apptainer, 'build', '--disable-cache', ...plain, `${work}/image.sif`, source], {
       lock,
       // mksquashfs would take a quarter of the machine's memory, whatever the job may use.
-      env: { APPTAINER_TMPDIR: work, TMPDIR: work, APPTAINER_MKSQUASHFS_ARGS: '-mem 100M' },
+      // With its default, gzip, it would also take minutes for each gigabyte.
+      env: {
+        APPTAINER_TMPDIR: work,
+        TMPDIR: work,
+        APPTAINER_MKSQUASHFS_ARGS: '-mem 100M -comp zstd -Xcompression-level 1',
+      },
     });
     const { exitCode, stderr } = await withProgress(pulling, say, async () => {
       const { stdout } = await run(['du', '--summarize', '--block-size=1M', work]);

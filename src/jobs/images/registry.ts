@@ -5,7 +5,7 @@ import { homedir } from 'node:os';
 import { JobError } from '../job-error.ts';
 import { dockerHub, isDigest, type Reference } from './reference.ts';
 
-const manifestTypes = [
+export const manifestTypes = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -97,13 +97,21 @@ async function authorisation(challenge: string, image: Reference, origin: URL, s
   return { authorization: `Bearer ${token ?? other}` };
 }
 
-async function digestAt(scheme: string, image: Reference, signal: AbortSignal): Promise<string> {
+export interface Pinned {
+  /** Always means the same image: `SCHEME://REGISTRY/REPOSITORY@DIGEST`. */
+  readonly name: string;
+  /** Where anybody can ask again, without a token or a login. */
+  readonly openUrl?: string;
+}
+
+async function pinnedAt(scheme: string, image: Reference, signal: AbortSignal): Promise<Pinned> {
   const { registry, repository, version } = image;
   const host = registry === dockerHub ? 'registry-1.docker.io' : registry;
   const url = new URL(`${scheme}://${host}/v2/${repository}/manifests/${version}`);
   let headers: Headers = { accept: manifestTypes };
   // Docker Hub does not count HEAD against its limit of pulls.
   let answer = await send(url, 'HEAD', headers, signal);
+  const isOpen = answer.status === 200;
   if (answer.status === 401) {
     headers = {
       ...headers,
@@ -120,21 +128,21 @@ async function digestAt(scheme: string, image: Reference, signal: AbortSignal): 
       `check the name, or run "apptainer registry login --username USER docker://${registry}"`,
     );
   const digest = String(answer.headers['docker-content-digest']);
-  if (answer.status === 200 && isDigest(digest)) return digest;
+  const start = `${scheme}://${registry}/${repository}@`;
+  if (answer.status === 200 && isDigest(digest))
+    return { name: `${start}${digest}`, ...(isOpen && { openUrl: url.href }) };
   if (answer.status === 200) answer = await send(url, 'GET', headers, signal);
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status}`);
-  return `sha256:${(await import('node:crypto')).hash('sha256', answer.body)}`;
+  return { name: `${start}sha256:${(await import('node:crypto')).hash('sha256', answer.body)}` };
 }
 
 /**
- * Resolves with a name that always means the same image: `SCHEME://REGISTRY/REPOSITORY@DIGEST`.
  * @param wasPlain whether the registry had no TLS the last time
  * @throws JobError if the registry refuses, and another error if it does not answer
  */
-export async function pinnedName(image: Reference, wasPlain: boolean, timeoutMs: number): Promise<string> {
+export async function pin(image: Reference, wasPlain: boolean, timeoutMs: number): Promise<Pinned> {
   const signal = AbortSignal.timeout(timeoutMs);
-  const ask = async (scheme: string) =>
-    `${scheme}://${image.registry}/${image.repository}@${await digestAt(scheme, image, signal)}`;
+  const ask = (scheme: string) => pinnedAt(scheme, image, signal);
   const plain = wasPlain && (await ask('http').catch(() => undefined));
   try {
     return plain || (await ask('https'));

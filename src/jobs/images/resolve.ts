@@ -11,11 +11,12 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import { imageRecords } from '../../model/containers.ts';
 import { JobError } from '../job-error.ts';
 import type { Say } from '../programs.ts';
 import { isDigest, isFile, referenceFrom } from './reference.ts';
-import { pinnedName } from './registry.ts';
+import { type Pinned, pin } from './registry.ts';
 
 /** A registry that is down delays each submission by the shorter time. */
 const timeoutsMs = { known: 4000, unknown: 20_000 };
@@ -31,22 +32,27 @@ function read(link: string): string | undefined {
   }
 }
 
-/** @param job the link for the present job, which is only created if no other task has done so */
-function remember(folder: string, pinned: string, isNew: boolean, job: string | undefined): void {
-  mkdirSync(folder, { recursive: true });
-  if (isNew) {
-    const fresh = `${folder}/job-new-${process.pid}-${Date.now()}`;
-    symlinkSync(pinned, fresh);
-    renameSync(fresh, `${folder}/last`);
-    for (const name of readdirSync(folder).filter(each => each.startsWith('job-')))
-      if (Date.now() - (lstatSync(`${folder}/${name}`, { throwIfNoEntry: false })?.mtimeMs ?? 0) > jobKeptMs)
-        rmSync(`${folder}/${name}`, { force: true });
-  }
-  if (job) symlinkSync(pinned, job);
+function replace(link: string, target: string): void {
+  if (read(link) === target) return;
+  const fresh = `${link}~${process.pid}-${Date.now()}`;
+  mkdirSync(dirname(link), { recursive: true });
+  symlinkSync(target, fresh);
+  renameSync(fresh, link);
+}
+
+/** Only the first task of a job can create its link. */
+function pinJob(link: string, pinned: string): void {
+  mkdirSync(dirname(link), { recursive: true });
+  symlinkSync(pinned, link);
+  // Listing a shared folder is slow, so few jobs do it.
+  if (!link.endsWith('00')) return;
+  for (const other of readdirSync(dirname(link)).map(name => `${dirname(link)}/${name}`))
+    if (Date.now() - (lstatSync(other, { throwIfNoEntry: false })?.mtimeMs ?? 0) > jobKeptMs)
+      rmSync(other, { force: true });
 }
 
 /**
- * Resolves with the absolute path of an image file, or with the result of {@link pinnedName}. All steps of a job or an array get the
+ * Resolves with the absolute path of an image file, or with the name from {@link pin}. All steps of a job or an array get the
  * answer that the first one got.
  * @throws JobError
  */
@@ -56,23 +62,30 @@ export async function resolveImage(name: string, say: Say): Promise<string> {
     throw new JobError(`the image file ${name} does not exist`, 'put it in a folder that all members share');
   }
   const image = referenceFrom(name);
-  const folder = `${homedir()}/.cache/clusteros/images/${image.registry}/${image.repository.replaceAll('/', '+')}@${image.version}`;
+  const records = `${homedir()}/${imageRecords}`;
+  const key = `${image.registry}/${image.repository}@${image.version}`.replaceAll('/', '+');
   const { SLURM_ARRAY_JOB_ID, SLURM_JOB_ID, SLURM_CLUSTER_NAME } = process.env;
-  const job = SLURM_JOB_ID && `${folder}/job-${SLURM_CLUSTER_NAME}-${SLURM_ARRAY_JOB_ID ?? SLURM_JOB_ID}`;
-  const last = read(`${folder}/last`);
+  const job =
+    SLURM_JOB_ID && `${records}/jobs/${key}-${SLURM_CLUSTER_NAME}-${SLURM_ARRAY_JOB_ID ?? SLURM_JOB_ID}`;
+  const last = read(`${records}/last/${key}`);
   const settled = isDigest(image.version) ? last : job && read(job);
   if (settled) return settled;
   const timeoutMs = last ? timeoutsMs.known : timeoutsMs.unknown;
-  const pinned = await pinnedName(image, last?.startsWith('http:') === true, timeoutMs).catch(error => {
-    if (error instanceof JobError) throw error;
-    const why = `cannot reach ${image.registry} (${error.message || error.code})`;
-    if (!last)
-      throw new JobError(`${why} to look up ${name}`, 'check the name and the network, and try again');
-    say(`${why}, so ${name} is the image that you used last`);
-    return last;
-  });
+  const { name: pinned, openUrl } = await pin(image, last?.startsWith('http:') === true, timeoutMs).catch(
+    (error): Pinned => {
+      if (error instanceof JobError) throw error;
+      const why = `cannot reach ${image.registry} (${error.message || error.code})`;
+      if (!last)
+        throw new JobError(`${why} to look up ${name}`, 'check the name and the network, and try again');
+      say(`${why}, so ${name} is the image that you used last`);
+      return { name: last };
+    },
+  );
   try {
-    if (pinned !== last || job) remember(folder, pinned, pinned !== last, job);
+    replace(`${records}/last/${key}`, pinned);
+    // For resolve.sh.
+    if (openUrl) replace(`${records}/confirm/${name.replaceAll('/', '+')}`, `${openUrl} ${pinned}`);
+    if (job) pinJob(job, pinned);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EEXIST')

@@ -142,7 +142,7 @@ export function Summary({
         ))}
       </section>
       <h2>Free now</h2>
-      <Problem text={problems.filter(each => each.includes(': ')).join('; ')} />
+      <Problem text={problems.join('; ')} />
       <Free {...overview} />
       <Plots isWeek={query.get('period') === 'week'} members={members} />
     </>

@@ -190,7 +190,8 @@ export function factsFrom(
     submittedAtMs: msOf(job.submitted),
     startedAtMs: msOf(job.started),
     endedAtMs: ['waiting', 'running'].includes(groupOf(state)) ? 0 : msOf(job.ended),
-    timeLimitMs: durationMs(job.limit),
+    // The backfill scheduler writes a year in place of UNLIMITED.
+    timeLimitMs: job.limit === '365-00:00:00' ? 0 : durationMs(job.limit),
     cores: Number(resourceIn(resources, 'cpu')),
     memoryMib: mibFrom(resourceIn(resources, 'mem')),
     gpus: Number(resourceIn(resources, 'gres/gpu')),

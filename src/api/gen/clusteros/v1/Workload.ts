@@ -11,6 +11,7 @@ export interface Workload {
   'problems'?: readonly (string)[];
   'jobCounts'?: readonly (_clusteros_v1_JobCount)[];
   'waitingSinceMs'?: (number | string | Long);
+  'isShortened'?: (boolean);
 }
 
 export interface Workload__Output {
@@ -19,4 +20,5 @@ export interface Workload__Output {
   'problems': (string)[];
   'jobCounts': (_clusteros_v1_JobCount__Output)[];
   'waitingSinceMs': (number);
+  'isShortened': (boolean);
 }
