@@ -1,5 +1,5 @@
 // Compares a job in a cached image with "srun apptainer exec" on a local file, and reading staged files with reading local ones. The
-// contenders take turns. Needs root.
+// contenders take turns. Needs root. The argument "images" leaves out the files, which take twenty minutes.
 import { cpSync } from 'node:fs';
 import { loginPackages, shell } from '../test/harness/cluster/cluster.ts';
 import { startLab } from '../test/harness/cluster/people.ts';
@@ -47,17 +47,19 @@ try {
     'apptainer exec': `${srun} apptainer exec /var/tmp/box.sif true`,
   });
 
-  console.log(`creating ${files} files of 8 KiB in the home folder, which takes minutes`);
-  await ssh('ada', a, `${create('data')}; ${create('/var/tmp/data')}`);
-  const stage = 'clusterctl stage data';
-  await compare(3, {
-    'first stage': `{ chmod -Rf u+w /scratch/ada/.staged || true; mv /scratch/ada/.staged $(mktemp -d) 2>/dev/null || true; ${stage}; }`,
-    'repeated stage': stage,
-    'stage after one change': `{ date >data/new; ${stage}; }`,
-    'read from the home folder': read('data'),
-  });
-  const staged = (await ssh('ada', a, `${stage} 2>/dev/null`)).trim();
-  await compare(11, { 'read staged': read(staged), 'read from the system disk': read('/var/tmp/data') });
+  if (process.argv[2] !== 'images') {
+    console.log(`creating ${files} files of 8 KiB in the home folder, which takes minutes`);
+    await ssh('ada', a, `${create('data')}; ${create('/var/tmp/data')}`);
+    const stage = 'clusterctl stage data';
+    await compare(3, {
+      'first stage': `{ chmod -Rf u+w /scratch/ada/.staged || true; mv /scratch/ada/.staged $(mktemp -d) 2>/dev/null || true; ${stage}; }`,
+      'repeated stage': stage,
+      'stage after one change': `{ date >data/new; ${stage}; }`,
+      'read from the home folder': read('data'),
+    });
+    const staged = (await ssh('ada', a, `${stage} 2>/dev/null`)).trim();
+    await compare(11, { 'read staged': read(staged), 'read from the system disk': read('/var/tmp/data') });
+  }
 } finally {
   await lab.stop();
 }

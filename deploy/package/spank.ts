@@ -4,12 +4,12 @@ import { readScript, withVariables } from '../../src/host/scripts.ts';
 import { manifestTypes } from '../../src/jobs/images/registry.ts';
 import {
   containerScript,
-  imageRecords,
   jobProgram,
   pluginFor,
   pluginReleases,
   resolveScript,
 } from '../../src/model/containers.ts';
+import { imagesName, scratchFolder, scratchReadyFile } from '../../src/model/scratch.ts';
 import { type ArchitectureName, architectures, ownArchitecture } from './architectures.ts';
 import type { Entry } from './deb.ts';
 import { run } from './tools.ts';
@@ -29,7 +29,9 @@ export const resolver: Entry = {
   path: resolveScript,
   text: withVariables(readScript(new URL('../../src/jobs/images/resolve.sh', import.meta.url)), {
     job_program: jobProgram,
-    records: imageRecords,
+    scratch: scratchFolder,
+    scratch_ready: scratchReadyFile,
+    images: imagesName,
     manifest_types: manifestTypes,
   }),
   mode: 0o755,

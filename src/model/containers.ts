@@ -4,8 +4,6 @@
 export const jobProgram = '/usr/lib/clusteros/clusteros-job';
 /** Finds the digest of an image at the submission. */
 export const resolveScript = '/usr/lib/clusteros/resolve-image';
-/** The folder in a user's home that says which image each name has meant. */
-export const imageRecords = '.cache/clusteros/images';
 /** Starts a task in its container. */
 export const containerScript = '/etc/slurm/clusteros-container';
 

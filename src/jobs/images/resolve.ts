@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { imageRecords } from '../../model/containers.ts';
+import { imagesName } from '../../model/scratch.ts';
 import { JobError } from '../job-error.ts';
-import type { Say } from '../programs.ts';
+import { ownScratch, type Say } from '../programs.ts';
 import { isDigest, isFile, referenceFrom } from './reference.ts';
 import { type Pinned, pin } from './registry.ts';
 
@@ -62,7 +62,7 @@ export async function resolveImage(name: string, say: Say): Promise<string> {
     throw new JobError(`the image file ${name} does not exist`, 'put it in a folder that all members share');
   }
   const image = referenceFrom(name);
-  const records = `${homedir()}/${imageRecords}`;
+  const records = `${homedir()}/.cache/clusteros/images`;
   const key = `${image.registry}/${image.repository}@${image.version}`.replaceAll('/', '+');
   const { SLURM_ARRAY_JOB_ID, SLURM_JOB_ID, SLURM_CLUSTER_NAME } = process.env;
   const job =
@@ -83,9 +83,11 @@ export async function resolveImage(name: string, say: Say): Promise<string> {
   );
   try {
     replace(`${records}/last/${key}`, pinned);
-    // For resolve.sh.
-    if (openUrl) replace(`${records}/confirm/${name.replaceAll('/', '+')}`, `${openUrl} ${pinned}`);
     if (job) pinJob(job, pinned);
+    // For resolve.sh, which even one look at the shared folders would slow down.
+    const scratch = openUrl && ownScratch();
+    if (scratch)
+      replace(`${scratch}/${imagesName}/confirm/${name.replaceAll('/', '+')}`, `${openUrl} ${pinned}`);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EEXIST')

@@ -43,6 +43,8 @@ export function newCluster(members: readonly Host[], accounting: boolean): (host
 
 /** Configures the hosts as one cluster, but does not start their agents. */
 export async function installPackage(members: readonly Host[], accounting = true): Promise<void> {
-  await Promise.all(members.map(host => installDeb(host)));
+  // Thirty at once would starve each other.
+  for (let at = 0; at < members.length; at += 4)
+    await Promise.all(members.slice(at, at + 4).map(host => installDeb(host)));
   members.forEach(newCluster(members, accounting));
 }
