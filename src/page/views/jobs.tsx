@@ -76,7 +76,7 @@ export function Jobs({
         <input
           type="search"
           aria-label="Search"
-          placeholder="ID, name or machine"
+          placeholder="ID, name or partition"
           value={filter.text}
           onInput={({ currentTarget }) => location.replace(link({ text: currentTarget.value }))}
         />

@@ -2,7 +2,7 @@
 import type { GetMemberResponse__Output } from '../../api/gen/clusteros/v1/GetMemberResponse.ts';
 import { mibText } from '../../api/job-text.ts';
 import type { Overview, OverviewMember } from '../../api/overview.ts';
-import { linkTo, type Me, useAnswer } from '../data.ts';
+import { type Me, useAnswer } from '../data.ts';
 import { Action, type Column, Problem, Share, State, Table } from '../parts.tsx';
 import { ago, plural } from '../texts.ts';
 
@@ -34,6 +34,12 @@ function MachineState(member: OverviewMember) {
 }
 
 const nameLink = ({ name }: { readonly name: string }) => <a href={`#/machines/${name}`}>{name}</a>;
+const jobLinks = (ids: readonly string[]) =>
+  ids.map(id => (
+    <a key={id} class="item" href={`#/jobs/${id}`}>
+      {id}
+    </a>
+  ));
 const inUse = (used: number, all: number, text: (amount: number) => string = String) =>
   all > 0 && (
     <Share of={used / all}>
@@ -79,15 +85,7 @@ const cardColumns: readonly Column<Card>[] = [
   },
   { title: 'Busy', style: 'wide number', cell: ({ busyPercent }) => busyPercent >= 0 && `${busyPercent} %` },
   { title: 'Temperature', style: 'wide number', cell: ({ celsius }) => celsius >= 0 && `${celsius} °C` },
-  {
-    title: 'Jobs',
-    cell: ({ jobs }) =>
-      jobs.map(id => (
-        <a key={id} class="item" href={`#/jobs/${id}`}>
-          {id}
-        </a>
-      )),
-  },
+  { title: 'Jobs', cell: ({ jobs }) => jobLinks(jobs) },
   { title: 'Health', cell: ({ health, detail }) => <State word={health}>{detail || health}</State> },
 ];
 
@@ -138,7 +136,7 @@ const serviceColumns: readonly Column<OverviewMember['services'][number]>[] = [
     title: 'State',
     cell: ({ state, detail }) => (
       <>
-        <State word={state} /> {detail}
+        <State word={state} /> <span class="quiet">{detail}</span>
       </>
     ),
   },
@@ -173,7 +171,7 @@ export function Machine({
   const { reply, problem } = useAnswer<GetMemberResponse__Output>('member', { member: name }, 10_000);
   const member = overview.members.find(each => each.name === name);
   if (!member) return <Problem text={`The cluster has no machine named ${name}.`} />;
-  const { role, address, version, services, pods } = member;
+  const { role, address, version, services, jobs, pods } = member;
   return (
     <>
       <div class="bar">
@@ -181,10 +179,10 @@ export function Machine({
         <span class="quiet">
           {role}, at {address}, version {version}
         </span>
-        <a href={linkTo('/jobs', { text: name })}>Its jobs</a>
         <span class="end">{me.role !== 'viewer' && <Drain {...member} />}</span>
       </div>
       <Table label="Use" columns={columns} rows={[member]} idOf={() => name} />
+      {jobs.length > 0 && <p>Jobs: {jobLinks(jobs)}</p>}
       {pods.length > 0 && <p>Pods: {pods.join(', ')}</p>}
       <Cards members={[member]} />
       <h2>Services and connections</h2>

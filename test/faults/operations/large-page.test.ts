@@ -1,9 +1,11 @@
-// Opens the page of 30 real members with 5,000 jobs. With SCREENSHOTS=1, also writes the pictures for the documentation; with
-// SCREENSHOTS=FOLDER, one of each view.
+// Opens the page of a cluster with 5,000 real jobs. Thirty members would overload this computer, so the last step copies the six real ones
+// in the agent's replies. With SCREENSHOTS=1, it also writes the pictures for the documentation; with SCREENSHOTS=FOLDER, one of each view.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import type { Load__Output } from '../../../src/api/gen/clusteros/v1/Load.ts';
+import type { Overview } from '../../../src/api/overview.ts';
 import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
 import { assertUsable, missingForBrowser, openBrowser } from '../../harness/cluster/browser.ts';
 import { controllerOf, labTree } from '../../harness/cluster/cluster.ts';
@@ -30,23 +32,23 @@ const until = (selector: string, hasText: string | RegExp) =>
 const open = (view: string) => page.goto(`http://127.0.0.1:7480/#/${view}`);
 let [array, failed] = ['', ''];
 
-step('thirty members run a week of work, and have 5,000 jobs', async () => {
-  lab = await Lab.start({ hosts: 30, tree: labTree() });
+step('six members run a week of work, and have 5,000 jobs', async () => {
+  lab = await Lab.start({ hosts: 6, tree: labTree() });
   a = lab.host('node-a');
   for (const host of lab.hosts) await untilBooted(host);
   await installPackage(lab.hosts);
   for (const [at, host] of lab.hosts.entries()) {
-    if (at % 5 === 2) await giveCards(host, at < 15 ? [cards.a6000, cards.a6000] : [cards.rtx3080]);
+    if (at === 1 || at === 2) await giveCards(host, [at === 1 ? cards.rtx3080 : cards.a6000]);
     await asRoot(host, 'systemctl enable --now node-agent');
   }
-  await asRoot(a, 'clusterctl wait --for healthy --for members=30 --timeout 15m');
+  await asRoot(a, 'clusterctl wait --for healthy --for members=6 --timeout 8m');
   for (const user of ['ada', 'bob', 'cem']) await asRoot(a, `clusterctl user add ${user} --timeout 5m`);
   await waitForHealthy(a);
   const quiet = 'sbatch -Q -o /dev/null';
   for (const user of ['ada', 'bob', 'cem'])
     await as(
       user,
-      `for n in $(seq 80); do ${quiet} -J prepare-$n -c2 --gres=gpu:$((n % 6 == 0)) --wrap true; done`,
+      `for n in $(seq 25); do ${quiet} -J prepare-$n -c2 --gres=gpu:$((n % 3 == 0)) --wrap true; done`,
     );
   await untilOutput(a, 'squeue -h', /^$/);
   // Spread these jobs over the last week, mostly in the daytime.
@@ -57,27 +59,24 @@ time_eligible = @at, time_start = @at := @at + crc32(id_job) % 2400, time_end = 
     `runuser -u slurm -- mariadb --no-defaults --socket=${databaseSocket} slurm_acct_db -e '${spread}'`,
   );
   failed = await as('ada', `sbatch --parsable --wait -J convert --wrap 'echo reading; ffmpeg' || true`);
-  await as(
-    'ada',
-    `for n in $(seq 7); do ${quiet} -J train-$n -t 8:00:00 --gres=gpu:1 --wrap 'sleep 3000'; done`,
-  );
+  await as('ada', `for n in 1; do ${quiet} -J train-$n -t 8:00:00 --gres=gpu:1 --wrap 'sleep 3000'; done`);
   array = await as(
     'bob',
-    "sbatch --parsable -o /dev/null -J sweep --array=1-2000%24 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
+    "sbatch --parsable -o /dev/null -J sweep --array=1-2000%3 --wrap '[ $SLURM_ARRAY_TASK_ID -gt 12 ] && sleep 3000'",
   );
-  await as('cem', `for n in $(seq 4751); do ${quiet} --begin=now+9hours -J fold-$n --wrap true; done`);
+  await as('cem', `for n in $(seq 4922); do ${quiet} --begin=now+9hours -J fold-$n --wrap true; done`);
   await asRoot(a, "clusterctl member drain node-e --reason 'new fan on Tuesday'");
-  await lab.powerOff('node-t');
+  await lab.powerOff('node-f');
   browser = await openBrowser(a);
   page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
 });
 
 step('the overview says what is free, as SLURM does, and plots a day and a week', async () => {
-  await untilOutput(a, 'sinfo -h -n node-t -o %T', /drain|down/);
+  await untilOutput(a, 'sinfo -h -n node-f -o %T', /drain|down/);
   await open('');
-  await until('#health', '29 of 30 machines online');
+  await until('#health', '5 of 6 machines online');
   const [, idle] = (await asRoot(a, 'sinfo -h -o %C')).split('/');
-  await until('#free', new RegExp(`Cores${idle} of \\d+ free.*GPUs2 of \\d free2 ×`));
+  await until('#free', new RegExp(`Cores${idle} of \\d+ free.*GPUs1 of 2 free1 ×`));
   for (const period of ['Week', 'Day']) {
     await page.getByRole('link', { name: period }).click();
     for (const title of ['Cores in use', 'GPUs in use', 'Jobs waiting'])
@@ -88,7 +87,7 @@ step('the overview says what is free, as SLURM does, and plots a day and a week'
 step('all jobs can be filtered, the filter is in the URL, and an array is one row', async () => {
   await page.getByRole('link', { name: 'Jobs', exact: true }).click();
   await until('main', /5,0\d\d jobs of the last week/);
-  await until(`[data-id="${array}"]`, /24 running, 1964 waiting, 12 failed/);
+  await until(`[data-id="${array}"]`, /3 running, 1985 waiting, 12 failed/);
   await page.getByRole('searchbox').fill('fold-4000');
   await until('main', '1 job of the last week');
   await page.getByRole('searchbox').fill('');
@@ -103,19 +102,44 @@ step('all jobs can be filtered, the filter is in the URL, and an array is one ro
 
 step('machines with a problem come first, and the history has no routine', async () => {
   await open('machines');
-  await until('tbody', /^node-edrained new fan on Tuesday.*?node-tdead.*?node-aalive/);
+  await until('tbody', /^node-edrained new fan on Tuesday.*?node-fdead.*?node-aalive/);
   await open('history');
-  await until('#history', /node-t has failed.*drained node-e: new fan/);
+  await until('#history', /node-f has failed.*drained node-e: new fan/);
   assert.doesNotMatch(
     String(await page.locator('#history').textContent()),
     /was assigned|users accounts on \S+ is ready/,
   );
 });
 
-step('each view works at each width, in light and dark', async () => {
+async function multiplyMembers(): Promise<void> {
+  const real = await page.evaluate<Overview>(
+    "new Promise(resolve => { new EventSource('/api/overview').onmessage = ({ data, target }) => { target.close(); resolve(JSON.parse(data)); }; })",
+  );
+  const working = real.members.filter(({ state }) => state === 'alive');
+  const copies = Array.from({ length: 24 }, (_, at) => ({
+    ...working[at % working.length],
+    name: `lab-${at + 1}`,
+  }));
+  const body = `retry: 500\ndata: ${JSON.stringify({ ...real, members: [...real.members, ...copies] })}\n\n`;
+  await page.route('**/api/overview', route => route.fulfill({ contentType: 'text/event-stream', body }));
+  for (const isWeek of [false, true]) {
+    const ask = `fetch('/api/load', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"isWeek": ${isWeek}}' })`;
+    const load = await page.evaluate<Load__Output>(`${ask}.then(response => response.json())`);
+    const scaled = (values: readonly number[]) => values.map(each => each * 3);
+    const json = { ...load, cores: scaled(load.cores), gpus: scaled(load.gpus) };
+    await page.route('**/api/load', route =>
+      route.request().postDataJSON().isWeek === isWeek ? route.fulfill({ json }) : route.fallback(),
+    );
+  }
+  await page.reload();
+}
+
+step('with thirty members, each view works at each width, in light and dark', async () => {
+  await multiplyMembers();
   const { SCREENSHOTS: wanted = '' } = process.env;
   const views = {
     '': 'canvas',
+    '?period=week': 'canvas',
     jobs: 'tbody',
     [`jobs/${failed}`]: '#why',
     machines: 'tbody',
@@ -124,7 +148,7 @@ step('each view works at each width, in light and dark', async () => {
     history: '#history li',
   };
   const pictures: Readonly<Record<string, string>> = {
-    '-1200-light': 'page-light',
+    '-period-week-1200-light': 'page-light',
     'jobs-360-dark': 'page-dark',
     'jobs-1200-light': 'page-jobs',
   };
@@ -132,7 +156,7 @@ step('each view works at each width, in light and dark', async () => {
     await open(view);
     await until(selector, '');
     await assertUsable(page, async (width, scheme) => {
-      const name = `${view.replace('/', '-')}-${width}-${scheme}`;
+      const name = `${view.replace(/\W/g, '-')}-${width}-${scheme}`;
       if (wanted.startsWith('/')) await page.screenshot({ path: `${wanted}/view${name}.png` });
       if (wanted && pictures[name])
         await page.screenshot({

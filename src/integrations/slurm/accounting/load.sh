@@ -2,7 +2,11 @@
 # Prints the mean number of allocated cores, of allocated GPUs and of waiting jobs, for each of $3 periods of $2 seconds that end at the
 # Unix time $1. The list of jobs can be too long for the agent.
 set -o pipefail
-timeout 60 sacct -aXnP --duplicates -S "now-$(($2 * $3))" -E now -o eligible,start,end,jobid,alloctres |
+# sacct leaves out the jobs that may not start yet, so the waiting ones come from the queue.
+{
+  timeout 50 sacct -aXnP --duplicates -S "now-$(($2 * $3))" -E now -o submit,start,end,jobid,alloctres,state | sed '/|PENDING$/d' &&
+    timeout 10 squeue -h --all --states=pending --format='%V|||%i|'
+} |
   awk -F '|' -v now="$1" -v step="$2" -v count="$3" '
   function add(series, from, to, amount,   at, left, right) {
     from = from < first ? first : from
@@ -20,6 +24,5 @@ timeout 60 sacct -aXnP --duplicates -S "now-$(($2 * $3))" -E now -o eligible,sta
   }
   BEGIN { first = now - step * count }
   { end = $3 + 0 ? $3 : now; start = $2 + 0 ? $2 : end }
-  $1 + 0 { add("waiting", $1, start, tasks()) }
-  { add("cores", start, end, amountOf("cpu")); add("gpus", start, end, amountOf("gres/gpu")) }
+  { add("waiting", $1, start, tasks()); add("cores", start, end, amountOf("cpu")); add("gpus", start, end, amountOf("gres/gpu")) }
   END { for (at = 0; at < count; at++) printf "%.2f %.2f %.2f\n", sum["cores", at], sum["gpus", at], sum["waiting", at] }'

@@ -117,7 +117,7 @@ test('an array is one row, and a job that both sources know appears once', () =>
   );
 });
 
-/** Runs a script with a sacct that prints these lines. */
+/** Runs a script with a sacct that prints these lines, and a queue with six waiting tasks. */
 async function withRecords(
   t: TestContext,
   script: string,
@@ -126,6 +126,7 @@ async function withRecords(
 ) {
   const folder = await temporaryFolder(t);
   writeFileSync(`${folder}/sacct`, `#!/bin/sh\ncat <<'END'\n${lines.join('\n')}\nEND\n`, { mode: 0o755 });
+  writeFileSync(`${folder}/squeue`, "#!/bin/sh\necho '1200|||3_[1-9:2,20%4]|'\n", { mode: 0o755 });
   const file = new URL(`../../../../src/integrations/slurm/${script}`, import.meta.url).pathname;
   return must('bash', [file, ...args], { env: { PATH: `${folder}:${process.env.PATH}` } })
     .trim()
@@ -136,11 +137,11 @@ test('the plots get the mean use and queue of each period', async t => {
   const records = [
     '500|600|1150|1|billing=9,cpu=4,gres/gpu=2,mem=1G',
     '1100|1250|Unknown|2|cpu=2',
-    '1200|Unknown|Unknown|3_[1-9:2,20%4]|',
-    'Unknown|None|1100|4|',
+    '1200|Unknown|Unknown|3_[1-9:2,20%4]||PENDING',
+    '1050|None|1100|4||CANCELLED',
   ];
   assert.deepEqual(await withRecords(t, 'accounting/load.sh', ['1300', '100', '3'], records), [
-    '4.00 2.00 0.00',
+    '4.00 2.00 0.50',
     '2.00 1.00 1.00',
     '1.00 0.00 6.50',
   ]);
