@@ -39,6 +39,8 @@ export const files = {
   /** Lists the SPANK plugins: the machine's own, and the one for containers. */
   pluginsConf: '/etc/slurm/clusteros-plugstack.conf',
   containerScript,
+  /** Earlier versions wrote it, for "srun --container". It made root run the script above. */
+  ociConf: '/etc/slurm/oci.conf',
   /** slurmctld looks for this script in the same folder as its configuration file. */
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Each line has a UID whose jobs the script refuses, and the reason. */

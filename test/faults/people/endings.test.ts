@@ -29,7 +29,7 @@ step(
       prepare: async host => host.name === 'node-a' && giveCards(host, [cards.rtx3080]),
     });
     const { a, lab } = people;
-    // Lab hosts have no cgroups. test/vm/disk/shares.test.ts has the kernel's own kill.
+    // Lab hosts have no cgroups, so SLURM measures the job and kills it. reports.test.ts has the state that the kernel's kill gives.
     const extra = '[JobAcctGatherParams=OverMemoryKill, MinJobAge=45]';
     await shell(
       a,

@@ -2,6 +2,7 @@
 # Starts a command in a container, as the user. Usage: container-image=IMAGE [OPTION=VALUE...] -- COMMAND (see src/jobs/spank.c)
 # Every task pays for this script, so it starts a program of ours only if the image is not here yet.
 : "${job_program:?}" "${scratch:?}" "${scratch_ready:?}" "${images:?}" "${shared:?}" "${spool:?}"
+[[ $1 == container-image=* ]] || exit 2
 verb=exec flags=(--no-eval)
 for (( ; $# > 0; )); do
   option=${1%%=*} value=${1#*=}

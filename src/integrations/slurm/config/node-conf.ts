@@ -2,7 +2,7 @@
 // slurm.conf changes, and slurmd must reread it. SLURM's commands read the file every time they run.
 
 import { basename, dirname } from 'node:path';
-import { textOrEmpty } from '../../../host/file-text.ts';
+import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
 import { loginCapability } from '../../../model/division.ts';
@@ -53,6 +53,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
   await maskUnits(host);
   await keepOriginals(host, view.secret(mungeKey.name));
   await ensureOperatorConf(host);
+  if (await isGenerated(host, files.ociConf)) await host.removeFile(files.ociConf);
   const ips = view.nodes.map(({ ip }) => ip).filter(ip => /^[\d.]+$/.test(ip));
   // First write the files that slurm.conf refers to, because jobs fail without them.
   let isNew = false;
