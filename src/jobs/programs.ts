@@ -33,7 +33,12 @@ export async function run([program, ...args]: readonly [string, ...string[]], op
   const { lock, env, onOutput } = options;
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', ...(lock ? [lock.fd] : [])],
-    env: { ...process.env, PATH: `/usr/bin:/bin:${process.env.PATH ?? ''}`, LC_ALL: 'C', ...env },
+    env: {
+      ...process.env,
+      PATH: [process.env.PATH, '/usr/bin:/bin'].filter(Boolean).join(':'),
+      LC_ALL: 'C',
+      ...env,
+    },
   });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)

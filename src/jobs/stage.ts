@@ -19,6 +19,7 @@ import { lockFolder, removeTree, run, type Say, withProgress } from './programs.
 const loginHoldMs = 86_400_000;
 /** rsync(1): some files vanished during the transfer. */
 const vanished = 24;
+const attemptsMax = 3;
 
 const copiesIn = (store: string) =>
   fs
@@ -26,8 +27,13 @@ const copiesIn = (store: string) =>
     .filter(name => /^\d+$/.test(name))
     .sort((a, b) => Number(a) - Number(b));
 
-/** Resolves with rsync's output. */
-async function rsync(args: readonly string[], lock: FileHandle, say: Say, doing: string): Promise<string> {
+/** Resolves with rsync's output; undefined if the folder has changed meanwhile. */
+async function rsync(
+  args: readonly string[],
+  lock: FileHandle,
+  say: Say,
+  doing: string,
+): Promise<string | undefined> {
   let done = '';
   const onOutput = (text: string) => {
     const [, size, files] = [...text.matchAll(/(\S+) +\d+%.*?xfr#(\d+)/g)].at(-1) ?? [];
@@ -39,20 +45,30 @@ async function rsync(args: readonly string[], lock: FileHandle, say: Say, doing:
   const { exitCode, stdout, stderr } = await withProgress(copying, say, () => `${doing}${done}`);
   if (exitCode !== 0 && exitCode !== vanished)
     throw new Error(stderr.trim().split('\n').slice(0, 3).join('\n'));
-  return stdout;
+  return exitCode === 0 ? stdout : undefined;
 }
 
 async function update(source: string, store: string, lock: FileHandle, say: Say): Promise<void> {
   const [present, partial] = [copiesIn(store).at(-1), `${store}/partial`];
   if (present) {
     const args = ['--dry-run', '--itemize-changes', `${source}/`, `${store}/${present}`];
+    const changes = await rsync(args, lock, say, `comparing ${source} with its copy`);
     // Other lines name what rsync skips, such as sockets.
-    if (!/^[<>ch.*]/m.test(await rsync(args, lock, say, `comparing ${source} with its copy`))) return;
-    // rsync would change the modes of its files in place, and they are hard links into a copy that may be in use.
-    await removeTree(partial);
+    if (changes !== undefined && !/^[<>ch.*]/m.test(changes)) return;
   }
-  const links = present ? [`--link-dest=${store}/${present}`] : [];
-  await rsync(['--info=progress2', ...links, `${source}/`, partial], lock, say, `copying ${source}`);
+  const copy = [
+    '--info=progress2',
+    ...(present ? [`--link-dest=${store}/${present}`] : []),
+    `${source}/`,
+    partial,
+  ];
+  for (let attempt = 1; ; attempt++) {
+    // rsync would change the modes of its files in place, and they are hard links into a copy that may be in use.
+    if (present) await removeTree(partial);
+    if ((await rsync(copy, lock, say, `copying ${source}`)) !== undefined) break;
+    if (attempt === attemptsMax)
+      throw new JobError(`${source} keeps changing while it is copied`, 'wait until nothing writes to it');
+  }
   const { exitCode, stderr } = await run(['sync', '--file-system', partial]);
   if (exitCode !== 0) throw new Error(stderr.trim());
   fs.renameSync(partial, `${store}/${Number(present ?? 0) + 1}`);
@@ -106,7 +122,8 @@ export async function stage(folder: string, { scratch, job, say }: StageOptions)
       await prune(store);
       await update(source, store, lock, say).catch(async error => {
         // Otherwise, the next call continues where this one has stopped.
-        if (isFull(error.message)) await removeTree(`${store}/partial`);
+        if (isFull(error.message) || /Too many levels/.test(error.message))
+          await removeTree(`${store}/partial`);
         throw error;
       });
       fs.writeFileSync(`${store}/compared`, `${boot} ${begunS}`);
@@ -131,7 +148,7 @@ export async function stage(folder: string, { scratch, job, say }: StageOptions)
         )
       : new JobError(
           `cannot stage ${source}: ${message}`,
-          'check that you can read all of its files, and try again',
+          'check that you can read all of its files, and that no link in it is broken or leads back to it',
         );
   }
 }

@@ -58,7 +58,7 @@ function keepPlaceholder(project: string, mayCreate: boolean): boolean {
   if (entry ? !isOurLink && !present.includes(mark) : !mayCreate) return false;
   const python = withVariables(
     readScript(new URL('./uv-python.sh', import.meta.url)),
-    { uv: uvScriptFile },
+    { _uv: uvScriptFile },
     mark,
   );
   const variables = { clusteros_uv: uvScriptFile, clusteros_project: project };
@@ -116,6 +116,61 @@ export function refuseLocalChange(
     );
 }
 
+/** The options of `uv sync` that choose packages, each with its value. */
+export const selectionIn = (args: readonly string[]): string[] =>
+  args.flatMap((arg, at) => {
+    if (/^--(no-)?(extra|group)$|^--(only-group|package)$/.test(arg)) return `${arg}=${args[at + 1] ?? ''}`;
+    return /^--((no-)?(extra|group)=|(only-group|package)=|all-(extras|groups|packages)$|no-(dev|default-groups)$)/.test(
+      arg,
+    )
+      ? arg
+      : [];
+  });
+
+const selectionFile = (project: string) => `${project}/.venv/selection`;
+const savedSelection = (project: string) =>
+  fs.existsSync(selectionFile(project))
+    ? selectionIn(fs.readFileSync(selectionFile(project), 'utf8').split('\n'))
+    : [];
+
+/** Lets `uv sync --extra gpu` reach the other machines too. @throws JobError */
+function saveSelection(project: string, args: readonly string[]): void {
+  const text = selectionIn(args).join('\n');
+  if (text === savedSelection(project).join('\n')) return;
+  const fresh = `${selectionFile(project)}.${crypto.randomUUID()}`;
+  try {
+    fs.writeFileSync(fresh, text);
+    fs.renameSync(fresh, selectionFile(project));
+  } catch (error) {
+    throw new JobError(
+      `cannot tell the other machines about these packages: ${(error as Error).message}`,
+      'give the options to "uv run" instead',
+    );
+  }
+}
+
+/**
+ * Repeats the last `uv sync`, which may have run on another machine. It removes no package, because a running job may need it.
+ * @param isSkipped whether uv itself would not sync
+ * @throws JobError
+ */
+function catchUp(uv: string, project: string, environment: string, isSkipped: boolean): void {
+  const selection = savedSelection(project);
+  if (!isSkipped && selection.length === 0) return;
+  const flags = [
+    ...(fs.existsSync(environment) ? ['--quiet'] : []),
+    ...(fs.existsSync(`${project}/uv.lock`) ? ['--frozen'] : []),
+  ];
+  const env = { ...process.env, VIRTUAL_ENV: undefined, UV_PROJECT_ENVIRONMENT: environment };
+  if (
+    spawnSync(uv, ['sync', '--inexact', '--project', project, ...flags, ...selection], {
+      stdio: ['ignore', 2, 2],
+      env,
+    }).status !== 0
+  )
+    throw new JobError("cannot bring this machine's environment up to date", `run "uv sync" in ${project}`);
+}
+
 /**
  * Prepares a call of uv.
  * @returns the changes to its environment, as arguments of env(1)
@@ -152,16 +207,14 @@ export function prepareUv(uv: string, args: readonly string[]): readonly string[
   const environment = `${scratch ?? homedir()}/${environmentsName}/${basename(project).replace(/[^\w.-]/g, '_')}-${hash}`;
   if (command === 'venv' && action === '.venv')
     throw new JobError(`${project} is a project, so uv creates its environment`, 'run "uv sync"');
-  // The last "uv sync" may have run on another machine.
-  if (command === 'run' && (call.options.has('--no-sync') || env.UV_NO_SYNC)) {
-    const sync = ['sync', '--quiet', '--frozen', '--inexact', '--project', project];
-    const options = {
-      stdio: ['ignore', 2, 2],
-      env: { ...env, UV_PROJECT_ENVIRONMENT: environment },
-    } as const;
-    if (spawnSync(uv, sync, { ...options, stdio: [...options.stdio] }).status !== 0)
-      throw new JobError("cannot bring this machine's environment up to date", 'run "uv sync"');
-  }
+  if (command === 'sync' && !call.options.has('--dry-run') && !call.options.has('--check'))
+    saveSelection(project, args);
+  if (command === 'run')
+    catchUp(uv, project, environment, call.options.has('--no-sync') || Boolean(env.UV_NO_SYNC));
   const isInspected = command === 'pip' && !env.VIRTUAL_ENV && fs.existsSync(environment);
-  return [`UV_PROJECT_ENVIRONMENT=${environment}`, ...(isInspected ? [`VIRTUAL_ENV=${environment}`] : [])];
+  return [
+    `UV_PROJECT_ENVIRONMENT=${environment}`,
+    `CLUSTEROS_UV_PROJECT=${project}`,
+    ...(isInspected ? [`VIRTUAL_ENV=${environment}`] : []),
+  ];
 }

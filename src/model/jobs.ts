@@ -70,8 +70,8 @@ export type JobFacts = z.infer<typeof jobFactsShape>;
 export const gpuUseShape = z.object({ samples: count, busySum: z.number(), memoryMib: z.number() });
 export type GpuUse = z.infer<typeof gpuUseShape>;
 
-/** `17`, or `17_4` for a task of an array. */
-export const jobId = text.regex(/^\d{1,10}(_\d{1,10})?$/);
+/** `17`, `17_4` for a task of an array, or `17+1` for a component of a heterogeneous job. */
+export const jobId = text.regex(/^\d{1,10}([_+]\d{1,10})?$/);
 
 const series = z.array(z.number());
 /** Means over periods of `stepMs`, the last of which ends at `endMs`. */

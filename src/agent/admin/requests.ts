@@ -46,6 +46,8 @@ import { pastUse } from './usage.ts';
 import { addUser, listUsers, removeUser } from './users.ts';
 
 const forwards = new Ration(viewerForwardsMax);
+/** Open pages ask for these all the time, and must not crowd out a restore. */
+const jobReports = new Ration(2 * viewerForwardsMax);
 const watches = new Ration(viewerWatchesMax);
 
 /**
@@ -78,10 +80,10 @@ export const requests: {
   ListRecoveredJobs: ['viewer', recoveredJobs],
   GetWorkload: ['viewer', ({ workload }) => workload()],
   GetUsage: ['viewer', forwards.calls(pastUse)],
-  ListJobs: ['viewer', forwards.calls(listJobs)],
-  GetLoad: ['viewer', forwards.calls(getLoad)],
+  ListJobs: ['viewer', jobReports.calls(listJobs)],
+  GetLoad: ['viewer', jobReports.calls(getLoad)],
   // These handlers check who is asking.
-  GetJob: ['viewer', forwards.calls(getJob)],
+  GetJob: ['viewer', jobReports.calls(getJob)],
   ListVersions: ['viewer', forwards.calls(listVersions)],
   ListBackups: ['viewer', forwards.calls(listBackups)],
   RestoreFiles: ['viewer', forwards.calls(restoreFiles)],

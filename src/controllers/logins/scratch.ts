@@ -57,7 +57,7 @@ const uv = '/usr/bin/uv';
 const uvCommand = '/usr/local/bin/uv';
 const uvScript = withVariables(
   readScript(new URL('./uv.sh', import.meta.url)),
-  { job_program: jobProgram, uv },
+  { _job_program: jobProgram, _uv: uv },
   confMark,
 );
 

@@ -1,5 +1,5 @@
 #!/bin/bash
 # Runs uv, with the environments of shared projects on this machine's own disk (src/jobs/uv.ts).
-lines=$("${job_program:?}" prepare-uv "${uv:?}" "$@" </dev/null) || exit
-mapfile -t changes < <(printf %s "$lines")
-exec env "${changes[@]}" "$uv" "$@"
+_lines=$("${_job_program:?}" prepare-uv "${_uv:?}" "$@" </dev/null) || exit
+mapfile -t _changes < <(printf %s "$_lines")
+exec env "${_changes[@]}" "$_uv" "$@"

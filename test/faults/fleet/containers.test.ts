@@ -76,6 +76,7 @@ step('arguments, exit codes, a terminal and the options of pyxis work on both', 
   for (const node of ['node-a', 'node-b']) {
     const srun = `srun -Q -w ${node} --container-image='${plain.address}#lab/box:1'`;
     assert.equal(await ada(`${srun} printf '[%s]' "it's" '' '$HOME'`), "[it's][][$HOME]\n");
+    assert.equal(await ada(`file=a scratch=b ${srun} sh -c 'echo $file $scratch'`), 'a b\n');
     assert.match(await ada(`${srun} sh -c 'exit 3'`), /exit 3\n$/);
     const typed = await attempt(
       world.b,
@@ -154,7 +155,7 @@ step('a wrong name, a private image and a full disk get clear errors', async () 
     `mkdir /scratch/ada/room; fallocate -l 16M /scratch/ada/room/kept; ${fill}; rm -r /scratch/ada/room; sync; srun -Q -w node-b ${image('big:1')} version`,
   );
   assert.match(full, /error: cannot pull \S+ on node-b: there is no room in \/scratch\/ada/);
-  assert.equal(await ada('find /scratch/ada/.cache/images -mindepth 2; rm /scratch/ada/fill-*; sync'), '');
+  assert.equal(await ada('find /scratch/ada/.cache/images/*.pull -mindepth 1; rm /scratch/ada/fill-*; sync'), '');
   assert.match(await ada(`srun -Q -w node-b ${image('big:1')} version`), /^big\n$/m);
 });
 

@@ -89,6 +89,8 @@ step('a waiting job says why, and when it may start', async () => {
     await submit(`-d afterok:${first}`, 'true'),
     new RegExp(`depends on another job \\(afterok:${first}`),
   );
+  const mixed = await submit('--hold : --mem=10', 'true');
+  await untilShown(`${mixed}+1`, /^Job \S+ .*waiting/);
   await ada('scancel --me');
 });
 

@@ -84,9 +84,25 @@ step('a job gets the locked version on a used node and on a new one, however it 
   }
 });
 
+step(
+  'an environment that was activated before the submission reaches the nodes of the job, with its extras',
+  async () => {
+    const job = `srun -Q -N2 -w node-b,node-c bash -c '${version}' 2>/dev/null`;
+    assert.equal(
+      await ada(`cd six; uv add -q six==1.16.0; source .venv/bin/activate; cd; ${job}`),
+      '1.16.0\n1.16.0\n',
+    );
+    assert.equal(await ada(`cd six; uv add -q six==1.17.0; uv run ${job}`), '1.17.0\n1.17.0\n');
+    await ada(
+      'cd six; uv add -q --optional time tzdata; uv sync -q --extra time; srun -w node-b uv run python -c "import tzdata"',
+    );
+    await ada('cd six; source .venv/bin/activate; cd; mv six moved; ! srun -w node-b true; mv moved six');
+  },
+);
+
 step('a job script ends if its environment cannot be built', async () => {
-  const script = `cd six; cp pyproject.toml kept; sed -i 's/six==[0-9.]*/nothing/' pyproject.toml
-sbatch -Q -W -o out --wrap '. .venv/bin/activate; echo went on' || echo failed; mv kept pyproject.toml; cat out`;
+  const script = `cd six; cp uv.lock kept; echo damaged >uv.lock
+sbatch -Q -W -o out --wrap '. .venv/bin/activate; echo went on' || echo failed; mv kept uv.lock; cat out`;
   assert.match(await ada(script), /^failed\n.*run "uv sync" in \S+\n$/s);
 });
 
@@ -117,7 +133,13 @@ step('a job from the terminal of a workspace runs as from a login', async () => 
   await ada('clusterctl workspace start --gpus 1');
   const job = `sbatch -Q -W -o inner --mem-per-cpu=100 --wrap 'srun hostname; printenv CUDA_VISIBLE_DEVICES || true'; cat inner`;
   assert.match(await shell(people.outside, `ssh workspace.lab "${job}"`), /^node-.\n$/);
+  const script = 'touch started; until [ -e stopped ]; do sleep 1; done; echo survived';
+  await shell(people.outside, `ssh workspace.lab "sbatch -w node-c -o outlives --wrap '${script}'"`);
+  await untilOutput(people.a, 'ls ~ada', /started/);
   await ada('clusterctl workspace stop');
+  await untilOutput(people.a, 'squeue -h -o %j', /^wrap\n$/);
+  await ada('touch stopped');
+  await untilOutput(people.a, 'cat ~ada/outlives', /^survived/);
   await untilIdle();
 });
 

@@ -86,3 +86,17 @@ test('the cleaning of scratch spares a copy until its job has ended', async t =>
   clean();
   assert.ok(!fs.existsSync(dirname(copy)));
 });
+
+test('a copy of a folder that loses files meanwhile is not used', async t => {
+  const { staged, shell, scratch } = await bench(t);
+  // The copying rsync reports vanished files as long as there is a file `busy`.
+  const script = `#!/bin/sh\n/usr/bin/rsync "$@"; [ ! -e ${scratch}/busy ] || exit 24\n`;
+  fs.writeFileSync(`${scratch}/rsync`, script, { mode: 0o755 });
+  const { PATH } = process.env;
+  process.env.PATH = `${scratch}:${PATH}`;
+  t.after(() => Object.assign(process.env, { PATH }));
+  shell('touch scratch/busy');
+  await assert.rejects(staged('1'), /keeps changing/);
+  shell('rm scratch/busy');
+  assert.match(await staged('1'), /\/1$/);
+});

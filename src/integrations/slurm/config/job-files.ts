@@ -6,10 +6,12 @@ import { jobProgram } from '../../../model/containers.ts';
 import { sharedFolder } from '../../../model/folders.ts';
 import {
   cacheVariables,
+  environmentsName,
   imagesName,
   scratchFolder,
   scratchReadyFile,
   tmpdirsName,
+  uvScriptFile,
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
 import { storageFacts } from '../../gluster/facts.ts';
@@ -33,7 +35,7 @@ export function jobFiles(
     { path: files.prolog, text: prolog, mode: 0o755 },
     { path: files.mailProgram, text: mailProgram, mode: 0o755 },
     { path: files.epilog, text: epilog, mode: 0o755 },
-    { path: files.taskProlog, text: taskProlog(ips, device), mode: 0o755 },
+    { path: files.taskProlog, text: taskProlog(ips, plugin !== undefined, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
     { path: files.pluginsConf, text: pluginsConf(plugin), mode: 0o644 },
     ...(confines ? [{ path: files.cgroupConf, text: cgroupConf, mode: 0o644 }] : []),
@@ -81,12 +83,15 @@ const epilog = withVariables(
   confMark,
 );
 
-const taskProlog = (ips: readonly string[], device = '') =>
+const taskProlog = (ips: readonly string[], hasPlugin: boolean, device = '') =>
   withVariables(
     readScript(new URL('./task-prolog.sh', import.meta.url)),
     {
       network: networkOf(ips),
       device,
+      has_plugin: String(hasPlugin),
+      uv: uvScriptFile,
+      environments: environmentsName,
       gres_conf: files.gresConf,
       ...scratchVariables,
       caches: cacheVariables('%u')
@@ -109,12 +114,12 @@ export function networkOf(ips: readonly string[]): string {
 const containerScript = withVariables(
   readScript(new URL('./container.sh', import.meta.url)),
   {
-    job_program: jobProgram,
-    scratch: scratchFolder,
-    scratch_ready: scratchReadyFile,
-    images: imagesName,
-    shared: sharedFolder,
-    spool: folders.spool,
+    _job_program: jobProgram,
+    _scratch: scratchFolder,
+    _scratch_ready: scratchReadyFile,
+    _images: imagesName,
+    _shared: sharedFolder,
+    _spool: folders.spool,
   },
   confMark,
 );

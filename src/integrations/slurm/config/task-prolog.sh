@@ -1,8 +1,18 @@
 #!/bin/sh
 # SLURM's TaskProlog, which runs before each task. It makes MPI, gloo and NCCL use the network that all members share. Otherwise, they
 # would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
-: "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${caches:?}"
+: "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${caches:?}" "${has_plugin:?}" "${uv:?}" "${environments:?}"
 PATH=/usr/bin:/bin
+fail() { echo "error: $1" >&2; exit 1; }
+$has_plugin || [ -z "$_SLURM_SPANK_OPTION_clusteros_container_image" ] || fail "the SLURM of $SLURMD_NODENAME cannot run containers"
+# The job has inherited an environment that was activated on another machine (src/jobs/uv.ts).
+case $VIRTUAL_ENV in */"$environments"/*)
+  [ -z "$CLUSTEROS_UV_PROJECT" ] ||
+    [ "$("$uv" run --quiet --no-sync --project "$CLUSTEROS_UV_PROJECT" printenv VIRTUAL_ENV </dev/null)" = "$VIRTUAL_ENV" ] ||
+    fail "cannot build $VIRTUAL_ENV on $SLURMD_NODENAME: start your program with \"uv run\""
+esac
+# When a workspace ends, it kills the processes that have this variable.
+[ -z "$CLUSTEROS_WORKSPACE" ] || echo 'unset CLUSTEROS_WORKSPACE'
 # A job may have its own settings.
 [ -n "$OMPI_MCA_btl_tcp_if_include$OMPI_MCA_btl_tcp_if_exclude" ] ||
   echo "export OMPI_MCA_btl_tcp_if_include=$network"

@@ -112,7 +112,7 @@ export function allocationsFrom(text: string): Allocation[] {
 }
 
 /** Matches `17`, `17_4` or `17_[1-4,7%2]` (pending array tasks, at most two of which can run at once). */
-const jobId = /^\d+(_(\d+|\[([\d,-]+|\d+-\d+:\d+)(%\d+)?\]))?$/;
+const jobId = /^\d+(\+\d+|_(\d+|\[([\d,-]+|\d+-\d+:\d+)(%\d+)?\]))?$/;
 
 export const cancelMark = 'cancelled by ';
 

@@ -232,7 +232,14 @@ async function exactExitCode(host: Host, id: string): Promise<number | undefined
 
 /** Of an array, describes the first task that has failed, or else the most advanced one. Resolves with null for an unknown job. */
 export async function jobFacts(host: Host, { id }: RequestOf<'slurm.job'>): Promise<JobFacts | null> {
-  const isRecorded = await sendsRecords(host);
+  if (!(await sendsRecords(host))) return await collect(host, id, false);
+  // While the accounting is down, slurmctld may still know the job.
+  return await collect(host, id, true).catch(
+    async error => (await collect(host, id, false)) ?? Promise.reject(error),
+  );
+}
+
+async function collect(host: Host, id: string, isRecorded: boolean): Promise<JobFacts | null> {
   const states = [...(await statesOf(host, id, isRecorded))];
   const order = ['failed', 'running', 'waiting', 'cancelled', 'completed'];
   const [[chosen] = []] = states.toSorted(
@@ -266,6 +273,6 @@ export async function jobFacts(host: Host, { id }: RequestOf<'slurm.job'>): Prom
     exitCode: (!queued && facts.exitCode > 0 && (await exactExitCode(host, task))) || facts.exitCode,
     cancelledBy:
       facts.state === 'CANCELLED' ? facts.cancelledBy || (await cancellerOf(host, rawId, recorded)) : '',
-    tasks: states.length > 1 || task !== chosen ? counts : [],
+    tasks: chosen.includes('_') && (states.length > 1 || task !== chosen) ? counts : [],
   };
 }

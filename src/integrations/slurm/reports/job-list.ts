@@ -14,6 +14,8 @@ import { reasonOf } from './reasons.ts';
 
 const finishedMax = 10_000;
 const rowsMax = 100;
+/** A slower answer serves the next request. */
+const accountingWaitMs = 5000;
 /** The agent keeps each list in memory for a while, and this is about 100,000 jobs. */
 const listBytesMax = 12 * 2 ** 20;
 const finishedScript = readScript(new URL('./finished.sh', import.meta.url));
@@ -106,7 +108,7 @@ export function rowsFrom(queue: readonly Part[], recorded: readonly Part[]): Job
     (a, b) =>
       Math.min(rankOf(a), 2) - Math.min(rankOf(b), 2) ||
       b.endedAtMs - a.endedAtMs ||
-      Number(b.id) - Number(a.id),
+      Number.parseInt(b.id, 10) - Number.parseInt(a.id, 10),
   );
 }
 
@@ -131,15 +133,12 @@ export function filtered(rows: readonly JobRow[], filter: RequestOf<'slurm.jobs'
 
 /** @throws ServiceError when slurmctld does not respond */
 export async function listJobs(host: Host, filter: RequestOf<'slurm.jobs'>): Promise<AnswerTo<'slurm.jobs'>> {
-  let problem = '';
-  const [queue, recorded] = await Promise.all([
+  const recorded = finished.get('', () => fromAccounting(host)).catch(messageOf);
+  const late = host.pause(accountingWaitMs).then(() => 'the finished jobs are still being read');
+  const [queue, past] = await Promise.all([
     queued.get('', () => fromQueue(host)),
-    finished
-      .get('', () => fromAccounting(host))
-      .catch(error => {
-        problem = messageOf(error);
-        return [];
-      }),
+    Promise.race([recorded, late]),
   ]);
-  return { ...filtered(rowsFrom(queue, recorded), filter), problem };
+  const hasFailed = typeof past === 'string';
+  return { ...filtered(rowsFrom(queue, hasFailed ? [] : past), filter), problem: hasFailed ? past : '' };
 }
