@@ -5,6 +5,7 @@ name=$(basename "$script")
 checkout=$(dirname "$script")/..
 case $name in
   clusterctl) program=src/cli/main.ts ;;
+  clusteros-job) program=src/jobs/main.ts ;;
   node-agent) program=src/agent/main.ts ;;
   write-usb) checkout=$checkout/.. program=deploy/image/write-usb.ts ;;
   *) program=src/boot/$name.ts ;;

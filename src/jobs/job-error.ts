@@ -1,3 +1,5 @@
+// The errors of the programs in this folder.
+
 /** A failure that the user can fix. It is printed with its hint, and without a stack trace. */
 export class JobError extends Error {
   readonly hint: string;
