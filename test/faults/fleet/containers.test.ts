@@ -155,7 +155,10 @@ step('a wrong name, a private image and a full disk get clear errors', async () 
     `mkdir /scratch/ada/room; fallocate -l 16M /scratch/ada/room/kept; ${fill}; rm -r /scratch/ada/room; sync; srun -Q -w node-b ${image('big:1')} version`,
   );
   assert.match(full, /error: cannot pull \S+ on node-b: there is no room in \/scratch\/ada/);
-  assert.equal(await ada('find /scratch/ada/.cache/images/*.pull -mindepth 1; rm /scratch/ada/fill-*; sync'), '');
+  assert.equal(
+    await ada('find /scratch/ada/.cache/images/*.pull -mindepth 1; rm /scratch/ada/fill-*; sync'),
+    '',
+  );
   assert.match(await ada(`srun -Q -w node-b ${image('big:1')} version`), /^big\n$/m);
 });
 

@@ -107,8 +107,8 @@ test('the package scripts are valid shell scripts and use the list of units', ()
     const script = readFileSync(join(files, name), 'utf8');
     assert.match(script, /^#!\/bin\/sh\n# .*\n/, name);
     assert.match(script, /^set -e$/m, name);
-    // The packages of k3s and SLURM have no units: the agent creates them.
-    if (!/^clusteros-(k3s|slurm)\./.test(name)) assert.match(script, /^units='@UNITS@'$/m, name);
+    // The packages of other projects have no units: the agent creates those of k3s and SLURM.
+    if (!/^clusteros-(apptainer|k3s|slurm)\./.test(name)) assert.match(script, /^units='@UNITS@'$/m, name);
     const { status, stderr } = spawnSync('sh', ['-n'], { input: script, encoding: 'utf8' });
     assert.equal(status, 0, `${name}: ${stderr}`);
   }
