@@ -96,7 +96,9 @@ step(
     await ada(
       'cd six; uv add -q --optional time tzdata; uv sync -q --extra time; srun -w node-b uv run python -c "import tzdata"',
     );
-    await ada('cd six; source .venv/bin/activate; cd; mv six moved; ! srun -w node-b true; mv moved six');
+    const orphaned =
+      'source six/.venv/bin/activate; mv six moved; srun -w node-b echo ran || echo failed; mv moved six';
+    assert.match(await ada(orphaned), /error: cannot build \S+ on node-b.*\nfailed\n$/s);
   },
 );
 
