@@ -3,13 +3,14 @@
 # would also try interfaces such as docker0, which has the same address on every machine, and the job would hang.
 : "${network:?}" "${device?}" "${gres_conf:?}" "${scratch:?}" "${scratch_ready:?}" "${tmpdirs:?}" "${caches:?}" "${has_plugin:?}" "${uv:?}" "${environments:?}"
 PATH=/usr/bin:/bin
-fail() { echo "error: $1" >&2; exit 1; }
+# SLURM discards stderr.
+fail() { echo "print error: $1"; exit 1; }
 $has_plugin || [ -z "$_SLURM_SPANK_OPTION_clusteros_container_image" ] || fail "the SLURM of $SLURMD_NODENAME cannot run containers"
 # The job has inherited an environment that was activated on another machine (src/jobs/uv.ts).
 case $VIRTUAL_ENV in */"$environments"/*)
   [ -z "$CLUSTEROS_UV_PROJECT" ] ||
     [ "$("$uv" run --quiet --no-sync --project "$CLUSTEROS_UV_PROJECT" printenv VIRTUAL_ENV </dev/null)" = "$VIRTUAL_ENV" ] ||
-    fail "cannot build $VIRTUAL_ENV on $SLURMD_NODENAME: start your program with \"uv run\""
+    fail "cannot build $VIRTUAL_ENV on $SLURMD_NODENAME: to see why, run \"uv sync\" in $CLUSTEROS_UV_PROJECT there"
 esac
 # When a workspace ends, it kills the processes that have this variable.
 [ -z "$CLUSTEROS_WORKSPACE" ] || echo 'unset CLUSTEROS_WORKSPACE'
