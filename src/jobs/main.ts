@@ -5,8 +5,18 @@ import { JobError } from './job-error.ts';
 
 const say = (line: string) => void writeSync(2, `${hostname()}: ${line}\n`);
 
+const help = `Usage: clusteros-job COMMAND [ARGUMENT...]
+
+Look up and pull images, and prepare calls of uv. Only the scripts of ClusterOS use this program.
+
+Exit codes:
+  0    success
+  1    failure
+`;
+
 /** Each resolves with the text for stdout. */
 const verbs: Readonly<Record<string, (...args: string[]) => Promise<string | undefined>>> = {
+  '--help': async () => help,
   'resolve-image': async (name = '') => (await import('./images/resolve.ts')).resolveImage(name, say),
   async 'pull-image'(name = '', pinned = '', file = '', apptainer = '') {
     await (await import('./images/pull.ts')).pullImage({ name, pinned, file, apptainer }, say);
