@@ -16,8 +16,14 @@ export const handOverPauseMs = 100;
 export const leaveGraceMs = 400;
 /** Maximum time between reconciler passes. Periodic passes repair configuration drift even if the cluster state has not changed. */
 export const reconcileIntervalMs = 10_000;
-/** How long a member waits before it publishes a new observed generation, so that a burst of log entries costs one record. */
-export const generationDelayMs = 250;
+/** How long a member keeps a new observed generation to itself, unless somebody asks. Otherwise, each log entry would cost every member a record from every other. */
+export const generationDelayMs = 30_000;
+/** How long a member waits before it publishes that a starting role has reached another step. Most steps take less, and each record costs every member time. */
+export const progressDelayMs = 2000;
+/** Interval at which the agent gives freed memory back. That takes about a millisecond. */
+export const trimIntervalMs = 60_000;
+/** While no member changes, listeners still run this often, because some wait for a time to pass. */
+export const quietNoticeMs = 500;
 /** Delay before a reconciler's next pass if the previous pass failed or left work unfinished. */
 export const reconcileSoonMs = 2000;
 /** A node that has had no confirmation from the majority for this long was cut off, so it does not count that time against absent members. An election or a slow write takes less. */
@@ -104,8 +110,6 @@ export const handOverSeenMs = 1000;
 export const handOverTimeoutMs = 5000;
 /** Default time to wait for a service to start on another node after its role has been moved. The previous holder must first stop the service, and the new holder must install its copy of the service's state. */
 export const serviceMovedMs = 25_000;
-/** Time limit for systemd-notify. The command only sends a datagram, but programs start slowly on a machine under load. */
-export const notifyTimeoutMs = 10_000;
 /** Retry interval for the readiness notification to systemd. Units that depend on the agent cannot start until systemd receives this notification. */
 export const notifyRetryMs = 5000;
 /** Number of keep-alive pings sent per systemd watchdog period. Sending several pings prevents a single late one from triggering a restart. */

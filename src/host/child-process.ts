@@ -1,7 +1,10 @@
 // The one place where the agent starts processes. A child inherits only what it is given on purpose.
-import { spawn } from 'node:child_process';
+import { closeSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { exitCodeOf, type Spawned, separateUmask, spawn } from './libc.ts';
 import { outputBytesMax, outputDrainMs, stuckAfterMs } from './limits.ts';
-import { readScript } from './scripts.ts';
+import { SerialQueue } from './serial.ts';
 
 export interface Outcome {
   /** 127 if the program does not exist, or -1 if it was killed or timed out. */
@@ -20,70 +23,118 @@ export interface RunOptions {
   readonly outputMax?: number;
 }
 
-/**
- * LevelDB opens its files without O_CLOEXEC, at any time and on threads of its own, so only the child can close them without a race. Node.js
- * has no way to call close_range(2) there.
- */
-const launcher = readScript(new URL('./launcher.sh', import.meta.url));
-/** Without these options, bash runs $BASH_ENV, and also ~/.bashrc because its input is a socket (bash(1), INVOCATION). */
-const bashOptions = ['--norc', '-p', '-O', 'failglob', '-c'];
-
 let childUmask: number | undefined;
 
 /** The commands whose process has survived SIGKILL so far, because it waits for a dead mount. Another would only pile up behind it. */
 const stuck = new Set<string>();
 
+/** What to do when each child ends, by its PID. */
+const running = new Map<number, (exitCode: number) => void>();
+
+/** A start blocks this thread until the child has got a processor. On a busy machine, many in a row would delay the heartbeats. */
+const turns = new SerialQueue();
+
 /** From now on, only its owner can open a file that this process creates. Children still get the former umask. */
 export function keepNewFilesPrivate(): void {
-  childUmask ??= process.umask(0o077);
+  if (childUmask !== undefined) return;
+  childUmask = process.umask(0o077);
+  // A child inherits the umask, so it changes for a moment at each start. LevelDB's threads must not create a file with it.
+  separateUmask();
+}
+
+function collect(): void {
+  for (const [pid, onExit] of running) {
+    const exitCode = exitCodeOf(pid);
+    if (exitCode === undefined) continue;
+    running.delete(pid);
+    onExit(exitCode);
+  }
+}
+
+/** @throws Error if the program cannot start */
+function start(command: readonly string[], env: Readonly<Record<string, string | undefined>>): Spawned {
+  if (process.listenerCount('SIGCHLD', collect) === 0) process.on('SIGCHLD', collect);
+  const own = childUmask === undefined ? undefined : process.umask(childUmask);
+  try {
+    return spawn(
+      command,
+      Object.entries(env).map(([name, value]) => `${name}=${value}`),
+    );
+  } finally {
+    if (own !== undefined) process.umask(own);
+  }
 }
 
 /**
  * Runs a program, and kills it after `timeoutMs`. Resolves even if the program is missing or fails. A command that contains setpriv(1),
  * which is how the agent changes the UID, gets only the variables in `env`.
  */
-export function runChild(program: string, args: readonly string[], options: RunOptions): Promise<Outcome> {
-  const { timeoutMs, input = '', outputMax = outputBytesMax } = options;
+export async function runChild(
+  program: string,
+  args: readonly string[],
+  options: RunOptions,
+): Promise<Outcome> {
   const command = [program, ...args];
-  const changesUser = command.some(word => /(^|\/)setpriv$/.test(word));
-  const env = { ...(changesUser ? {} : process.env), ...options.env };
-  const umask = childUmask?.toString(8) ?? '';
   const key = command.join('\0');
-  const lateText = `${program} did not finish within ${timeoutMs} ms`;
-  if (stuck.has(key)) return Promise.resolve({ exitCode: -1, stdout: '', stderr: lateText });
-  return new Promise(resolve => {
-    const child = spawn('/bin/bash', [...bashOptions, launcher, 'clusteros', umask, ...command], { env });
-    const output = { stdout: '', stderr: '' };
-    const end = (exitCode: number, note = '') => {
-      clearTimeout(timer);
-      // Close the pipes. Otherwise, a leftover child process could hold them open and prevent the agent from exiting.
-      child.stdout.destroy();
-      child.stderr.destroy();
-      resolve({ exitCode, stdout: output.stdout, stderr: output.stderr + note });
-    };
-    const expire = () => {
-      child.kill('SIGKILL');
-      const mark = setTimeout(() => stuck.add(key), stuckAfterMs).unref();
-      const hasEnded = () => {
-        clearTimeout(mark);
-        stuck.delete(key);
-      };
-      if (child.exitCode === null && child.signalCode === null) child.once('exit', hasEnded);
-      else hasEnded();
-      end(-1, lateText);
-    };
-    const timer = Number.isFinite(timeoutMs) ? setTimeout(expire, timeoutMs) : undefined;
-    for (const name of ['stdout', 'stderr'] as const) {
-      child[name].setEncoding('utf8').on('data', (chunk: string) => {
-        if (output[name].length < outputMax) output[name] += chunk;
-      });
-    }
-    child.on('error', error => end(-1, error.message));
-    child.on('close', code => end(code ?? -1));
-    // A daemon may inherit the pipes of the command that started it, so wait for the command to exit, not for the end of its output.
-    // After a stall, timers run before pipes are read. setImmediate runs after that, so the output is not lost.
-    child.on('exit', code => setTimeout(() => setImmediate(() => end(code ?? -1)), outputDrainMs));
-    child.stdin.on('error', () => {});
-    child.stdin.end(input);
+  const lateText = `${program} did not finish within ${options.timeoutMs} ms`;
+  if (stuck.has(key)) return { exitCode: -1, stdout: '', stderr: lateText };
+  const changesUser = command.some(word => /(^|\/)setpriv$/.test(word));
+  await turns.run(() => nextTurn());
+  let child: Spawned;
+  try {
+    child = start(command, { ...(changesUser ? {} : process.env), ...options.env });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return { exitCode: code === 'ENOENT' ? 127 : -1, stdout: '', stderr: message };
+  }
+  const exited = new Promise<number>(resolve => running.set(child.pid, resolve));
+  using pipes = openPipes(child, options);
+  const exitCode = await within(options.timeoutMs, exited);
+  if (exitCode !== undefined) {
+    // A daemon may inherit the pipes of the command that started it, so do not wait long for the end of the output.
+    await within(outputDrainMs, pipes.ended);
+    return { exitCode, ...pipes.output };
+  }
+  if (running.has(child.pid)) process.kill(child.pid, 'SIGKILL');
+  const mark = setTimeout(() => stuck.add(key), stuckAfterMs).unref();
+  void exited.then(() => {
+    clearTimeout(mark);
+    stuck.delete(key);
   });
+  return { exitCode: -1, stdout: pipes.output.stdout, stderr: pipes.output.stderr + lateText };
+}
+
+/** Resolves with undefined after `timeoutMs`. The timer also keeps this process alive, which a signal handler does not. */
+function within<T>(timeoutMs: number, result: Promise<T>): Promise<T | undefined> {
+  const { promise: late, resolve } = Promise.withResolvers<undefined>();
+  // After a stall, timers run before pipes and signals are read. setImmediate runs after that, so nothing is lost.
+  const timer = Number.isFinite(timeoutMs)
+    ? setTimeout(() => setImmediate(resolve, undefined), timeoutMs)
+    : setInterval(() => {}, 3_600_000);
+  return Promise.race([result, late]).finally(() => clearTimeout(timer));
+}
+
+/** Writes the input and collects the output. Disposing closes the pipes, which a leftover process could hold open for ever. */
+function openPipes(
+  { fds: [stdin, ...outputs] }: Spawned,
+  { input = '', outputMax = outputBytesMax }: RunOptions,
+) {
+  const output = { stdout: '', stderr: '' };
+  const sockets = (['stdout', 'stderr'] as const).map((name, at) =>
+    new Socket({ fd: outputs[at], writable: false }).setEncoding('utf8').on('data', (chunk: string) => {
+      if (output[name].length < outputMax) output[name] += chunk;
+    }),
+  );
+  const ended = Promise.all(sockets.map(each => new Promise(resolve => each.once('close', resolve))));
+  if (input === '') closeSync(stdin);
+  else sockets.push(new Socket({ fd: stdin, readable: false }).end(input));
+  // The program may end without reading its input. Its exit code tells whether that matters.
+  for (const each of sockets) each.on('error', () => {});
+  return {
+    output,
+    ended,
+    [Symbol.dispose]() {
+      for (const each of sockets) each.destroy();
+    },
+  };
 }

@@ -11,10 +11,20 @@ import { isActive } from './systemd.ts';
 
 export const homeUnit = 'cluster.mount';
 
+/** systemd creates this link anew at each start of the unit. */
+const invocationLink = `/run/systemd/units/invocation:${homeUnit}`;
+/** The start of the unit that was last seen to have succeeded. Several roles ask in each pass. */
+const activeAt = new WeakMap<Host, string>();
+
 /** True if /cluster is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
 export async function isMounted(host: Host): Promise<boolean> {
   const { type = '' } = (await presentMount(host)) ?? {};
-  return (type.startsWith('fuse.') && (await isActive(host, homeUnit))) || /^nfs4?$/.test(type);
+  if (!type.startsWith('fuse.')) return /^nfs4?$/.test(type);
+  const start = await host.versionOf(invocationLink);
+  if (start !== '' && activeAt.get(host) === start) return true;
+  if (!(await isActive(host, homeUnit))) return false;
+  activeAt.set(host, start);
+  return true;
 }
 
 /**
@@ -52,6 +62,9 @@ export async function spaceInHome(host: Host): Promise<Space> {
 export const homeMountUnit = `/etc/systemd/system/${homeUnit}`;
 /** Exists while the agent mounts /cluster. The kernel lists a mount before its client has reached any server. */
 export const mountingFile = '/run/clusteros/mounting-home';
+
+/** Has the PID of the client that serves /cluster, which spares SLURM's Prolog the search. */
+export const clientFile = '/run/clusteros/home-client.pid';
 
 /** Tells a task where the shared folders are. */
 export const sharedIn = (view: ClusterView): Shared => ({

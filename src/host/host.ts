@@ -1,13 +1,15 @@
 // Gives controllers and integrations access to the machine's processes and files, without a shell. Tests use a fake (test/unit/integrations/memory-host.ts).
 // test/unit/contract/host.suite.ts checks that the fake behaves like the real host.
-import { constants } from 'node:fs';
-import { access, chmod, chown, mkdir, open, readdir, readFile, rename, rm, truncate } from 'node:fs/promises';
-import { connect } from 'node:net';
+import { closeSync, constants, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmod, chown, mkdir, open, rename, rm, stat, truncate } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Outcome, type RunOptions, runChild } from './child-process.ts';
+import { roundTripOf } from './libc.ts';
 import { firstUserId } from './limits.ts';
+import { codeOf, ifExists, isOfSystem, listFolder, readFile, statsOf, versionOf } from './read-file.ts';
 import { fileSystemOf, roomIn, type Writer } from './room.ts';
 import { inFolder, openFile, trustedFolders } from './safe-paths.ts';
 
@@ -20,7 +22,7 @@ export interface Ownership {
   readonly owner?: string;
   /** Set for a file that need not survive a power cut. Writing it then does not wait for the disk. */
   readonly isVolatile?: true;
-  /** Set to write over the start of the file if it exists, which works on a full disk. A reader may see a mixture of both contents. */
+  /** Set to write over the start of the file if it exists, which needs no room. A reader may see a mixture of both contents. Only for files directly in /run, because the agent waits for the write. */
   readonly isInPlace?: true;
 }
 
@@ -32,6 +34,8 @@ export interface Host {
   which(program: string): Promise<string | undefined>;
   /** Content of a file; undefined if it does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;
+  /** A text that changes whenever a file or the list of a folder's entries does; empty if it does not exist. */
+  versionOf(path: string): Promise<string>;
   /**
    * Reads at most `bytesMax` bytes from the end of a file that may be huge, such as a log, but nothing before the offset `from`. Also
    * returns the size of the file. A missing file counts as empty.
@@ -71,6 +75,8 @@ export interface Host {
   addresses(): readonly string[];
   /** Whether a TCP connection to this address succeeds within `timeoutMs`. */
   accepts(ip: string, port: number, timeoutMs: number): Promise<boolean>;
+  /** How long the handshake of a TCP connection to this address takes, by the kernel's clock; undefined if it fails within `timeoutMs`. */
+  roundTripMs(ip: string, port: number, timeoutMs: number): Promise<number | undefined>;
   /** Sends a signal. Resolves with false if the process no longer exists. */
   signal(pid: number, name: 'SIGHUP' | 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGUSR2'): Promise<boolean>;
   pause(durationMs: number): Promise<void>;
@@ -92,18 +98,18 @@ export function realHost(): Host {
   return {
     run,
     which,
-    readFile: async path => {
-      await using file = await ifExists(openFile(path));
-      const content = await (file && ifExists(file.readFile()));
-      return content && new Uint8Array(content);
-    },
+    readFile,
+    versionOf,
     readEnd,
     async emptyFile(path) {
       await using file = await ifExists(openFile(path));
       if (file) await truncate(`/proc/self/fd/${file.fd}`);
     },
-    listFolder: async path => ((await ifExists(inFolder(path, at => readdir(at)))) ?? []).sort(),
-    writeFile: (path, content, ownership) => atEntry(path, entry => replaceFile(entry, content, ownership)),
+    listFolder,
+    async writeFile(path, content, ownership) {
+      if (ownership.isInPlace && (await ifExists(Promise.try(() => overwrite(path, content))))) return;
+      await atEntry(path, entry => replaceFile(entry, content, ownership));
+    },
     rename: (from, to) => ifExists(atEntry(from, source => atEntry(to, target => rename(source, target)))),
     async removeFile(path) {
       const remove = async (entry: string) => {
@@ -130,14 +136,17 @@ export function realHost(): Host {
       };
     },
     runningPid,
-    isRunning,
+    isRunning: async (pid, program) => uidRunning(pid, program) !== undefined,
     interfaceWith,
     addresses: () =>
       Object.values(networkInterfaces())
         .flatMap(each => each ?? [])
         .filter(({ family, internal }) => family === 'IPv4' && !internal)
         .map(({ address }) => address),
-    accepts,
+    accepts: async (...args) => (await onceConnected(...args, () => true)) ?? false,
+    // Node.js has no documented way to get the descriptor of a socket.
+    roundTripMs: (...args) =>
+      onceConnected(...args, socket => roundTripOf(Reflect.get(socket, '_handle').fd)),
     async signal(pid, name) {
       try {
         process.kill(pid, name);
@@ -152,6 +161,8 @@ export function realHost(): Host {
 }
 
 async function readEnd(path: string, bytesMax: number, from = 0) {
+  const stats = await statsOf(path);
+  if (!stats || (bytesMax === 0 && stats.isFile())) return { text: '', size: Number(stats?.size ?? 0) };
   await using file = await ifExists(openFile(path));
   if (!file) return { text: '', size: 0 };
   const { size } = await file.stat();
@@ -161,13 +172,21 @@ async function readEnd(path: string, bytesMax: number, from = 0) {
   return { text: buffer.toString('utf8', 0, bytesRead), size };
 }
 
+function overwrite(path: string, content: string | Uint8Array): true {
+  const fd = openSync(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+  try {
+    writeFileSync(fd, content);
+    return true;
+  } finally {
+    closeSync(fd);
+  }
+}
+
 async function replaceFile(
   path: string,
   content: string | Uint8Array,
-  { mode, owner, isVolatile, isInPlace }: Ownership,
+  { mode, owner, isVolatile }: Ownership,
 ): Promise<void> {
-  await using present = isInPlace && (await ifExists(open(path, constants.O_WRONLY | constants.O_NOFOLLOW)));
-  if (present) return await present.writeFile(content);
   const temporary = `${path}.clusteros-new`;
   await rm(temporary, { force: true });
   await using file = await open(temporary, 'wx', 0o600);
@@ -195,21 +214,24 @@ export async function makeFolders(path: string, mode: number): Promise<void> {
 }
 
 async function runningPid(pidFile: string, program: string): Promise<number | undefined> {
-  await using file = await openFile(pidFile).catch(() => undefined);
-  if (!file) return undefined;
-  const pid = Number.parseInt(await file.readFile('utf8'), 10);
-  if (!Number.isSafeInteger(pid) || pid < 1 || !(await isRunning(pid, program))) return undefined;
+  const pid = Number.parseInt(new TextDecoder().decode(await readFile(pidFile).catch(() => undefined)), 10);
+  const uid = Number.isSafeInteger(pid) && pid > 0 ? uidRunning(pid, program) : undefined;
   // Any user can name a process after a daemon, and start such processes until one gets the PID of a daemon that has died.
-  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
-  const uid = Number(/^Uid:\s+(\d+)/m.exec(status)?.[1]);
-  return uid < firstUserId || uid === (await file.stat()).uid ? pid : undefined;
+  return uid !== undefined && (uid < firstUserId || uid === Number((await statsOf(pidFile))?.uid))
+    ? pid
+    : undefined;
 }
 
-async function isRunning(pid: number, program: string): Promise<boolean> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-  // proc(5): pid (comm) state ...; comm is truncated to 15 characters and may itself contain parentheses.
-  const [, comm, state] = /^\d+ \((.*)\) (\S)/s.exec(stat) ?? [];
-  return comm === program.slice(0, 15) && state !== 'Z' && state !== 'X';
+/** The UID of a process; undefined unless it runs `program`. Unlike others in /proc, this file never waits for the process (proc_pid_status(5)). */
+function uidRunning(pid: number, program: string): number | undefined {
+  try {
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const [, name, state = '', uid] = /^Name:\t([^\n]*)\n.*?State:\t(\S).*?\nUid:\t(\d+)/s.exec(status) ?? [];
+    // The kernel keeps 15 characters of the name.
+    return name === program.slice(0, 15) && !'ZX'.includes(state) ? Number(uid) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function interfaceWith(ip: string): string | undefined {
@@ -220,28 +242,23 @@ function interfaceWith(ip: string): string | undefined {
   return found?.[0].split(':')[0];
 }
 
-function accepts(ip: string, port: number, timeoutMs: number): Promise<boolean> {
+/** Resolves with what `look` returns for a new TCP connection; undefined if there is none within `timeoutMs`. */
+function onceConnected<T>(
+  ip: string,
+  port: number,
+  timeoutMs: number,
+  look: (socket: Socket) => T,
+): Promise<T | undefined> {
   return new Promise(resolve => {
     const socket = connect({ host: ip, port });
-    const end = (answer: boolean) => {
+    const end = (answer?: T) => {
       socket.destroy();
       resolve(answer);
     };
-    socket.setTimeout(timeoutMs, () => end(false));
-    socket.on('connect', () => end(true));
-    socket.on('error', () => end(false));
+    socket.setTimeout(timeoutMs, () => end());
+    socket.on('connect', () => end(look(socket)));
+    socket.on('error', () => end());
   });
-}
-
-/** The result of a file operation; undefined if the file or folder does not exist. */
-async function ifExists<T>(result: Promise<T>): Promise<T | undefined> {
-  try {
-    return await result;
-  } catch (error) {
-    // ESRCH: the file is in /proc, and its process has just exited.
-    if (['ENOENT', 'ENOTDIR', 'ESRCH'].includes(codeOf(error) ?? '')) return undefined;
-    throw error;
-  }
 }
 
 async function run(program: string, args: readonly string[], options: RunOptions): Promise<Outcome> {
@@ -252,16 +269,14 @@ async function run(program: string, args: readonly string[], options: RunOptions
 }
 
 async function which(program: string): Promise<string | undefined> {
-  for (const folder of searchPath) {
-    const path = join(folder, program);
-    if (
-      await access(path, constants.X_OK)
-        .then(() => true)
-        .catch(() => false)
-    )
-      return path;
-  }
-  return undefined;
+  const isProgram = async (path: string) => {
+    // A lab may have /usr/local on a file server.
+    const look = isOfSystem(path) ? statSync : stat;
+    const found = await Promise.try(() => look(path, { throwIfNoEntry: false })).catch(() => undefined);
+    return found?.isFile() === true && (found.mode & 0o111) !== 0;
+  };
+  const paths = searchPath.map(folder => join(folder, program));
+  return paths[(await Promise.all(paths.map(isProgram))).indexOf(true)];
 }
 
 /** A user's UID and primary GID, from passwd(5). @throws Error if the user does not exist, or the lookup fails */
@@ -272,8 +287,4 @@ async function idsOf(user: string): Promise<{ uid: number; gid: number }> {
   if (exitCode !== 0 || uid === undefined || gid === undefined)
     throw new Error(`cannot look up user ${user}: ${stderr.trim() || 'getent returned no entry'}`);
   return { uid: Number(uid), gid: Number(gid) };
-}
-
-function codeOf(error: unknown): string | undefined {
-  return (error as NodeJS.ErrnoException).code;
 }

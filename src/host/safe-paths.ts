@@ -14,7 +14,8 @@ const isOurs = ({ uid }: Stats) => uid === 0 || uid === process.geteuid?.();
 /** False in a chroot without /proc, such as during an image build. Nobody else runs programs there. */
 const hasProc = existsSync('/proc/self/fd');
 /** Only the kernel and root create links in these file systems. */
-const needsNoCheck = (path: string) => !hasProc || /^\/(proc|sys|dev(?!\/shm))(\/|$)/.test(path);
+export const isOfKernel = (path: string) => /^\/(proc|sys|dev(?!\/shm))(\/|$)/.test(path);
+const needsNoCheck = (path: string) => !hasProc || isOfKernel(path);
 
 /**
  * Calls `use` with a path that refers to `folder`, even if the folder is replaced meanwhile.

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
 import { version } from '../../api/version.ts';
 import { type Host, realHost } from '../../host/host.ts';
+import { trimMemory } from '../../host/libc.ts';
 import { evictUsers } from '../../host/port-holders.ts';
 import { addressOf, hostOf, isLoopbackAddress, portOf } from '../address.ts';
 import { clearAdminSocket, serveAdmin } from '../admin/admin-socket.ts';
@@ -28,7 +29,7 @@ import { readClusterKey } from '../identity/cluster-key.ts';
 import { ClusterKeys } from '../identity/cluster-keys.ts';
 import { loadIdentity, raiseEpoch, recordSignerOf } from '../identity/identity.ts';
 import { hasOwnKeys, openKeyFiles } from '../identity/key-files.ts';
-import { duplicateNoticeMs, peerPort, stopTimeoutMs, workloadLifeMs } from '../limits.ts';
+import { duplicateNoticeMs, peerPort, stopTimeoutMs, trimIntervalMs, workloadLifeMs } from '../limits.ts';
 import { PeerCalls } from '../peers/calls.ts';
 import { KnownMembers } from '../peers/known-members.ts';
 import { GrpcPeerTransport } from '../peers/transport.ts';
@@ -109,6 +110,7 @@ export async function start(config: Config): Promise<number> {
   const { close: closePages } = await pages;
   // Write the compile cache now, so that the next start can use it even if this process is killed.
   flushCompileCache();
+  setInterval(trimMemory, trimIntervalMs).unref();
   log.info(
     { event: 'agent.started', id: identity.id, epoch, address: bind, version },
     `listening on ${bind}`,

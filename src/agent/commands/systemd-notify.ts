@@ -1,7 +1,7 @@
-// Sends ready, status and watchdog messages to systemd (sd_notify(3)). Node.js cannot send datagrams to a unix socket, so the agent runs
-// systemd-notify(1) instead. The messages then come from a child process, so the unit needs NotifyAccess=all.
-import { runChild } from '../../host/child-process.ts';
-import { notifyRetryMs, notifyTimeoutMs, watchdogPingsPerPeriod } from '../limits.ts';
+// Sends ready, status and watchdog messages to systemd (sd_notify(3)).
+import { sendDatagram } from '../../host/libc.ts';
+import { messageOf } from '../../model/service-error.ts';
+import { notifyRetryMs, watchdogPingsPerPeriod } from '../limits.ts';
 
 export interface SystemdNotifier {
   /** Reports that the agent is ready, so that systemd can start the units that depend on it. */
@@ -22,12 +22,14 @@ export function systemdNotifierFrom(
   const notify = (word: string, again = false) => {
     // The variable is unset if systemd did not start this process.
     if (!NOTIFY_SOCKET) return;
-    void runChild('systemd-notify', [word], { timeoutMs: notifyTimeoutMs }).then(({ exitCode, stderr }) => {
-      if (exitCode !== 0 && !hasProblem)
-        onProblem(`cannot notify systemd: ${stderr.trim() || `systemd-notify exited with ${exitCode}`}`);
-      hasProblem = exitCode !== 0;
-      if (hasProblem && again && !isClosed) setTimeout(() => notify(word, true), notifyRetryMs).unref();
-    });
+    try {
+      sendDatagram(NOTIFY_SOCKET, word);
+      hasProblem = false;
+    } catch (error) {
+      if (!hasProblem) onProblem(`cannot notify systemd: ${messageOf(error)}`);
+      hasProblem = true;
+      if (again && !isClosed) setTimeout(() => notify(word, true), notifyRetryMs).unref();
+    }
   };
   const watchdogMs = Number(WATCHDOG_USEC ?? 0) / 1000;
   // If the event loop is blocked, this timer does not run, and systemd restarts the service.
@@ -36,8 +38,8 @@ export function systemdNotifierFrom(
       ? setInterval(() => notify('WATCHDOG=1'), watchdogMs / watchdogPingsPerPeriod).unref()
       : undefined;
   return {
-    ready: () => notify('--ready', true),
-    status: text => notify(`--status=${text}`),
+    ready: () => notify('READY=1', true),
+    status: text => notify(`STATUS=${text.replaceAll('\n', ' ')}`),
     close: () => {
       isClosed = true;
       clearInterval(timer);

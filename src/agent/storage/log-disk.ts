@@ -1,5 +1,5 @@
 // Measures free space on the data folder's disk, and keeps a reserve file that can be deleted when the disk is full.
-import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runChild } from '../../host/child-process.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
@@ -56,8 +56,12 @@ async function keepSpare(dataDir: string, folder: string): Promise<void> {
   const bytes = Math.min(diskSpareBytes, Math.floor(0.03 * disk.blocks * disk.bsize));
   if (disk.bavail * disk.bsize < 4 * bytes || (disk.files > 0 && disk.ffree < 4 * diskSpareInodes)) return;
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  for (let number = (await readdir(folder)).length; number < diskSpareInodes; number++)
-    await writeFile(join(folder, String(number)), '');
+  // One program is a hundred times cheaper than a call for each file.
+  const names = Array.from({ length: diskSpareInodes }, (_, number) => join(folder, String(number)));
+  const { exitCode, stderr } = await runChild('truncate', ['--size=0', ...names], {
+    timeoutMs: commandTimeoutMs,
+  });
+  if (exitCode !== 0) throw new Error(stderr);
   // This creates the file even where it cannot allocate, so it is tried only once.
   await runChild('fallocate', [`--length=${bytes}`, last], { timeoutMs: commandTimeoutMs });
 }

@@ -61,6 +61,8 @@ class FirewallRole implements RoleGroup {
     this.#agentPorts = ports;
   }
 
+  follows = ({ status }: ServiceReport) => Boolean(status?.addresses?.length);
+
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
     const own = view.nodes.find(({ id }) => id === view.self.id);
     if (!own || isOnLoopback(view)) return [];

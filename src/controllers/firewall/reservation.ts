@@ -17,19 +17,19 @@ const userUnits = [
   `${slurmdUnits}*`,
 ];
 
-/** The time of systemd's last reload, the transient units and the ports, as they were when the ports were last reserved on a host. */
+/** The time of systemd's last reload, and what else was known when the ports were last reserved on a host. */
 const reservedAfter = new WeakMap<Host, { readonly reload: string; readonly inputs: string }>();
 
 /** Denies `ports` in every unit that does not deny them yet. The settings last until the next boot. @throws ServiceError */
 export async function reservePorts(host: Host, ports: readonly Port[]): Promise<void> {
   if (!(await hasSystemd(host))) return;
+  // Each reload recreates the folders of the generators in /run/systemd (systemd.generator(7)). Without one, only a transient unit can be new.
+  const transient = (await host.listFolder('/run/systemd/transient')).filter(name => name.includes('slurm'));
+  const inputs = JSON.stringify([await host.versionOf('/run/systemd'), transient, ports]);
+  if (reservedAfter.get(host)?.inputs === inputs) return;
   // A reload makes systemd 257 detach the BPF programs, although it still shows the setting. Setting it again attaches them.
   const reload = await systemctl(host, 'show', '--property=UnitsLoadTimestampMonotonic');
   const isStale = reservedAfter.get(host)?.reload !== reload;
-  // Without a reload, only a transient unit can be new.
-  const transient = (await host.listFolder('/run/systemd/transient')).filter(name => name.includes('slurm'));
-  const inputs = JSON.stringify([transient, ports]);
-  if (!isStale && reservedAfter.get(host)?.inputs === inputs) return;
   for (const { unit, denied } of await unitsOn(host)) {
     const wanted = ports.filter(({ number }) => !(number === workerPort && unit.startsWith(slurmdUnits)));
     if (!isStale && wanted.every(({ number }) => denied.includes(number))) continue;

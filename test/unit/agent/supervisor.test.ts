@@ -1,68 +1,63 @@
-// Tests notifications to systemd with a fake systemd-notify.
+// Tests notifications to systemd, with Python in its place because Node.js has no such sockets.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { systemdNotifierFrom } from '../../../src/agent/commands/systemd-notify.ts';
-import { nextPublished } from '../../harness/next-published.ts';
+import { missingFor } from '../../harness/lab/requirements.ts';
 import { temporaryFolder } from '../../harness/temporary-folder.ts';
+import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
-/** Puts a fake systemd-notify first in the PATH. `calls` returns the arguments of its calls. */
-async function fakeNotify(t: TestContext, exitCode = 0) {
-  const folder = await temporaryFolder(t);
-  const log = join(folder, 'log');
-  writeFileSync(log, '');
-  const script = `#!/bin/sh\necho "$*" >> ${log}\nexit ${exitCode}\n`;
-  writeFileSync(join(folder, 'systemd-notify'), script, { mode: 0o755 });
-  const { PATH } = process.env;
-  process.env.PATH = `${folder}:${PATH}`;
-  t.after(() => {
-    process.env.PATH = PATH;
+const test = testUnless(missingFor({ python3: 'python3' }));
+
+const receiver = `import socket, sys
+s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+s.bind(sys.argv[1].replace('@', chr(0)))
+print('bound', flush=True)
+while True: print(s.recv(4096).decode(), flush=True)`;
+
+/** Resolves with a function that waits until the messages so far match. */
+async function listen(t: TestContext, path: string) {
+  const child = spawn('python3', ['-c', receiver, path]);
+  t.after(() => child.kill());
+  let text = '';
+  child.stdout.on('data', chunk => {
+    text += chunk;
   });
-  const calls = () => readFileSync(log, 'utf8').split('\n').filter(Boolean);
-  const until = (isDone: () => boolean) =>
-    waitFor(isDone, { what: 'the calls', explain: () => calls().join() });
-  return { calls, until };
+  const until = (pattern: RegExp) =>
+    waitFor(() => pattern.test(text), { what: String(pattern), explain: () => text });
+  await until(/^bound/);
+  return until;
 }
 
 test('the agent reports its readiness and status to systemd', async t => {
-  const { calls, until } = await fakeNotify(t);
-  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: '/run/systemd/notify' }, assert.fail);
+  const path = join(await temporaryFolder(t), 'notify');
+  const until = await listen(t, path);
+  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: path }, assert.fail);
   systemd.ready();
-  systemd.status('waiting for the tailnet');
-  await until(() => calls().length === 2);
-  assert.deepEqual(calls().toSorted(), ['--ready', '--status=waiting for the tailnet']);
+  systemd.status('waiting\nREADY=1');
+  await until(/^bound\nREADY=1\nSTATUS=waiting READY=1\n$/);
   systemd.close();
 });
 
-test('the ready message is repeated until systemd receives it', async t => {
-  const { calls, until } = await fakeNotify(t, 1);
-  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: '/x' }, () => {});
-  systemd.ready();
-  await until(() => calls().length === 2);
-  systemd.close();
-});
-
-test('the watchdog is notified several times per period', async t => {
-  const { calls, until } = await fakeNotify(t);
-  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: '/x', WATCHDOG_USEC: '90000' }, assert.fail);
-  await until(() => calls().filter(each => each === 'WATCHDOG=1').length >= 3);
-  systemd.close();
-});
-
-test('systemd-notify does not run without systemd, and its failure is reported only once', async t => {
-  const { calls, until } = await fakeNotify(t, 1);
-  systemdNotifierFrom({}, assert.fail).ready();
+test('the ready message is repeated until systemd receives it, and a failure is reported only once', async t => {
+  const path = join(await temporaryFolder(t), 'notify');
   const problems: string[] = [];
-  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: '/x' }, why => problems.push(why));
+  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: path }, why => problems.push(why));
   systemd.ready();
-  await until(() => problems.length === 1);
-  assert.equal(calls().length, 1);
-  const started = nextPublished('child_process');
   systemd.status('again');
-  await once((await started).process, 'close');
-  assert.equal(calls().length, 2);
-  assert.equal(problems.length, 1);
+  assert.deepEqual(problems, [`cannot notify systemd: cannot send to ${path}: ENOENT`]);
+  await (await listen(t, path))(/READY=1/);
+  systemd.close();
 });
+
+test('the watchdog is notified several times per period, also at an abstract address', async t => {
+  const path = `@clusteros-test-${process.pid}`;
+  const until = await listen(t, path);
+  const systemd = systemdNotifierFrom({ NOTIFY_SOCKET: path, WATCHDOG_USEC: '90000' }, () => {});
+  await until(/(WATCHDOG=1\n){3}/);
+  systemd.close();
+});
+
+test('nothing is sent without systemd', () => systemdNotifierFrom({}, assert.fail).ready());

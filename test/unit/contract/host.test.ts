@@ -3,7 +3,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  chown,
+  mkdir,
+  mkdtemp,
+  readdir,
+  rm,
+  stat,
+  symlink,
+  utimes,
+  writeFile,
+} from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -83,6 +94,69 @@ test('a command receives its input', async () => {
   assert.equal(stdout, 'hello');
 });
 
+test('a child ignores no signal, and a program that cannot start is an outcome like any other', async () => {
+  const host = realHost();
+  const { stdout } = await host.run('grep', ['^Sig[IB]', '/proc/self/status'], { timeoutMs: 60_000 });
+  assert.match(stdout, /^SigBlk:\s+0+\nSigIgn:\s+0+\n$/);
+  const exitCodeOf = async (program: string, ...args: string[]) =>
+    (await host.run(program, args, { timeoutMs: 60_000 })).exitCode;
+  assert.equal(await exitCodeOf('/no/such/program'), 127);
+  assert.equal(await exitCodeOf('/etc/passwd'), -1);
+  assert.equal(await exitCodeOf('echo', 'a\0b'), -1);
+  assert.equal(await exitCodeOf('sh', '-c', 'kill -9 $$'), -1);
+  assert.equal(await exitCodeOf('sh', '-c', 'exit 255'), 255);
+});
+
+test('children leave no descriptor behind, even if they do not read their input or time out', async () => {
+  const host = realHost();
+  const round = () =>
+    Promise.all([
+      host.run('true', [], { timeoutMs: 60_000, input: 'x'.repeat(2 ** 20) }),
+      host.run('sleep', ['30'], { timeoutMs: 1 }),
+      host.run('/no/such/program', [], { timeoutMs: 60_000 }),
+    ]);
+  await round();
+  const before = (await readdir('/proc/self/fd')).length;
+  for (let count = 0; count < 20; count++) await round();
+  assert.ok((await readdir('/proc/self/fd')).length <= before);
+});
+
+test('an old file or folder is read again after any change, even one that keeps its size and its time', async t => {
+  const [host, folder] = [realHost(), await temporaryFolder(t)];
+  const file = join(folder, 'file');
+  await writeFile(file, 'one');
+  await utimes(file, 1, 1);
+  // Let the file system's clock advance, and make the files look old.
+  await host.pause(50);
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 60_000 });
+  const look = async () => [
+    new TextDecoder().decode(await host.readFile(file)),
+    ...(await host.listFolder(folder)),
+  ];
+  assert.deepEqual(
+    [await look(), await look()],
+    [
+      ['one', 'file'],
+      ['one', 'file'],
+    ],
+  );
+  await writeFile(file, 'two');
+  await utimes(file, 1, 1);
+  assert.deepEqual(await look(), ['two', 'file']);
+  await rm(file);
+  assert.deepEqual(await look(), ['']);
+});
+
+test('the kernel times the handshake of a connection', async t => {
+  const server = createServer(socket => socket.destroy()).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  assert.ok(
+    ((await realHost().roundTripMs('127.0.0.1', (server.address() as AddressInfo).port, 60_000)) ?? 0) > 0,
+  );
+  assert.equal(await realHost().roundTripMs('127.0.0.1', 9, 60_000), undefined);
+});
+
 const asRoot = testUnless(isRoot() ? undefined : 'needs root to create files of another account');
 const otherId = 12_345;
 
@@ -106,7 +180,7 @@ asRoot("a child with another UID gets only its own variables, and none of the ag
     (await realHost().run(program, args, { timeoutMs: 60_000, env: { GIVEN: '1' } })).stdout
       .match(/^\w+(?==)/gm)
       ?.sort();
-  const own = ['GIVEN', 'PATH', 'PWD', 'SHLVL'];
+  const own = ['GIVEN', 'PATH'];
   assert.deepEqual(await namesIn('setpriv', `--reuid=${otherId}`, 'env'), own);
   assert.deepEqual(await namesIn('nice', 'setpriv', `--reuid=${otherId}`, 'env'), own);
   assert.ok((await namesIn('env'))?.includes('AGENT_ONLY'));

@@ -28,6 +28,8 @@ export class MemoryHost implements Host {
   readonly interfaces = new Map([['127.0.0.1', 'lo']]);
   /** Returns whether this machine can connect to the address. */
   accepting: (ip: string, port: number) => boolean = () => false;
+  /** IP address → round-trip time in milliseconds. */
+  readonly distances = new Map<string, number>();
   /** User name → UID. */
   readonly users = new Map<string, number>([['games', 5]]);
   /** Free space on the disk with slurmctld's state. */
@@ -56,6 +58,14 @@ export class MemoryHost implements Host {
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
     return this.files.get(path)?.content;
+  }
+
+  async versionOf(path: string): Promise<string> {
+    return String(this.files.get(path)?.content ?? (await this.listFolder(path)));
+  }
+
+  async roundTripMs(ip: string): Promise<number | undefined> {
+    return this.distances.get(ip);
   }
 
   async readEnd(path: string, bytesMax: number, from = 0) {

@@ -208,7 +208,7 @@ test('the agent starts processes in one place, and changes their UID only with s
   assert.deepEqual(
     ofAgent.filter(file => importsOf(read(file)).includes('node:child_process')).sort(),
     // `node-agent wifi` opens no database.
-    ['src/agent/commands/wifi.ts', 'src/host/child-process.ts'],
+    ['src/agent/commands/wifi.ts'],
     "use runChild: any other child inherits the descriptors of the agent's databases",
   );
   assert.deepEqual(
