@@ -10,7 +10,8 @@ import { expulsionOf } from './expulsion.ts';
 import { LeaderTasks } from './leader-tasks.ts';
 import { snapshotEntries } from './limits.ts';
 import { isKnown, isTermTooFarAhead, rejectionReason } from './message-checks.ts';
-import type { ElectionEffect, ElectionInput, ElectionMessage } from './messages.ts';
+import type { ElectionEffect, ElectionInput, ElectionMessage, Proposal } from './messages.ts';
+import { mergedInput } from './messages.ts';
 import { Notices } from './notices.ts';
 import { ObserverSync } from './observer-sync.ts';
 import { Outbox } from './outbox.ts';
@@ -121,6 +122,8 @@ export class Election {
     return this.#effects.splice(0);
   }
 
+  readonly merged = mergedInput;
+
   #handle(input: ElectionInput, nowMs: number): void {
     const { raft } = this;
     switch (input.kind) {
@@ -156,21 +159,26 @@ export class Election {
       case 'lost':
         raft.lost(input.id, nowMs);
         break;
+      case 'propose':
+      case 'propose-all':
+        this.#propose(input.kind === 'propose' ? [input] : input.proposals, nowMs);
+        break;
       default:
         if (!raft.leading) this.#outbox.refuse(input.request, 'not-leader');
         else if (input.kind === 'read') raft.leading.read(input.request, nowMs);
-        else if (input.kind === 'transfer') raft.leading.transfer(input.request, input.target, nowMs);
-        else if (versionNeeded(input.command) > this.state.clusterVersion)
-          this.#outbox.refuse(input.request, 'older-members');
-        else {
-          const { command, session } = input;
-          raft.leading.propose(
-            input.request,
-            { kind: 'command', command, ...(session && { session }) },
-            nowMs,
-          );
-        }
+        else raft.leading.transfer(input.request, input.target, nowMs);
     }
+  }
+
+  #propose(proposals: readonly Proposal[], nowMs: number): void {
+    const { leading } = this.raft;
+    const readable = proposals.flatMap(({ request, command, session }) => {
+      if (leading && versionNeeded(command) <= this.state.clusterVersion)
+        return { request, payload: { kind: 'command', command, ...(session && { session }) } as const };
+      this.#outbox.refuse(request, leading ? 'older-members' : 'not-leader');
+      return [];
+    });
+    leading?.proposeAll(readable, nowMs);
   }
 
   #receive(from: string, message: ElectionMessage, nowMs: number): void {

@@ -100,13 +100,26 @@ export class Leader {
    * refused.
    */
   propose(request: number, payload: Payload, nowMs: number): boolean {
-    const isTooLarge = bytesOf(payload) > payloadBytesMax;
-    if (isTooLarge || this.#transfer || this.#proposals.size >= proposalsMax) {
-      this.#outbox.refuse(request, isTooLarge ? 'too-large' : this.#transfer ? 'handing-over' : 'busy');
-      return false;
+    return this.proposeAll([{ request, payload }], nowMs);
+  }
+
+  /** Like {@link propose}, with one message to each follower. Returns false if all requests were refused. */
+  proposeAll(
+    proposals: readonly { readonly request: number; readonly payload: Payload }[],
+    nowMs: number,
+  ): boolean {
+    let hasAppended = false;
+    for (const { request, payload } of proposals) {
+      const isTooLarge = bytesOf(payload) > payloadBytesMax;
+      if (isTooLarge || this.#transfer || this.#proposals.size >= proposalsMax) {
+        this.#outbox.refuse(request, isTooLarge ? 'too-large' : this.#transfer ? 'handing-over' : 'busy');
+        continue;
+      }
+      const index = this.#replica.append(payload);
+      if (request !== 0) this.#proposals.set(index, request);
+      hasAppended = true;
     }
-    const index = this.#replica.append(payload);
-    if (request !== 0) this.#proposals.set(index, request);
+    if (!hasAppended) return false;
     this.#replicate(nowMs);
     this.#advanceCommit(nowMs);
     return true;

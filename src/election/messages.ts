@@ -1,8 +1,10 @@
 // The election state machine's inputs, effects and messages. The agent encodes the messages for the network.
+
 import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { Command } from '../model/state/command.ts';
 import type { Session } from '../model/state/sessions.ts';
 import type { Entry } from './entry.ts';
+import { proposalsMax } from './limits.ts';
 import type { Configuration } from './quorum.ts';
 import type { LogBase } from './raft-log.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -149,12 +151,9 @@ export type ElectionInput =
   /** The peer `by` refused a connection and reported that an operator has removed this node from the cluster. */
   | { readonly kind: 'refused-as-removed'; readonly by: string }
   /** Asks the leader to commit `command`. */
-  | {
-      readonly kind: 'propose';
-      readonly request: number;
-      readonly command: Command;
-      readonly session?: Session;
-    }
+  | ({ readonly kind: 'propose' } & Proposal)
+  /** Several of them, which share one write (see {@link mergedInput}). */
+  | { readonly kind: 'propose-all'; readonly proposals: readonly Proposal[] }
   /** The last `save` was slow. Must be the first input after that save. */
   | { readonly kind: 'slow-save'; readonly durationMs: number }
   /** Whether this machine is healthy enough to lead. */
@@ -230,3 +229,21 @@ export type Conflict =
   | 'unapproved'
   | 'log-lost'
   | 'false-message';
+
+export interface Proposal {
+  readonly request: number;
+  readonly command: Command;
+  readonly session?: Session;
+}
+
+/**
+ * Returns one input that replaces two waiting ones; undefined if there is none. This is group commit (Raft dissertation, section 10.2.2).
+ * With a write for each proposal, a burst would keep the leader from reading the answers to its heartbeats.
+ */
+export function mergedInput(first: ElectionInput, second: ElectionInput): ElectionInput | undefined {
+  if (second.kind !== 'propose') return undefined;
+  const earlier = first.kind === 'propose' ? [first] : first.kind === 'propose-all' && first.proposals;
+  return earlier && earlier.length < proposalsMax
+    ? { kind: 'propose-all', proposals: [...earlier, second] }
+    : undefined;
+}

@@ -13,6 +13,8 @@ export interface Core<Input, Effect> {
   step(input: Input | Tick, nowMs: number): Effect[];
   /** Time at which the core needs the next tick. */
   nextWakeMs(): number;
+  /** Returns one input that replaces the last two in the queue, if there is one. */
+  merged?(first: Input | Tick, second: Input | Tick): Input | undefined;
 }
 
 /** Implemented by `MembershipEffects` and `ElectionEffects`. The comment on `Agent.#onTransport` links to both. */
@@ -62,7 +64,10 @@ export class WorkQueue<Input, Effect = unknown> {
       this.dropped += 1;
       return;
     }
-    this.#queue.push(input);
+    const last = this.#queue.at(-1);
+    const merged = last && this.#core.merged?.(last, input);
+    if (merged) this.#queue.pop();
+    this.#queue.push(merged ?? input);
     if (this.#handler && !this.#isRunning) void this.#run(this.#handler);
   }
 
