@@ -88,7 +88,10 @@ function inside({ root, version, addonSha256 }: BundleOptions, page: string): Pl
       replace(/\/package\.json$/, JSON.stringify({ version }), 'json');
       replace(/\/src\/api\/definition\.ts$/, definitionModule(root), 'ts');
       replace(/\/src\/agent\/http\/page-files\.ts$/, page, 'ts');
-      replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js'); // The scripts next to the code become strings.
+      replace(/\/node_modules\/classic-level\/binding\.js$/, load, 'js');
+      // Every program would load zod's messages in fifty languages.
+      replace(/\/zod\/v4\/locales\/index\.js$/, "export { default as en } from './en.js';", 'js');
+      // The scripts next to the code become strings.
       onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => ({
         contents: readFileSync(path, 'utf8').replace(
           /readScript\(\s*new URL\('(.+?)', import\.meta\.url\),?\s*\)/g,
@@ -97,7 +100,7 @@ function inside({ root, version, addonSha256 }: BundleOptions, page: string): Pl
         loader: 'ts',
       }));
       onEnd(() => {
-        if (replaced.size !== 4)
+        if (replaced.size !== 5)
           throw new Error(
             'a file that the bundle replaces was not found: update the paths in deploy/package/bundle.ts',
           );

@@ -26,14 +26,14 @@ export function makeExecutable({ architecture, runtime, code, work }: Executable
     executable: runtime,
     disableExperimentalSEAWarning: true,
     useCodeCache: architecture === ownArchitecture,
-    // Limit V8's young generation, because its default size costs 10 MB of memory that a mostly idle daemon does not need.
-    execArgv: ['--max-semi-space-size=2'],
+    // The programs mostly wait. V8's default young generation and its optimising compilers would each cost 10 MB or more, and save little.
+    execArgv: ['--max-semi-space-size=2', '--max-opt=1'],
     // Ignore NODE_OPTIONS, which users set for other programs.
     execArgvExtension: 'none',
   };
   writeFileSync(join(work, 'sea.json'), JSON.stringify(settings));
-  // V8 puts random numbers into its code cache. A fixed seed makes the build reproducible.
-  run(process.execPath, ['--random-seed=1', '--build-sea', 'sea.json'], { cwd: work });
+  // V8 puts random numbers into its code cache. A fixed seed makes the build reproducible. The cache is only valid with the same flags.
+  run(process.execPath, ['--random-seed=1', ...settings.execArgv, '--build-sea', 'sea.json'], { cwd: work });
   const file = join(work, 'clusteros');
   chmodSync(file, 0o755);
   return file;

@@ -48,7 +48,13 @@ export async function openTableStore(
   folder: string,
   onUnreadable: (key: string) => void,
 ): Promise<TableStore> {
-  const db = new Level<string, string>(folder, { keyEncoding: 'utf8', valueEncoding: 'utf8' });
+  // LevelDB keeps every version of a record in memory until this buffer is full. The default is 4 MiB.
+  const writeBufferSize = 256 * 1024;
+  const db = new Level<string, string>(folder, {
+    keyEncoding: 'utf8',
+    valueEncoding: 'utf8',
+    writeBufferSize,
+  });
   await db.open();
   return {
     async load() {
