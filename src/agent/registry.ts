@@ -35,6 +35,10 @@ export const definitions: readonly Definition[] = [
     create: async context => (await import('../controllers/health/health.ts')).healthController(context),
   },
   {
+    name: 'sites',
+    create: async context => (await import('../controllers/sites/sites.ts')).sitesController(context),
+  },
+  {
     name: 'packages',
     flags: { mpi: 'Put Open MPI on the package list of a cluster that has no list yet.' },
     create: async context =>

@@ -44,6 +44,8 @@ export function worstReports({ services }: Member__Output): ServiceReport__Outpu
 /** Like `worstReports`, but excludes a service if the member has no role in it or if the service is not installed on the member. */
 export function activeReports(member: Member__Output): ServiceReport__Output[] {
   const shown = worstReports(member).filter(({ state }) => state !== 'absent' && state !== 'released');
-  // Upgrades and updates have checks of their own.
-  return shown.filter(({ service, state }) => !['upgrade', 'reboot'].includes(service) || state !== 'ready');
+  // These have checks of their own.
+  return shown.filter(
+    ({ service, state }) => !['upgrade', 'reboot', 'sites'].includes(service) || state !== 'ready',
+  );
 }

@@ -65,6 +65,8 @@ const status = z
     foreignDrain: safeText,
     /** The addresses of the member outside the cluster's network. */
     addresses: list(safeText),
+    /** The ID of a member at the same site; absent if the member has the tag, or is the first one there. */
+    near: safeText,
     /** The size of the system disk, if the copy of the home folders is on it. */
     sharedDiskMib: count,
     /** The ID by which the replicated storage knows the member. */

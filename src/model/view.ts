@@ -14,6 +14,8 @@ export type MemberState = 'alive' | 'suspect' | 'degraded' | 'dead' | 'left';
 export interface ViewNode {
   readonly id: string;
   readonly name: string;
+  /** Index of the log entry that has admitted the node. */
+  readonly admittedAt: number;
   /** IP address at which other nodes reach this node. */
   readonly ip: string;
   /** HOST:PORT of the node's agent; empty while the address is unknown. */

@@ -35,6 +35,7 @@ export async function healthOf(client: HealthSource): Promise<Health> {
     operationsCheck(status, operations),
     ...upgradeChecks(status),
     ...updateChecks(members),
+    ...siteChecks(members),
     ...reportChecks(members),
     ...serviceChecks(members),
   ];
@@ -187,6 +188,27 @@ function updateChecks(members: readonly Member__Output[]): Check[] {
     ...naming(each => each.updatesUnknown, 'cannot check for updates'),
   ];
   return texts.length === 0 ? [] : [check('updates', 'ok', `${texts.join('; ')}: run "clusterctl upgrade"`)];
+}
+
+/** Distance is no fault, so it does not make the cluster unhealthy. */
+function siteChecks(members: readonly Member__Output[]): Check[] {
+  const namesOf = (some: readonly Member__Output[]) => listed(some.map(({ name }) => name));
+  const sites = [
+    ...Map.groupBy(
+      members.filter(({ site }) => site > 0),
+      ({ site }) => site,
+    ),
+  ].sort(([a], [b]) => a - b);
+  const textOf = ({ services }: Member__Output) =>
+    services.find(({ service, state }) => service === 'sites' && state === 'ready')?.detail ?? '';
+  const slow = [...Map.groupBy(members.filter(textOf), textOf)].map(
+    ([text, same]) => `${namesOf(same)}: ${text}`,
+  );
+  const places = sites.map(([site, same]) => `site${site} has ${namesOf(same)}`);
+  return [
+    ...(sites.length > 1 ? [check('distance', 'ok', someOf(places))] : []),
+    ...(slow.length > 0 ? [check('home-speed', 'ok', someOf(slow))] : []),
+  ];
 }
 
 /** An agent that has just started has no reports, which says nothing about its roles. */

@@ -11,6 +11,7 @@ import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { disruptions, workLeft } from '../../model/availability.ts';
 import { reasonsOf } from '../../model/drains.ts';
 import type { Operation } from '../../model/operations.ts';
+import { sitesOf } from '../../model/sites.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import type { Agent } from '../agent.ts';
@@ -59,7 +60,12 @@ export function statusOf(agent: Agent): ClusterStatus {
   };
 }
 
-export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()): Member {
+export function memberOf(
+  agent: Agent,
+  record: MemberRecord,
+  view = agent.view(),
+  sites = sitesOf(view),
+): Member {
   const { id } = record;
   const { rttMs, loss, heardAgoMs } = agent.contact(id);
   const own = id === agent.options.id;
@@ -84,6 +90,7 @@ export function memberOf(agent: Agent, record: MemberRecord, view = agent.view()
     seenMs: own ? 0 : Math.round(heardAgoMs ?? agent.nowMs - agent.startedAtMs),
     ...record.services.find(({ status }) => status?.updates)?.status?.updates,
     admitted: agent.isAdmitted(id),
+    site: sites.get(id) ?? 0,
     ...availabilityOf(agent, view, id),
   };
 }
@@ -104,9 +111,10 @@ function availabilityOf({ options: { controllers } }: Agent, view: ClusterView, 
 export function membersOf(agent: Agent): MemberList {
   const { leader, term } = agent.leadership;
   const view = agent.view();
+  const sites = sitesOf(view);
   const members = agent
     .records()
-    .map(record => memberOf(agent, record, view))
+    .map(record => memberOf(agent, record, view, sites))
     .sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
   return { members, leader: leader === '' ? '' : agent.nameOf(leader), term, ...votersOf(agent) };
 }

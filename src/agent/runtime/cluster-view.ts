@@ -45,12 +45,13 @@ export function clusterViewFrom(
   const { options, environment, membership, consensus } = context;
   const { state, configuration } = consensus;
   const self = membership.self();
-  const nodes = Object.values(state.nodes).map(({ id, name }): ViewNode => {
+  const nodes = Object.values(state.nodes).map(({ id, name, admittedAt }): ViewNode => {
     const record = membership.record(id);
     const drain = state.drains[id];
     return {
       id,
       name,
+      admittedAt,
       ip: record ? hostOf(record.address) : '',
       address: record?.address ?? '',
       standing: standingOf(id, configuration),

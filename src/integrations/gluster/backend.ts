@@ -100,5 +100,5 @@ export const changeTimeoutS = glusterTimeoutMs / 1000;
 
 export { unhealedPaths } from './copies.ts';
 export { checkDisk, moveStatus, startMove } from './disk.ts';
-export { homeDisruptions, isCoordinator } from './placement.ts';
+export { couldBeCloser, homeDisruptions, isCoordinator } from './placement.ts';
 export { usageOn } from './space.ts';

@@ -13,6 +13,7 @@ import {
   usesReplicas,
 } from '../../model/home.ts';
 import { joinsOf } from '../../model/joins.ts';
+import { isMeasuring, sitesOf } from '../../model/sites.ts';
 import type { Assignment } from '../../model/state/cluster-state.ts';
 import type { ClusterView, Decision, ViewNode } from '../../model/view.ts';
 import { storageFacts } from './facts.ts';
@@ -119,6 +120,47 @@ function coordinatorMoves(view: ClusterView): Decision[] {
 
 const backupPlace = z.object({ member: z.string() });
 
+const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
+
+/** Each write waits for all copies, so they belong at one site, and on wired members. */
+function bestFirst(
+  view: ClusterView,
+  present: readonly ViewNode[],
+  able: readonly ViewNode[],
+): readonly ViewNode[] {
+  const sites = sitesOf(view);
+  const countAt = (node: ViewNode, among: readonly ViewNode[]) =>
+    among.filter(({ id }) => sites.get(id) === sites.get(node.id)).length;
+  const wired = able.filter(each => !isWireless(each));
+  // The member that makes the backups reads a copy of its own fastest.
+  const backups = able.filter(
+    ({ name }) => name === backupPlace.safeParse(view.settings.backup?.settings).data?.member,
+  );
+  const merits = (node: ViewNode) => [
+    countAt(node, present),
+    Math.min(storageFacts.copies, countAt(node, able)),
+    Math.min(storageFacts.copies, countAt(node, wired)),
+    countAt(node, view.nodes),
+    -(sites.get(node.id) ?? 0),
+    -isWireless(node),
+    Number(backups.includes(node)),
+    roomGibOf(node),
+  ];
+  const compare = (a: readonly number[], b: readonly number[]) =>
+    b.map((each, at) => each - (a[at] ?? 0)).find(Boolean);
+  return able.toSorted((a, b) => compare(merits(a), merits(b)) ?? (a.id < b.id ? -1 : 1));
+}
+
+/** Whether the copies are at several sites, although one site could have them all. */
+export function couldBeCloser(view: ClusterView): boolean {
+  const sites = sitesOf(view);
+  const groups = (nodes: readonly ViewNode[]) => [...Map.groupBy(nodes, ({ id }) => sites.get(id)).values()];
+  return (
+    groups(storageMembers(view)).length > 1 &&
+    groups(fittingMembers(view)).some(({ length }) => length >= storageFacts.copies)
+  );
+}
+
 export function decideHome(view: ClusterView): Decision[] {
   if (!usesReplicas(view)) return [];
   const secret: Decision[] = view.secretNames.includes(certificateKey.name)
@@ -129,23 +171,9 @@ export function decideHome(view: ClusterView): Decision[] {
   // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
   // up to date.
   const wanted = present.length + able.length >= storageFacts.copies ? storageFacts.copies : 1;
-  const [first] = present;
-  const isWireless = ({ capabilities }: ViewNode) => Number(capabilities.includes('link=wireless'));
-  const isElsewhere = ({ tags }: ViewNode) => Number(first !== undefined && first.tags.site !== tags.site);
-  // The member that makes the backups reads a copy of its own fastest.
-  const hasBackups = ({ name }: ViewNode) =>
-    Number(name === backupPlace.safeParse(view.settings.backup?.settings).data?.member);
-  // Prefer members that have a wired connection and are at the same site as the other copies, because each write waits for all copies.
-  const chosen = able
-    .toSorted(
-      (a, b) =>
-        hasBackups(b) - hasBackups(a) ||
-        isWireless(a) - isWireless(b) ||
-        isElsewhere(a) - isElsewhere(b) ||
-        roomGibOf(b) - roomGibOf(a) ||
-        (a.id < b.id ? -1 : 1),
-    )
-    .slice(0, Math.max(0, wanted - present.length));
+  const chosen = isMeasuring(able)
+    ? []
+    : bestFirst(view, present, able).slice(0, Math.max(0, wanted - present.length));
   return [
     ...secret,
     ...chosen.map(({ id }): Decision => ({ kind: 'assign', service, role: 'storage', node: id })),

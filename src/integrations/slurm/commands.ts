@@ -81,6 +81,7 @@ export interface SlurmNode {
   readonly partitions: readonly string[];
   /** Generic resources such as `gpu:nvidia:2`; empty if there are none. */
   readonly gres: string;
+  readonly cores: number;
   readonly memoryMib: number;
   /** Number of processors that jobs do not get. */
   readonly reservedCores: number;
@@ -121,6 +122,7 @@ export function nodesFrom(text: string): SlurmNode[] {
       features: listIn('AvailableFeatures'),
       partitions: listIn('Partitions'),
       gres: wordIn(line, 'Gres'),
+      cores: Number(wordIn(line, 'CPUTot')),
       memoryMib: Number(wordIn(line, 'RealMemory')),
       reservedCores: numbersIn(wordIn(line, 'CPUSpecList')).length,
       scratchMib: Number(wordIn(line, 'TmpDisk')),

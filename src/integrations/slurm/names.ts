@@ -45,6 +45,8 @@ export const files = {
   jobSubmit: '/etc/slurm/job_submit.lua',
   /** Each line has a UID whose jobs the script refuses, and the reason. */
   refusedUsers: '/etc/slurm/clusteros-refused-users',
+  /** Exists if the nodes are at several sites. The script reads what each has. */
+  sites: '/etc/slurm/clusteros-sites',
   /** Configuration file for slurmdbd(8), which records job accounting. */
   accountingConf: '/etc/slurm/slurmdbd.conf',
   /** Dump of the accounting database. It is in the state folder, so standby nodes copy it too. */

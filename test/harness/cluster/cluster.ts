@@ -27,6 +27,8 @@ export const asUser = (script: string) => ['runuser', '-u', user, '--', 'bash', 
 export interface ClusterOptions {
   /** Number of additional machines, which get the package but do not start their agents. */
   readonly spares?: number;
+  /** Makes it five members, of which node-a and node-e are 40 ms away from the others. Not with `spares`. */
+  readonly hasTwoSites?: boolean;
   readonly accounting?: boolean;
   /** Additional Debian packages. */
   readonly packages?: readonly string[];
@@ -35,8 +37,9 @@ export interface ClusterOptions {
 }
 
 export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
-  const { spares = 0, accounting = true, packages = [], prepare } = options;
-  const lab = await Lab.start({ hosts: 3 + spares, tree: debianTree('trixie', packages) });
+  const { spares = 0, accounting = true, packages = [], prepare, hasTwoSites } = options;
+  const members = hasTwoSites ? 5 : 3;
+  const lab = await Lab.start({ hosts: members + spares, tree: debianTree('trixie', packages) });
   try {
     const [first] = lab.hosts as [Host];
     const { shim, remove } = compileShim('slow-disk');
@@ -46,11 +49,12 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
       host.writeFile('/etc/ld.so.preload', '/usr/lib/slow-disk.so\n');
     }
     remove();
+    if (hasTwoSites) await lab.separate([first, lab.host('node-e')], 40);
     await installPackage(lab.hosts, accounting);
     for (const host of lab.hosts) await prepare?.(host);
-    for (const host of lab.hosts.slice(0, 3))
+    for (const host of lab.hosts.slice(0, members))
       await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
-    await untilHealthy(first);
+    for (const host of lab.hosts.slice(0, hasTwoSites ? members : 1)) await untilHealthy(host);
     await control(first, 'home', 'set', 'replicated', '--yes');
     await shell(first, "ssh-keygen -q -t ed25519 -N '' -f /root/key");
     await control(first, 'user', 'add', user, '--ssh-key', '/root/key.pub');

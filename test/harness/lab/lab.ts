@@ -110,6 +110,14 @@ export class Lab {
     await this.#network.cut(this.host(from).port, this.host(to).port);
   }
 
+  /** Puts these hosts at a second site. */
+  async separate(far: readonly Host[], roundTripMs: number): Promise<void> {
+    await this.#network.separate(
+      far.map(({ port }) => port),
+      roundTripMs,
+    );
+  }
+
   /** Ends all cuts and isolations. */
   async heal(): Promise<void> {
     await this.#network.heal();

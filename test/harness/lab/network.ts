@@ -1,7 +1,9 @@
 // The network of a lab. A bridge in its own network namespace connects the hosts. The hosts do not use ARP: their neighbour tables contain
 // permanent entries. As a result, packets to a host that is off are lost silently, as on a tailnet, instead of causing an error.
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { groundMtuBytes, hostsMax, mtuBytes, networkCommandTimeoutMs } from './limits.ts';
+import { compileShim } from './shim.ts';
 
 /** A MAC address that no host has. Packets to it are lost, because the bridge does not flood. */
 const nobody = '02:00:00:00:00:01';
@@ -66,6 +68,9 @@ export class Network {
   /** Ports of hosts that are on. */
   readonly #powered = new Set<Port>();
 
+  /** Ports at the second site. */
+  #far: readonly Port[] = [];
+
   /** @param prefix first part of the names of this lab's namespaces */
   constructor(prefix: string, hosts: number, wire: Wire = tailnetWire) {
     if (hosts < 1 || hosts > hostsMax)
@@ -87,10 +92,7 @@ export class Network {
 
   async create(): Promise<void> {
     await runOutside('ip', ['netns', 'add', this.#switch]);
-    await this.#ip(this.#switch, [
-      `link add br0 mtu ${this.#wire.mtuBytes} type bridge stp_state 0 forward_delay 0 mcast_snooping 0`,
-      'link set br0 addrgenmode none up',
-    ]);
+    await this.#addBridge('br0');
     for (const port of this.ports) await this.add(port);
   }
 
@@ -120,6 +122,36 @@ export class Network {
     await deleteNamespace(port.namespace);
   }
 
+  /** Moves hosts to a second bridge, which is `roundTripMs` away. Can be called once, while all hosts are on. Needs gcc. */
+  async separate(far: readonly Port[], roundTripMs: number): Promise<void> {
+    const { shim, remove } = compileShim('delay-line');
+    const argv = [
+      'netns',
+      'exec',
+      this.#switch,
+      'nice',
+      '-n',
+      '-15',
+      shim,
+      'tap0',
+      'tap1',
+      String(roundTripMs / 2),
+    ];
+    // It ends with the other processes in the lab's namespaces.
+    const line = spawn('ip', argv, { stdio: ['ignore', 'pipe', 'ignore'] });
+    line.unref();
+    await once(line.stdout.resume(), 'end');
+    remove();
+    this.#far = far;
+    await this.#addBridge('br1');
+    for (const at of [0, 1]) {
+      await this.#ip(this.#switch, [`link set tap${at} addrgenmode none mtu ${this.#wire.mtuBytes} up`]);
+      const beyond = this.ports.filter(port => far.includes(port) === (at === 0));
+      await this.#attach(`tap${at}`, `br${at}`, beyond);
+    }
+    for (const port of far) await this.#plug(port);
+  }
+
   /** Gives a host that is off the address that ends in `number`. */
   async renumber(port: Port, number: number): Promise<void> {
     port.ip = `${this.#wire.subnet}.${number}`;
@@ -147,17 +179,25 @@ export class Network {
     }
   }
 
-  /** Connects a host to the bridge. Adds a static forwarding entry, because the bridge does not learn addresses or flood packets. */
-  async #plug({ letter, mac }: Port): Promise<void> {
+  async #addBridge(name: string): Promise<void> {
     await this.#ip(this.#switch, [
-      `link set p-${letter} master br0`,
-      `link set p-${letter} type bridge_slave learning off flood off`,
+      `link add ${name} mtu ${this.#wire.mtuBytes} type bridge stp_state 0 forward_delay 0 mcast_snooping 0`,
+      `link set ${name} addrgenmode none up`,
     ]);
-    await runOutside('bridge', [
-      '-n',
-      this.#switch,
-      ...`fdb replace ${mac} dev p-${letter} master static`.split(' '),
+  }
+
+  #plug(port: Port): Promise<void> {
+    return this.#attach(`p-${port.letter}`, this.#far.includes(port) ? 'br1' : 'br0', [port]);
+  }
+
+  /** Adds static forwarding entries for the hosts behind the device, because the bridge does not learn addresses or flood packets. */
+  async #attach(device: string, bridge: string, behind: readonly Port[]): Promise<void> {
+    await this.#ip(this.#switch, [
+      `link set ${device} master ${bridge}`,
+      `link set ${device} type bridge_slave learning off flood off`,
     ]);
+    const entries = behind.map(({ mac }) => `fdb replace ${mac} dev ${device} master static\n`);
+    await runOutside('bridge', ['-n', this.#switch, '-batch', '-'], entries.join(''));
   }
 
   async #notifyNeighbours(port: Port): Promise<void> {

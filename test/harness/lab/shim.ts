@@ -13,8 +13,8 @@ export function missingForShim(): string | undefined {
   return existsSync('/usr/include/stdlib.h') ? undefined : 'needs the C library headers (package libc6-dev)';
 }
 
-/** Compiles a library into a new folder that every user can read. @throws Error with the compiler's output */
-export function compileShim(name: 'lossy-disk' | 'clock-ahead' | 'slow-disk'): {
+/** Compiles a library, or the program delay-line, into a new folder that every user can read. @throws Error with the compiler's output */
+export function compileShim(name: 'lossy-disk' | 'clock-ahead' | 'slow-disk' | 'delay-line'): {
   readonly shim: string;
   readonly remove: () => void;
 } {
@@ -23,7 +23,8 @@ export function compileShim(name: 'lossy-disk' | 'clock-ahead' | 'slow-disk'): {
   chmodSync(folder, 0o755);
   const shim = join(folder, `${name}.so`);
   const warnings = ['-Wall', '-Wextra', '-Werror'];
-  const args = [...warnings, '-O1', '-shared', '-fPIC', '-o', shim, source, '-ldl', '-pthread'];
+  const kind = name === 'delay-line' ? [] : ['-shared', '-fPIC'];
+  const args = [...warnings, '-O1', ...kind, '-o', shim, source, '-ldl', '-pthread'];
   const { status, stderr } = spawnSync('gcc', args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`gcc could not compile ${source}: ${stderr}`);
   return { shim, remove: () => rmSync(folder, { recursive: true }) };

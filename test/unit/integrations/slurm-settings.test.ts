@@ -158,7 +158,7 @@ test('new settings restart slurmctld once, and nodes get their new features and 
   assert.doesNotMatch(a.host.text(controllerConf), /FirstJobId/, 'job ids continue without a gap');
   assert.match(
     a.host.text('/var/lib/slurm/slurmctld/nodes/borea'),
-    /AvailableFeatures=arch_x86_64,partition_fast,site_east/,
+    /AvailableFeatures=any_site,arch_x86_64,partition_fast,site1,site_east/,
   );
   assert.deepEqual([...bench.slurms.partitions], [['fast', 'borea']]);
   const settled = a.host.pidOf('slurmctld');

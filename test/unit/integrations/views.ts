@@ -16,6 +16,7 @@ export function viewNode(change: Partial<ViewNode> & Pick<ViewNode, 'id'>): View
   const { name = change.id, ip = '100.64.0.1' } = change;
   return {
     name,
+    admittedAt: 1,
     ip,
     address: `${ip}:7443`,
     standing: 'voter',

@@ -74,6 +74,11 @@ export function featuresOf(
   return [...new Set(words), ...places].toSorted();
 }
 
+/** The feature with which a job asks for nodes at any site. */
+export const anySite = 'any_site';
+/** The features of a node at the site with this number. Unlike a name, a number in the constraint of a waiting job survives a change of the tags. */
+export const siteFeatures = (site = 1): readonly string[] => [anySite, `site${site}`];
+
 export function selectsByTags({ tags }: Pick<Partition, 'tags'>): boolean {
   return Object.keys(tags).length > 0;
 }

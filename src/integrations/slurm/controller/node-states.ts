@@ -14,6 +14,7 @@ import {
   squeue,
 } from '../commands.ts';
 import { partitionFeature, selectsByTags, settingsIn } from '../config/node-resources.ts';
+import { keepSites } from '../config/one-site.ts';
 import { nodeJobsMax } from '../limits.ts';
 import { ownReasons } from '../plan/availability.ts';
 
@@ -33,6 +34,7 @@ export async function keepNodes(
     else if (node.member !== '') await deleteNode(host, node.name);
   }
   await keepPartitions(host, view, present);
+  await keepSites(host, present);
 }
 
 async function keepNode(host: Host, node: SlurmNode, member: ViewNode, wallMs: number): Promise<void> {

@@ -1,6 +1,7 @@
 // Generates job_submit.lua, which slurmctld runs for each submission (job_submit/lua). The script records the job's options before the job
 // has an ID. An error in the script never causes a job to be rejected, changed or delayed. The script adds one environment variable to each
-// job. It also keeps one user from filling the queue, lets a user's only job go first, and warns about mail that nobody would get.
+// job. It also keeps one user from filling the queue, lets a user's only job go first, keeps a job within one site, and warns about mail that nobody would get.
+import { oneSite } from '../config/one-site.ts';
 import { fairShareWeight, requestBytesMax, requestsMax, userScriptMibMax } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import { requestFields } from './job-request.ts';
@@ -155,6 +156,7 @@ local function warn_about_mail(job)
 end
 
 ${fairQueue}
+${oneSite}
 function slurm_job_submit(job, partitions, submitter)
   local checked, refusal = pcall(refusal_of, job)
   if not checked then pcall(slurm.log_error, "ClusterOS cannot count the jobs: %s", tostring(refusal))
@@ -162,8 +164,8 @@ function slurm_job_submit(job, partitions, submitter)
     slurm.log_user('%s', refusal)
     return slurm.ERROR
   end
-  for _, step in ipairs({ prefer_only_job, warn_about_mail }) do
-    local done, why = pcall(step, job)
+  for _, step in ipairs({ prefer_only_job, warn_about_mail, stay_in_site }) do
+    local done, why = pcall(step, job, partitions)
     if not done then pcall(slurm.log_error, "ClusterOS cannot check a job submission: %s", tostring(why)) end
   end
   local kept, why = pcall(keep, job)

@@ -8,6 +8,7 @@ import type { Share } from '../../../model/division.ts';
 import { loginCapability } from '../../../model/division.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { ruleFor } from '../../../model/shares.ts';
+import { sitesOf } from '../../../model/sites.ts';
 import { numberOf } from '../../../model/tags.ts';
 import { type ClusterView, isOnLoopback, type ViewNode } from '../../../model/view.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
@@ -17,7 +18,7 @@ import { gpusOf } from '../../gpu/inventory.ts';
 import type { SlurmNode } from '../commands.ts';
 import { isOurs } from '../config/generated-files.ts';
 import { confines } from '../config/node-conf.ts';
-import { featuresOf, settingsIn } from '../config/node-resources.ts';
+import { featuresOf, settingsIn, siteFeatures } from '../config/node-resources.ts';
 import { files, gresTypes } from '../names.ts';
 import { comparable, type GresLine, gresConfText, gresLines, gresText } from './gres.ts';
 
@@ -64,7 +65,13 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
     reservedCores: share ? Math.max(0, numberOf(own, 'cores') - share.cores) : 0,
     scratchMib:
       own.capabilities.includes(loginCapability) && !isOnLoopback(view) ? await scratchMibOn(host, view) : 0,
-    features: [...new Set([...featuresOf(own, settingsIn(view)), ...gpuFeatures])].sort(),
+    features: [
+      ...new Set([
+        ...featuresOf(own, settingsIn(view)),
+        ...gpuFeatures,
+        ...siteFeatures(sitesOf(view).get(own.id)),
+      ]),
+    ].sort(),
     gres: gresText(lines),
     gresConf,
   };

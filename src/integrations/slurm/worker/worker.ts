@@ -7,6 +7,7 @@ import type { SerialQueue } from '../../../host/serial.ts';
 import { storageInUse } from '../../../model/home.ts';
 import { lacksPackages } from '../../../model/packages.ts';
 import { ServiceError } from '../../../model/service-error.ts';
+import { isMeasuring } from '../../../model/sites.ts';
 import type { ClusterView, ViewNode } from '../../../model/view.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
@@ -116,6 +117,7 @@ async function startBlocker(host: Host, view: ClusterView, controller: ViewNode)
     return waiting('slurmd', 'waiting for the shared home folders');
   const own = ownNode(view);
   if (own && lacksPackages(view, own)) return waiting('slurmd', 'waiting for the packages to be installed');
+  if (own && isMeasuring([own])) return waiting('slurmd', 'waiting until the site of this member is known');
   // Without a controller, slurmd would wait for at least 9 s and then exit.
   if (!isServing(view)) return waiting('slurmd', `waiting for the controller on ${controller.name}`);
   if ((await textOrEmpty(host, files.slurmConf)) !== nodeConfText(view))

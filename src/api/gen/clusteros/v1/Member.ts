@@ -33,6 +33,7 @@ export interface Member {
   'updatesUnknown'?: (boolean);
   'observedGeneration'?: (number | string | Long);
   'bootId'?: (string);
+  'site'?: (number);
 }
 
 export interface Member__Output {
@@ -62,4 +63,5 @@ export interface Member__Output {
   'updatesUnknown': (boolean);
   'observedGeneration': (number);
   'bootId': (string);
+  'site': (number);
 }

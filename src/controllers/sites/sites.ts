@@ -1,0 +1,153 @@
+// The sites controller: each member finds out which others are near, and how far away the shared folders are (src/model/sites.ts).
+import { z } from 'zod';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { couldBeCloser } from '../../integrations/gluster/backend.ts';
+import { isHere } from '../../model/drains.ts';
+import { sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
+import type { ServiceReport } from '../../model/report.ts';
+import {
+  farMs,
+  isMeasuring,
+  landmarksFor,
+  measuresCapability,
+  nearPrefix,
+  service,
+  sitesOf,
+} from '../../model/sites.ts';
+import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.ts';
+import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { readyReport } from '../../reconcile/reconciler.ts';
+
+/** A queue or a relay can make a round trip longer, but nothing makes it shorter. So the least of this many counts. */
+const samplesKept = 5;
+/** A new member decides that it is alone after this many measurements. Tailscale needs a few seconds to find a direct path. */
+const samplesMin = 3;
+/** A site is far if this many of its members are. One of them may just have bad WiFi, or be behind a relay. */
+const witnessesMax = 3;
+const [firstIntervalMs, intervalMs] = [1500, 60_000];
+const timeoutMs = 2000;
+const nfsPort = 2049;
+
+export function sitesController({ dataDir }: Pick<Context, 'dataDir'>) {
+  const file = `${dataDir}/near.json`;
+  return {
+    name: service,
+    async capabilities(host) {
+      const saved = await savedIn(host, file);
+      return [measuresCapability, ...(saved ? [`${nearPrefix}${saved.near ?? ''}`] : [])];
+    },
+    roleGroups: [new Distances(file)],
+  } satisfies Controller;
+}
+
+const savedShape = z.object({ near: z.hex().max(32).exactOptional() });
+type Saved = z.infer<typeof savedShape>;
+
+/** A damaged file is like none: the member measures again. */
+const savedIn = (host: Host, file: string): Promise<Saved | undefined> =>
+  textOrEmpty(host, file)
+    .then(text => savedShape.parse(JSON.parse(text)))
+    .catch(() => undefined);
+
+export class Distances implements RoleGroup {
+  readonly name = 'distance';
+  /** Has the last result, because the member that is near may be off when this agent starts. */
+  readonly #file: string;
+  /** The latest round-trip times by HOST:PORT. A failed attempt counts as infinite. */
+  #samples = new Map<string, { readonly atMs: number; readonly all: readonly number[] }>();
+  #isUnsure = false;
+
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  isRestless = () => this.#isUnsure;
+  restMs = () => intervalMs;
+
+  async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
+    const own = view.nodes.find(({ id }) => id === view.self.id);
+    const report = readyReport(service, this.name);
+    if (!own) return [];
+    if (isOnLoopback(view)) return [report];
+    this.#isUnsure = false;
+    const asked = new Set<string>();
+    const measure = (address: string) => {
+      asked.add(address);
+      return this.#leastMs(host, address, view.wallMs);
+    };
+    const saved = await savedIn(host, this.#file);
+    const near = await this.#near(view, own, saved, measure);
+    const isKnown = saved !== undefined || near !== undefined || !this.#isUnsure;
+    const storageMs = await farthestCopyMs(view, measure);
+    this.#samples = new Map([...this.#samples].filter(([address]) => asked.has(address)));
+    if (!isKnown)
+      return [{ ...report, state: 'starting', detail: 'measuring the distance to the other members' }];
+    if (!saved || saved.near !== near)
+      await host.writeFile(this.#file, JSON.stringify({ near }), { mode: 0o600 });
+    return [{ ...report, detail: slownessText(view, storageMs), status: near ? { near } : {} }];
+  }
+
+  /** Returns the ID of a landmark that is near. It stays the same until it is seen to be far. */
+  async #near(view: ClusterView, own: ViewNode, saved: Saved | undefined, measure: Measure) {
+    const [former, hasDecided] = [saved?.near, saved !== undefined];
+    const landmarks = landmarksFor(view.nodes, own);
+    const kept = landmarks.find(({ id }) => id === former);
+    const isAt = async (node: ViewNode) => {
+      const tookMs = isHere(node) ? await measure(node.address) : undefined;
+      return tookMs === undefined ? undefined : tookMs < farMs;
+    };
+    if (kept && (await isAt(kept)) !== false) return former;
+    const sites = sitesOf(view);
+    /** The site of each member that was seen to be far, if that member knows it. */
+    const tried: (number | undefined)[] = [];
+    for (const each of landmarks.filter(isHere)) {
+      const site = isMeasuring([each]) ? undefined : sites.get(each.id);
+      if (site !== undefined && tried.filter(its => its === site).length >= witnessesMax) continue;
+      const isNear = await isAt(each);
+      if (isNear) return each.id;
+      if (isNear === false) tried.push(site);
+    }
+    if (this.#isUnsure) return kept?.id;
+    // A firewall is no reason for a site of its own.
+    return tried.length > 0 || (hasDecided && former === undefined) ? undefined : landmarks[0]?.id;
+  }
+
+  /** Returns undefined while it is unknown whether the address is near. */
+  async #leastMs(host: Host, address: string, nowMs: number): Promise<number | undefined> {
+    let { atMs = Number.NEGATIVE_INFINITY, all = [] } = this.#samples.get(address) ?? {};
+    const isNew = () => all.length < samplesMin && Math.min(...all) >= farMs;
+    if (Math.abs(nowMs - atMs) >= (isNew() ? firstIntervalMs : 0.9 * intervalMs)) {
+      const { hostname, port } = new URL(`tcp://${address}`);
+      const tookMs = await host.roundTripMs(hostname.replace(/[[\]]/g, ''), Number(port), timeoutMs);
+      all = [...all, tookMs ?? Number.POSITIVE_INFINITY].slice(-samplesKept);
+      this.#samples.set(address, { atMs: nowMs, all });
+    }
+    this.#isUnsure ||= isNew();
+    const leastMs = Math.min(...all);
+    return isNew() || !Number.isFinite(leastMs) ? undefined : leastMs;
+  }
+}
+
+type Measure = (address: string) => Promise<number | undefined>;
+
+/** Each write waits for all copies. Resolves with 0 if none is far. The result is rounded, so that the report rarely changes. */
+async function farthestCopyMs(view: ClusterView, measure: Measure): Promise<number> {
+  const storage = storageInUse(view) ?? 'none';
+  const server = /^(.+):\//.exec(storage)?.[1];
+  const copies = storage === 'replicated' ? storageMembers(view) : [];
+  const addresses = server
+    ? [`${server.includes(':') ? `[${server}]` : server}:${nfsPort}`]
+    : copies.filter(each => isHere(each) && each.id !== view.self.id).map(({ address }) => address);
+  const mostMs = Math.max(0, ...(await Promise.all(addresses.map(measure))).map(each => each ?? 0));
+  return mostMs < farMs ? 0 : Math.round(mostMs / 10) * 10;
+}
+
+function slownessText(view: ClusterView, storageMs: number): string {
+  if (storageMs === 0) return '';
+  const fix = couldBeCloser(view)
+    ? 'run "clusterctl home relocate" to bring the copies together'
+    : 'jobs there should use "clusterctl stage"';
+  return `${sharedFolder} is slow, because it is stored ${storageMs} ms away: ${fix}`;
+}

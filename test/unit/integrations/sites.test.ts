@@ -1,0 +1,151 @@
+// How members find their sites, and where the copies of the shared folders go.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Distances, sitesController } from '../../../src/controllers/sites/sites.ts';
+import { couldBeCloser, decideHome } from '../../../src/integrations/gluster/placement.ts';
+import { measuresCapability, sitesOf } from '../../../src/model/sites.ts';
+import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
+import { MemoryHost } from './memory-host.ts';
+import { clusterView, viewNode } from './views.ts';
+
+/** Members a, b, c and so on, in the order of their admission. `places` has a letter for each, and different ones are 40 ms apart. */
+function cluster(places: string, storage = 'replicated') {
+  const machines = [...places].map((place, at) => {
+    const host = new MemoryHost();
+    for (const [other, its] of [...places].entries())
+      host.distances.set(`10.0.0.${other}`, its === place ? 2 : 41);
+    const capabilities = [measuresCapability, 'home-storage'];
+    const node = viewNode({
+      id: String.fromCharCode(97 + at),
+      ip: `10.0.0.${at}`,
+      admittedAt: at + 1,
+      capabilities,
+    });
+    return { host, node, group: new Distances('/near.json') };
+  });
+  const state = { wallMs: 0, assignments: [] as ClusterView['assignments'] };
+  const settings = { home: { version: 1, settings: { storage, moveFiles: true } } };
+  const view = (self = machines[0]?.node as ViewNode) =>
+    clusterView({ ...state, self, settings, nodes: machines.map(({ node }) => node) });
+  const machine = (id: string) => machines.find(({ node }) => node.id === id) as (typeof machines)[number];
+  const change = (id: string, to: Partial<ViewNode>) => Object.assign(machine(id).node, to);
+  const pass = async (times: number, stepMs = 2000) => {
+    for (let count = 0; count < times; count++, state.wallMs += stepMs)
+      for (const { host, node, group } of machines)
+        if (node.state === 'alive') change(node.id, { reports: await group.pass(host, view(node)) });
+  };
+  const sites = () => machines.map(({ node }) => sitesOf(view()).get(node.id)).join('');
+  const copies = () =>
+    decideHome(view())
+      .flatMap(each => (each.kind === 'assign' ? each.node : []))
+      .sort()
+      .join('');
+  const store = (ids: string) => {
+    state.assignments = [...ids].map((node, at) => ({
+      service: 'home',
+      role: 'storage',
+      node,
+      token: at + 1,
+    }));
+  };
+  return { machine, change, pass, sites, copies, store, view };
+}
+
+test('members without tags find their sites, and no copy is placed before they have', async () => {
+  const { pass, sites, copies } = cluster('xyyxzy');
+  await pass(1);
+  assert.equal(copies(), '');
+  await pass(3);
+  assert.equal(sites(), '122132');
+  assert.equal(copies(), 'bcf');
+});
+
+test('a relay at the start, a long queue, a firewall and a restart during an outage change no site', async () => {
+  const { machine, change, pass, sites } = cluster('xxxx');
+  machine('b').host.distances.set('10.0.0.0', 80);
+  machine('d').host.distances.clear();
+  await pass(2);
+  machine('b').host.distances.set('10.0.0.0', 2);
+  await pass(2);
+  assert.equal(sites(), '1111');
+  machine('b').host.distances.set('10.0.0.0', 900);
+  await pass(4, 60_000);
+  assert.equal(sites(), '1111');
+  change('a', { state: 'dead' });
+  machine('b').group = new Distances('/near.json');
+  await pass(9, 60_000);
+  assert.equal(sites(), '1111');
+});
+
+test('a restarted agent keeps its site before its first report', async () => {
+  const { machine, change, pass, sites } = cluster('xyy');
+  await pass(4);
+  for (const id of 'bc')
+    change(id, {
+      reports: [],
+      capabilities: await sitesController({ dataDir: '' }).capabilities(machine(id).host),
+    });
+  assert.equal(sites(), '122');
+});
+
+test('neither one member with a slow link nor a laptop that travels splits a site', async () => {
+  const slow = cluster('xxx');
+  slow.machine('c').host.distances.set('10.0.0.0', 60);
+  await slow.pass(4);
+  assert.equal(slow.sites(), '111');
+  const { change, pass, sites } = cluster('yxx');
+  change('a', { tags: { kind: 'laptop' } });
+  await pass(4);
+  assert.equal(sites(), '211');
+});
+
+test('a member that has moved changes its site', async () => {
+  const { machine, pass, sites } = cluster('xyx');
+  await pass(4);
+  machine('c').host.distances.set('10.0.0.0', 41).set('10.0.0.1', 2);
+  await pass(6, 60_000);
+  assert.equal(sites(), '122');
+});
+
+test('tags decide, and members without one join a tagged member that is near', async () => {
+  const { change, pass, sites } = cluster('xxyyx');
+  change('d', { tags: { site: 'north' } });
+  change('e', { tags: { site: 'north' } });
+  await pass(4);
+  assert.equal(sites(), '11111');
+  change('b', { tags: { site: 'annex' } });
+  assert.equal(sites(), '12111');
+});
+
+test('the copies go to wired members, but never to another site for that', async () => {
+  const { change, machine, pass, copies, store } = cluster('xxxxyyy');
+  const unplug = (id: string) =>
+    change(id, { capabilities: [...machine(id).node.capabilities, 'link=wireless'] });
+  await pass(4);
+  unplug('a');
+  assert.equal(copies(), 'bcd');
+  unplug('b');
+  assert.equal(copies(), 'efg');
+  store('cd');
+  assert.equal(copies(), 'a');
+});
+
+test('a member says when the shared folders are far away, and what helps', async () => {
+  const { machine, pass, store, view } = cluster('xxxyy');
+  const details = () => [...'abcde'].map(id => machine(id).node.reports[0]?.detail.replace(/.*stored /, ''));
+  store('abc');
+  await pass(4);
+  const far = '40 ms away: jobs there should use "clusterctl stage"';
+  assert.deepEqual(details(), ['', '', '', far, far]);
+  store('abd');
+  await pass(4);
+  assert.ok(couldBeCloser(view()));
+  assert.match(details()[0] ?? '', /^40 ms away: run "clusterctl home relocate"/);
+
+  const nfs = cluster('xy', '10.0.0.0:/export');
+  await nfs.pass(4);
+  assert.deepEqual(
+    [...'ab'].map(id => nfs.machine(id).node.reports[0]?.detail.includes('40 ms')),
+    [false, true],
+  );
+});
