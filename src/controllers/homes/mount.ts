@@ -4,7 +4,14 @@ import { dirname } from 'node:path';
 import { Backoff } from '../../host/backoff.ts';
 import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
 import type { Present } from '../../host/home-mount.ts';
-import { homeMountUnit, homeUnit, isMounted, mountingFile, presentMount } from '../../host/home-mount.ts';
+import {
+  clientFile,
+  homeMountUnit,
+  homeUnit,
+  isMounted,
+  mountingFile,
+  presentMount,
+} from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
 import { controlPlane, runUnconfined, systemctl } from '../../host/systemd.ts';
@@ -188,8 +195,10 @@ async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
 
 /** Returns whether the client is running, and remembers its PID. */
 async function findClient(host: Host, memory: MountMemory): Promise<boolean> {
-  if (memory.client === undefined || !(await isClient(host, memory.client)))
-    memory.client = await clientPid(host);
+  if (memory.client !== undefined && (await isClient(host, memory.client))) return true;
+  memory.client = await clientPid(host);
+  // The Prolog can do without the file, for example if /run is full.
+  await host.writeFile(clientFile, `${memory.client}\n`, { mode: 0o644, isVolatile: true }).catch(() => {});
   return memory.client !== undefined;
 }
 

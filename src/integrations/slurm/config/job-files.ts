@@ -1,6 +1,6 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../../host/file-text.ts';
-import { homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
+import { clientFile, homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { jobProgram } from '../../../model/containers.ts';
 import { sharedFolder } from '../../../model/folders.ts';
@@ -58,6 +58,7 @@ const prolog = withVariables(
     file_system: storageFacts.fileSystem,
     client_pattern: storageFacts.clientPattern,
     verified: verifiedFolder,
+    client_file: clientFile,
   },
   confMark,
 );

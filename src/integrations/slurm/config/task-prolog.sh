@@ -40,21 +40,30 @@ if [ -n "$SLURM_JOB_GPUS$SLURM_STEP_GPUS" ]; then
   renumber ROCR_VISIBLE_DEVICES "$ROCR_VISIBLE_DEVICES"
 fi
 own=$scratch/$SLURM_JOB_USER
-# The agent may not have noticed yet that the mount is dead.
-if [ -z "$SLURM_JOB_USER" ] || [ ! -e "$scratch_ready" ] ||
-  ! timeout --signal=KILL 10 test -O "$own" >/dev/null 2>&1; then
-  case $TMPDIR in "$scratch"/*) echo 'export TMPDIR=/tmp' ;; esac
-  # A login on another machine has set these.
-  for pair in $caches; do
-    case $(printenv "${pair%%=*}") in "$own"/*) echo "unset ${pair%%=*}" ;; esac
-  done
-  exit 0
+tmpdir=$own/$tmpdirs/$SLURM_JOB_ID
+case $TMPDIR in '' | /tmp | "$own" | "$own/$tmpdirs"/*) ;; *) tmpdir= ;; esac
+# Every task pays for each program that is started here, so mkdir also finds out whether the mount responds. The agent may not have
+# noticed yet that it is dead.
+usable=false
+if [ -n "$SLURM_JOB_USER" ] && [ -e "$scratch_ready" ]; then
+  timeout --signal=KILL 10 mkdir -p "${tmpdir:-$own}" >/dev/null 2>&1
+  created=$?
+  [ $created -gt 1 ] || [ ! -O "$own" ] || usable=true
 fi
-case $TMPDIR in '' | /tmp | "$own" | "$own/$tmpdirs"/*)
-  # A user who has reached her limit must not fill /tmp instead.
-  mkdir -p "$own/$tmpdirs/$SLURM_JOB_ID" 2>/dev/null && echo "export TMPDIR=$own/$tmpdirs/$SLURM_JOB_ID" || echo "export TMPDIR=$own"
-esac
+value=
 for pair in $caches; do
-  [ -n "$(printenv "${pair%%=*}")" ] || echo "export $pair"
-done | sed "s|%u|$SLURM_JOB_USER|"
+  eval "value=\$${pair%%=*}"
+  if $usable; then
+    [ -n "$value" ] || echo "export ${pair%%=*}=$own/${pair#*%u/}"
+  else
+    # A login on another machine has set it.
+    case $value in "$own"/*) echo "unset ${pair%%=*}" ;; esac
+  fi
+done
+if ! $usable; then
+  case $TMPDIR in "$scratch"/*) echo 'export TMPDIR=/tmp' ;; esac
+elif [ -n "$tmpdir" ]; then
+  # A user who has reached her limit must not fill /tmp instead.
+  [ "$created" = 0 ] && echo "export TMPDIR=$tmpdir" || echo "export TMPDIR=$own"
+fi
 exit 0
