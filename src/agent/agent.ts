@@ -220,6 +220,11 @@ export class Agent {
     this.#reconciler.poke();
   }
 
+  /** Called when somebody waits for this member's observed generation. */
+  publishGeneration(): void {
+    this.#reconciler.generation.publish();
+  }
+
   describe(change: Partial<MemberDescription>): void {
     this.#context.membershipQueue.submit({ kind: 'describe', change });
   }

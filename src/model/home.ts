@@ -1,6 +1,8 @@
 // Settings for the `home` service: where the shared folders are stored. Pure.
+
 import { z } from 'zod';
 import { sharedFolder } from './folders.ts';
+import { remembered } from './remembered.ts';
 import type { Condition, ServiceReport } from './report.ts';
 import { hasCondition } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
@@ -64,9 +66,12 @@ export function settingsFrom(value: unknown): HomeSettings | { readonly refused:
 /** The settings in the cluster state; undefined if this version of ClusterOS cannot read them. */
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): HomeSettings | undefined {
   const decided = settings[service];
-  if (!decided) return noStorage;
-  return readable(settingsFrom(withoutUnknown(storedHomeShape, decided.settings)));
+  return decided ? parsed(decided) : noStorage;
 }
+
+const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
+  readable(settingsFrom(withoutUnknown(storedHomeShape, settings))),
+);
 
 /** The storage that the members mount now. During a move, that is the old one until no job runs any more. */
 export function storageInUse(view: Pick<ClusterView, 'settings'>): string | undefined {
@@ -98,6 +103,9 @@ export function storageMembers({ assignments, nodes }: ClusterView): readonly Vi
 export function storageReport({ reports }: ViewNode): ServiceReport | undefined {
   return reports.find(each => each.service === service && each.role === 'storage');
 }
+
+/** Whether a report for this service is about the storage, and not only about one member's use of it. */
+export const isOfStorage = ({ role }: ServiceReport) => role === 'storage' || role === 'coordinator';
 
 export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && each.role === 'mount');

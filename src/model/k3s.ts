@@ -1,8 +1,9 @@
 // The Kubernetes settings that an operator can change, parsed from JSON. All servers use the same settings, because a k3s server does not
 // start if its settings differ from those of the other servers (docs.k3s.io, cli/server, "critical configuration values"). Pure.
-import { z } from 'zod';
 
+import { z } from 'zod';
 import { taintsMax } from './limits.ts';
+import { remembered } from './remembered.ts';
 import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
 import type { ClusterView } from './view.ts';
 
@@ -203,18 +204,14 @@ export function withoutUsualDns({ clusterDns, ...rest }: K3sSettings): Readonly<
  * Caches the parsed settings, because the leader reads them many times per decision. The cache key is the settings object in the cluster
  * state.
  */
-const parsed = new WeakMap<object, K3sSettings>();
+const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
+  readable(settingsFrom(withoutUnknown(k3sShape, settings))),
+);
 
 /** The settings in the cluster state. If this version of ClusterOS cannot read them, the defaults apply. */
 export function settingsIn({ settings }: Pick<ClusterView, 'settings'>): K3sSettings {
   const decided = settings[service];
-  if (!decided) return defaultSettings;
-  const known =
-    parsed.get(decided) ??
-    readable(settingsFrom(withoutUnknown(k3sShape, decided.settings))) ??
-    defaultSettings;
-  parsed.set(decided, known);
-  return known;
+  return (decided && parsed(decided)) ?? defaultSettings;
 }
 
 export const service = 'k3s';

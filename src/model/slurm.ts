@@ -1,5 +1,6 @@
 // Operator-configurable SLURM settings and their defaults. Parses hand-written JSON. If a setting is unknown or invalid, the error names
 // that setting, and no changes are applied. Pure.
+
 import { z } from 'zod';
 import { counted } from './counted.ts';
 import {
@@ -15,6 +16,7 @@ import {
   memoryPerCpuMibMax,
   partitionsMax,
 } from './limits.ts';
+import { remembered } from './remembered.ts';
 import { readable, settingsError, textual, withoutUnknown } from './schema.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
@@ -140,8 +142,12 @@ export function settingsFrom(value: unknown): SlurmSettings | { readonly refused
 
 /** The settings in the cluster state, or the defaults. The defaults also apply if this version of ClusterOS cannot read the settings. */
 export function settingsOf(decided: { readonly settings: unknown } | undefined): SlurmSettings {
-  return (decided && readable(settingsFrom(withoutUnknown(slurmShape, decided.settings)))) ?? defaultSettings;
+  return (decided && parsed(decided)) ?? defaultSettings;
 }
+
+const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
+  readable(settingsFrom(withoutUnknown(slurmShape, settings))),
+);
 
 /** Returns the settings without the parts that slurmctld might reject: the operator's extra lines and partition options. */
 export function plainSettings(settings: SlurmSettings): SlurmSettings {

@@ -11,6 +11,7 @@ import {
   userNumberMax,
   usersMax,
 } from './limits.ts';
+import { remembered } from './remembered.ts';
 import type { Refused } from './schema.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
 import type { ClusterView } from './view.ts';
@@ -262,8 +263,12 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
 
 /** The settings to apply; undefined if there are none, or if this version of ClusterOS cannot read them. */
 export function settingsIn({ settings: { users } }: Pick<ClusterView, 'settings'>): UserSettings | undefined {
-  return users && settingsOf({ settings: withoutUnknown(usersShape, users.settings) });
+  return users && parsed(users);
 }
+
+const parsed = remembered(({ settings }: { readonly settings: unknown }) =>
+  settingsOf({ settings: withoutUnknown(usersShape, settings) }),
+);
 
 /** The users, and the groups, that the cluster once had. */
 export function removedUsers({ users, groups, issued }: UserSettings = noUsers) {

@@ -16,9 +16,11 @@ export interface RoleGroup {
   /** True if the group needs another pass soon, even if it reports no problem. */
   isRestless?(): boolean;
   /**
-   * Milliseconds until the next pass while all is well, for a group whose passes are expensive. Such a group also gets a pass whenever
-   * another member's reports for the service change.
+   * Whether a change of this report of another member or group needs a pass. It is asked only about reports for the group's own service. Those of
+   * the holder of its exclusive role always do.
    */
+  follows?(report: ServiceReport): boolean;
+  /** Milliseconds until the next pass while all is well, for a group whose passes are expensive. */
   restMs?(): number;
   /** Returns a text that changes when a pass is needed, such as the PIDs of the group's daemons. Runs often, so it must not start a program. */
   watch?(host: Host): Promise<string>;

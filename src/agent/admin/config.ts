@@ -1,6 +1,8 @@
 // The one path by which the configuration changes: validate every section, describe the effects, commit all or nothing, and wait.
+
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigChange } from '../../api/gen/clusteros/v1/ConfigChange.ts';
+import { listed } from '../../api/text.ts';
 import { isReachable } from '../../membership/member.ts';
 import { runnerIn } from '../../model/backup.ts';
 import type { ClusterConfig, Section } from '../../model/config.ts';
@@ -282,13 +284,17 @@ export function pendingOf(agent: Agent, names: readonly string[]): { section: st
         each => each.service === section && (!exclusive || each.token === exclusive.token),
       );
       if (reports.some(each => each.settingsVersion === version)) return [];
-      const detail = reports.find(each => each.detail !== '')?.detail;
-      const name = agent.nameOf(id);
-      return detail
-        ? `${name}: ${detail}`
-        : `${name} has not yet reported that it is using the latest settings`;
+      return { name: agent.nameOf(id), detail: reports.find(each => each.detail !== '')?.detail };
     });
-    return waiting.length === 0 ? [] : { section, detail: waiting.sort().join('; ') };
+    // Thirty members usually wait for the same thing.
+    const texts = [...Map.groupBy(waiting, ({ detail }) => detail)].map(([detail, same]) => {
+      const names = listed(same.map(({ name }) => name).sort());
+      const [has, it] = same.length === 1 ? ['has', 'it is'] : ['have', 'they are'];
+      return detail
+        ? `${names}: ${detail}`
+        : `${names} ${has} not yet reported that ${it} using the latest settings`;
+    });
+    return texts.length === 0 ? [] : { section, detail: texts.sort().join('; ') };
   });
 }
 

@@ -24,6 +24,7 @@ export function peerHandlers({ agent, host, keys, copies }: AdminContext): PeerH
 
     confirm: async () => ({ refused: '', ...(await agent.consensus.readIndex()) }),
     recordVersion: async () => {
+      agent.publishGeneration();
       const { boot, incarnation } = agent.membership.self();
       return { bootId: boot, incarnation };
     },

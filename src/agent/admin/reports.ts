@@ -16,9 +16,10 @@ export const checkReports: Handler<'CheckReports'> = async (admin, request) => {
         agent.isAdmitted(id) && !isEnded(state) && observedGeneration !== undefined,
     );
   const stateOf = async (member: MemberRecord) => {
-    if ((member.observedGeneration ?? 0) < generation) return 'behind';
+    // The question also makes the member publish its generation.
     const latest = await peers.recordVersion(member);
     if (!latest) return 'silent';
+    if ((member.observedGeneration ?? 0) < generation) return 'behind';
     return latest.bootId === member.boot && latest.incarnation <= member.incarnation ? 'current' : 'behind';
   };
   const states = await Promise.all(members.map(stateOf));

@@ -1,6 +1,7 @@
 // Performs the log and network effects of the election core (Raft). Notifies the membership core and the services when the cluster state
 // changes.
 
+import { isDeepStrictEqual } from 'node:util';
 import { slowSaveMinMs } from '../../election/limits.ts';
 import type { ElectionEffect, Role } from '../../election/messages.ts';
 import { type Configuration, emptyConfiguration } from '../../election/quorum.ts';
@@ -155,12 +156,12 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
 
   #onApplied(index: number, state: ClusterState, configuration: Configuration): void {
     const { log, consensus, changes } = this.#context;
-    const before = consensus.state;
+    const { state: before, configuration: voters } = consensus;
     consensus.appliedIndex = index;
     consensus.state = state;
     consensus.configuration = configuration;
     // Update the reconciler before the listeners run, because a listener may call it.
-    this.#reconciler.decided(before, state);
+    const needsPass = this.#reconciler.decided(before, state) || !isDeepStrictEqual(configuration, voters);
     reportDecisions(log, before, state);
     this.#reportVoters(configuration);
     this.hold();
@@ -168,7 +169,7 @@ export class ElectionEffects implements EffectHandler<ElectionEffect> {
     if (state.clusterId !== before.clusterId || sizeOf(state) !== sizeOf(before)) this.#describeCluster();
     for (const id of Object.keys(state.removed)) if (!Object.hasOwn(before.removed, id)) this.#disconnect(id);
     this.#reportReady();
-    if (state !== before) this.#reconciler.poke();
+    if (needsPass) this.#reconciler.poke();
     changes.notify();
   }
 

@@ -1,11 +1,11 @@
 // Performs the membership core's effects, such as sending messages and saving the member table. Forwards changes to the election core, the
 // services and the event log.
 import type { MemberAdvice } from '../../election/messages.ts';
-import { isReachable, type MemberRecord } from '../../membership/member.ts';
+import { isEnded, isReachable, type MemberRecord } from '../../membership/member.ts';
 import type { MembershipEffect } from '../../membership/messages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { isLaptop } from '../../model/tags.ts';
-import { failedTogetherMin, failedTogetherMs, stallReportMs } from '../limits.ts';
+import { failedTogetherMin, failedTogetherMs, quietNoticeMs, stallReportMs } from '../limits.ts';
 import type { ServiceReconciler } from '../loops/service-reconciler.ts';
 import { reportMember } from '../runtime/change-events.ts';
 import { tagsOf } from '../runtime/cluster-view.ts';
@@ -22,6 +22,7 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
   readonly #failed: string[] = [];
   #isChanged = true;
   #advised = '';
+  #noticedAtMs = Number.NEGATIVE_INFINITY;
   #awaitedStrangers = false;
   #neighbours: ReadonlySet<string> = new Set();
 
@@ -36,7 +37,13 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
   }
 
   idle(): void {
+    const nowMs = this.#context.environment.nowMs();
+    const [isChanged, advised, neighbours] = [this.#isChanged, this.#advised, this.#neighbours];
     this.advise();
+    // Most inputs are probes. On the leader, each notice makes all controllers decide.
+    const isQuiet = !isChanged && advised === this.#advised && neighbours === this.#neighbours;
+    if (isQuiet && nowMs - this.#noticedAtMs < quietNoticeMs) return;
+    this.#noticedAtMs = nowMs;
     this.#context.changes.notify();
   }
 
@@ -123,32 +130,13 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     if (isDead && !wasDead) this.#hasFailed(after.id);
     this.#reconciler.absences.changed(after.id, after.state);
     // Run the reconcilers, because they could be waiting for this change.
-    if (
-      isDead !== wasDead ||
-      before?.address !== after.address ||
-      this.#hasHolderReportChanged(before, after)
-    )
-      this.#reconciler.poke();
-    else if (after.id !== options.id) this.#reconciler.hear(before?.services ?? [], after.services);
+    if (shapeOf(before) !== shapeOf(after)) this.#reconciler.poke();
+    // This node's own reports would make its reconcilers trigger themselves in a loop.
+    else if (after.id !== options.id) this.#reconciler.hear(after.id, before?.services ?? [], after.services);
     if (after.id !== options.id) reportMember(log, before, after, consensus.state);
     // For the local node, report only service changes.
     else if (before)
       reportMember(log, { ...before, state: after.state, epoch: after.epoch }, after, consensus.state);
-  }
-
-  /**
-   * Returns true if the record belongs to another node that holds or last held an exclusive role, and whose service reports have changed. Ignores this
-   * node's own reports, because the local reconcilers produce them and would otherwise trigger themselves in a loop.
-   */
-  #hasHolderReportChanged(before: MemberRecord | undefined, { id, services }: MemberRecord): boolean {
-    const { options, consensus } = this.#context;
-    return (
-      id !== options.id &&
-      consensus.state.assignments.some(
-        ({ exclusive, node, former }) => exclusive && [node, former?.node].includes(id),
-      ) &&
-      JSON.stringify(before?.services) !== JSON.stringify(services)
-    );
   }
 
   /** Waits briefly after a failure, so that simultaneous failures (for example, behind one switch) are reported in one event. */
@@ -164,6 +152,10 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
     });
   }
 }
+
+/** What any role may depend on: whether a member is there, where it is, and what it can do. */
+const shapeOf = (record: MemberRecord | undefined) =>
+  record && `${isEnded(record.state) && record.state} ${record.address} ${record.capabilities}`;
 
 /** Capabilities that make a node a poor voter, with the text shown to operators. */
 const weakLinks: Readonly<Record<string, string>> = {

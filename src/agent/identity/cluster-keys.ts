@@ -2,6 +2,7 @@
 // fetch the current key.
 import { createHmac, hkdfSync } from 'node:crypto';
 import { SerialQueue } from '../../host/serial.ts';
+import { remembered } from '../../model/remembered.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { formerKeysMax, nextKeysMax } from '../limits.ts';
 import { clusterKeyBytes } from './cluster-key.ts';
@@ -10,9 +11,9 @@ import { resealed, type Sealer, sealerFrom } from './sealing.ts';
 type KeyState = Partial<Pick<ClusterState, 'clusterKey' | 'tickets'>>;
 
 /** Returns the ID of a key: 16 hex digits that do not reveal the key. */
-export function keyIdOf(key: Uint8Array): string {
-  return Buffer.from(hkdfSync('sha256', key, 'clusteros/key-id/v1', 'id', 8)).toString('hex');
-}
+export const keyIdOf = remembered((key: Uint8Array): string =>
+  Buffer.from(hkdfSync('sha256', key, 'clusteros/key-id/v1', 'id', 8)).toString('hex'),
+);
 
 /** Returns a value that proves that node `id` possesses `key`. Only a node with the key can compute this value. */
 export function proofOf(key: Uint8Array, id: string): string {

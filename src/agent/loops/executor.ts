@@ -1,5 +1,6 @@
 // Runs the reconciler for one role group on this machine. A pass runs periodically and after each change. Passes never overlap.
 
+import { isDeepStrictEqual } from 'node:util';
 import { SerialQueue } from '../../host/serial.ts';
 import type { k3sIntegration } from '../../integrations/k3s/k3s.ts';
 import type { slurmIntegration } from '../../integrations/slurm/slurm.ts';
@@ -61,15 +62,30 @@ export class Executor {
     this.#onObserved = onObserved;
   }
 
+  /** The service and the group, such as `slurm worker`. */
+  get name(): string {
+    return `${this.#service} ${this.#group.name}`;
+  }
+
   /** Starts a pass now, or right after the current one, because something has changed. */
   poke(): void {
     this.#calmMs = 0;
     this.#start();
   }
 
-  /** Called when another member's reports for `service` have changed. */
-  hear(service: string): void {
-    if (service === this.#service && this.#group.restMs) this.poke();
+  /**
+   * Called when the reports of another member or group have changed.
+   * @param holds the services whose exclusive role that member holds, or has last held
+   */
+  hear(before: readonly ServiceReport[], after: readonly ServiceReport[], holds: readonly string[]): void {
+    const matters = (report: ServiceReport) =>
+      report.service === this.#service && (holds.includes(this.#service) || this.#group.follows?.(report));
+    if (!isDeepStrictEqual(before.filter(matters), after.filter(matters))) this.poke();
+  }
+
+  /** Called when another role on this machine has become ready, for which this group may be waiting. */
+  hurry(): void {
+    if (this.#reports.some(({ state }) => state === 'starting')) this.#start();
   }
 
   /** Prevents further passes. Daemons keep running. Resolves when the current pass has ended. */

@@ -6,14 +6,17 @@ import type { AgentContext } from '../runtime/context.ts';
 
 export class ObservedGeneration {
   readonly #context: AgentContext;
+  readonly #publishReports: () => void;
   /** For each group, the log index with which its last finished pass began. */
   readonly #seen: Map<RoleGroup, number>;
   /** Log index of the last entry that changed the cluster state. The entries after it, such as a new leader's first one, need no pass. */
   #changedAt = 1;
   #cancelTimer: (() => void) | undefined;
 
-  constructor(context: AgentContext) {
+  /** @param publishReports publishes the reports that are waiting, which must never be older than the generation */
+  constructor(context: AgentContext, publishReports: () => void) {
     this.#context = context;
+    this.#publishReports = publishReports;
     const groups = context.options.controllers.flatMap(({ roleGroups = [] }) => roleGroups);
     this.#seen = new Map(groups.filter(each => !each.isBackground).map(each => [each, 0]));
   }
@@ -44,12 +47,24 @@ export class ObservedGeneration {
     return oldest >= this.#changedAt ? this.#context.consensus.appliedIndex : oldest;
   }
 
+  /** Publishes the present value at once. */
+  publish(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    if (this.#seen.size > 0) this.#publishReports();
+    if (this.#isDue)
+      this.#context.membershipQueue.submit({ kind: 'describe', change: { observedGeneration: this.#value } });
+  }
+
+  get #isDue(): boolean {
+    return this.#seen.size > 0 && this.#value !== this.#context.membership.self().observedGeneration;
+  }
+
   #publishSoon(): void {
-    const { environment, membership, membershipQueue } = this.#context;
-    if (this.#seen.size === 0 || this.#value === membership.self().observedGeneration) return;
-    this.#cancelTimer ??= environment.setTimer(generationDelayMs, () => {
-      this.#cancelTimer = undefined;
-      membershipQueue.submit({ kind: 'describe', change: { observedGeneration: this.#value } });
-    });
+    const { environment, membership } = this.#context;
+    if (!this.#isDue) return;
+    // With 0, the member counts as starting.
+    if (this.#value === 0 || membership.self().observedGeneration === 0) this.publish();
+    else this.#cancelTimer ??= environment.setTimer(generationDelayMs, () => this.publish());
   }
 }

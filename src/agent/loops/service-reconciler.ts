@@ -2,6 +2,7 @@
 // also proposes the changes that each integration needs. It uses only committed state, so that a new leader resumes where the old leader
 // left off.
 
+import { isDeepStrictEqual } from 'node:util';
 import { SerialQueue } from '../../host/serial.ts';
 import { isReachable, type MemberRecord } from '../../membership/member.ts';
 import { decidePhases } from '../../model/availability.ts';
@@ -15,7 +16,7 @@ import { decideDepartures } from '../../operations/rename-member.ts';
 import { decideUpgrade } from '../../operations/upgrade/rollout.ts';
 import { isIntegration } from '../../reconcile/controller.ts';
 import { withdrawAll } from '../../reconcile/withdraw.ts';
-import { aloneSettleMs, passGraceMs, releaseSeenMs, settleMs } from '../limits.ts';
+import { aloneSettleMs, passGraceMs, progressDelayMs, releaseSeenMs, settleMs } from '../limits.ts';
 import { clusterViewFrom } from '../runtime/cluster-view.ts';
 import type { AgentContext } from '../runtime/context.ts';
 import { Absences } from './absences.ts';
@@ -35,6 +36,8 @@ export class ServiceReconciler {
   #isDecisionDue = false;
   #nodesSettledAtMs: number;
   #cancelSettle: () => void = () => {};
+  /** Set while some reports have not been published. */
+  #cancelPublishing: (() => void) | undefined;
   #isClosed = false;
 
   constructor(context: AgentContext) {
@@ -43,7 +46,7 @@ export class ServiceReconciler {
     this.#startedAtMs = environment.nowMs();
     this.#nodesSettledAtMs = this.#startedAtMs + settleMs;
     this.absences = new Absences(() => environment.nowMs());
-    this.generation = new ObservedGeneration(context);
+    this.generation = new ObservedGeneration(context, () => this.#cancelPublishing && this.#publishReports());
     this.#roleLease = openRoleLease({
       ...context,
       self: options.id,
@@ -97,12 +100,15 @@ export class ServiceReconciler {
     if (hadLapsed && this.#roleLease.leftMs() > 0) this.poke();
   }
 
-  decided(before: ClusterState, after: ClusterState): void {
+  /** Returns whether the role groups need a pass. */
+  decided(before: ClusterState, after: ClusterState): boolean {
     const { assignments, nodes } = after;
-    this.generation.applied(after !== before);
+    const needsPass = differsForRoles(before, after);
+    this.generation.applied(needsPass);
     this.#roleLease.decided(assignments, isAlone(nodes));
     if (Object.keys(nodes).length !== Object.keys(before.nodes).length && assignments.length === 0)
       this.#nodesSettledAtMs = this.#context.environment.nowMs() + settleMs;
+    return needsPass;
   }
 
   poke(): void {
@@ -110,13 +116,14 @@ export class ServiceReconciler {
       for (const executor of this.#executors) executor.poke();
   }
 
-  /** Notifies the role groups that another member's reports have changed. */
-  hear(before: readonly ServiceReport[], after: readonly ServiceReport[]): void {
-    if (this.#context.consensus.state.clusterId === '') return;
-    for (const { name } of this.#context.options.controllers) {
-      const [was, is] = [before, after].map(all => JSON.stringify(all.filter(each => each.service === name)));
-      if (was !== is) for (const executor of this.#executors) executor.hear(name);
-    }
+  /** Notifies the role groups that the record of the member `id` has changed. */
+  hear(id: string, before: readonly ServiceReport[], after: readonly ServiceReport[]): void {
+    const { clusterId, assignments } = this.#context.consensus.state;
+    if (clusterId === '') return;
+    const holds = assignments
+      .filter(({ exclusive, node, former }) => exclusive && [node, former?.node].includes(id))
+      .map(({ service }) => service);
+    for (const executor of this.#executors) executor.hear(before, after, holds);
   }
 
   due(): number {
@@ -192,11 +199,29 @@ export class ServiceReconciler {
 
   async #closeExecutors(): Promise<void> {
     this.generation.close();
+    this.#cancelPublishing?.();
     await Promise.all(this.#executors.map(executor => executor.close()));
   }
 
   #report(group: string, reports: readonly ServiceReport[]): void {
+    const former = this.#reports.get(group) ?? [];
+    const readyIn = (all: readonly ServiceReport[]) => all.filter(({ state }) => state === 'ready').length;
+    const settledIn = (all: readonly ServiceReport[]) => all.filter(({ state }) => state !== 'starting');
     this.#reports.set(group, reports);
+    if (isDeepStrictEqual(settledIn(former), settledIn(reports)))
+      this.#cancelPublishing ??= this.#context.environment.setTimer(progressDelayMs, () =>
+        this.#publishReports(),
+      );
+    else this.#publishReports();
+    for (const executor of this.#executors.filter(({ name }) => name !== group)) {
+      executor.hear(former, reports, []);
+      if (readyIn(reports) > readyIn(former)) executor.hurry();
+    }
+  }
+
+  #publishReports(): void {
+    this.#cancelPublishing?.();
+    this.#cancelPublishing = undefined;
     const services = [...this.#reports.values()].flat();
     this.#context.membershipQueue.submit({ kind: 'describe', change: { services } });
   }
@@ -232,13 +257,15 @@ export class ServiceReconciler {
     const { log, consensus } = this.#context;
     this.#isDecisionDue = false;
     if (!consensus.leads || this.#isClosed) return;
-    for (const decision of this.#pending()) {
+    // The log keeps their order. One at a time, each would cost every member a round of passes.
+    const proposals = this.#pending().map(async decision => {
       const command = this.#commandFrom(decision);
       const reason = await consensus.decide(command);
-      if (reason === undefined) continue;
+      if (reason === undefined) return;
       const message = `the cluster rejected the command "${command.kind}": ${reason}`;
       log.report('decision.refused', message, { fields: { reason } });
-    }
+    });
+    await Promise.all(proposals);
   }
 
   #commandFrom(decision: Decision): Command {
@@ -287,6 +314,18 @@ export class ServiceReconciler {
       ? Math.max(this.#nodesSettledAtMs, this.#startedAtMs + aloneSettleMs)
       : this.#nodesSettledAtMs;
   }
+}
+
+/**
+ * Returns whether a change can matter to a role. Most log entries only record what the members have reported: an event, or the progress of
+ * a join. Every member would answer each of them with a pass over all its roles.
+ */
+export function differsForRoles(before: ClusterState, after: ClusterState): boolean {
+  const inputsOf = ({ history: _history, sessions: _sessions, operations, ...rest }: ClusterState) => ({
+    ...rest,
+    operations: operations.filter(({ kind }) => kind !== 'join'),
+  });
+  return before !== after && !isDeepStrictEqual(inputsOf(before), inputsOf(after));
 }
 
 /** Returns whether a cluster has only one member. */

@@ -6,6 +6,7 @@ import { storageFacts } from '../../integrations/gluster/facts.ts';
 import {
   copyHas,
   type HomeSettings,
+  isOfStorage,
   service,
   settingsIn,
   sharedFolder,
@@ -41,6 +42,8 @@ export class MountRole implements RoleGroup {
     this.#entries = new Entries(storage);
     this.#mover = new Mover(parts);
   }
+
+  follows = (report: ServiceReport) => isOfStorage(report) || report.status?.homesWanted !== undefined;
 
   restMs(): number {
     return this.#hasWarning || this.#awaitsHomes ? warningRestMs : mountRestMs;

@@ -103,9 +103,20 @@ export async function restoreCertificate(host: Host): Promise<void> {
   }
 }
 
+/** Every pass compares the certificate, and making it takes many milliseconds. */
+let latest:
+  | { readonly seed: Uint8Array; readonly credentials: ReturnType<typeof credentialsFrom> }
+  | undefined;
+
 async function credentialsIn({ secret }: ClusterView) {
   const seed = secret(certificateKey.name);
   if (!seed) throw new Waiting('certificate', 'the leader has not created the key yet');
+  if (!latest || Buffer.compare(latest.seed, seed) !== 0)
+    latest = { seed, credentials: credentialsFrom(seed) };
+  return await latest.credentials;
+}
+
+async function credentialsFrom(seed: Uint8Array) {
   const key = createPrivateKey({ key: Buffer.concat([keyStart, seed]), format: 'der', type: 'pkcs8' });
   const certificate = await X509CertificateGenerator.createSelfSigned({
     serialNumber: '01',

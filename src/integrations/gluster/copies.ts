@@ -2,7 +2,14 @@
 import { logEnd, sizeOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { homeAnswerTimeoutMs } from '../../host/limits.ts';
-import { copyHas, service, sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
+import {
+  copyHas,
+  isOfStorage,
+  service,
+  sharedFolder,
+  storageInUse,
+  storageMembers,
+} from '../../model/home.ts';
 import type { ClusterView } from '../../model/view.ts';
 import type { RoleGroup } from '../../reconcile/controller.ts';
 import { readyReport } from '../../reconcile/reconciler.ts';
@@ -62,6 +69,7 @@ export function copiesGroup(): RoleGroup & { suspects(host: Host): Promise<reado
   let logBytes = 0;
   return {
     name: 'copies',
+    follows: isOfStorage,
     suspects: host => suspectsOn(host, suspects),
     restMs: () => (suspects.length > 0 ? 10_000 : 600_000),
     watch: async host => String(await sizeOf(host, files.clientLog)),

@@ -6,7 +6,7 @@ import { addressOf } from '../../host/host-names.ts';
 import { waitUntil } from '../../host/wait-until.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { glusterTimeoutMs } from './limits.ts';
-import { files, volumeName } from './names.ts';
+import { files, noPython, volumeName } from './names.ts';
 
 export interface Volume {
   readonly isStarted: boolean;
@@ -146,6 +146,7 @@ export async function gluster(host: Host, command: string): Promise<string> {
 const run = (host: Host, command: string) =>
   host.run('gluster', ['--mode=script', '--log-level=WARNING', ...command.split(' ')], {
     timeoutMs: glusterTimeoutMs,
+    env: { PYTHON: noPython },
   });
 
 /** This machine's glusterd answers a query alone, so the fault is here, and another member can take over as the coordinator. */

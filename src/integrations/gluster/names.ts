@@ -35,3 +35,9 @@ export const files = {
   clientLog: '/var/log/glusterfs/cluster.log',
   glusterdDropIn: '/etc/systemd/system/glusterd.service.d/70-clusteros.conf',
 } as const;
+
+/**
+ * The value of $PYTHON for GlusterFS. Each gluster command starts the Python program for geo-replication once, and glusterd starts it about
+ * seventy times, which takes seconds. ClusterOS does not use geo-replication.
+ */
+export const noPython = '/bin/echo';

@@ -14,7 +14,7 @@ import { ServiceError } from '../../model/service-error.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { action, type Step, waiting } from '../../reconcile/step.ts';
 import { gluster, placeOn, type Volume } from './gluster.ts';
-import { files, glusterdPort, volumeName } from './names.ts';
+import { files, glusterdPort, noPython, volumeName } from './names.ts';
 
 const placeName = files.copy.slice(1).replaceAll('/', '-');
 const brickLog = `/var/log/glusterfs/bricks/${placeName}.log`;
@@ -53,6 +53,8 @@ StartLimitIntervalSec=0
 Restart=no
 # GlusterFS checks its reserve only before a call, so a single fallocate(2) could fill the disk. The C library falls back to writing.
 SystemCallFilter=~fallocate:EOPNOTSUPP
+# Skip the setup of geo-replication.
+Environment=PYTHON=${noPython}
 `;
 
 /** Returns the step that adjusts glusterd's unit, if one is needed. A running copy keeps its old settings. */

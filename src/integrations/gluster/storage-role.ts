@@ -2,7 +2,7 @@
 import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { isEvacuating } from '../../model/drains.ts';
-import { service, storageMembers } from '../../model/home.ts';
+import { isOfStorage, service, storageMembers } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { hasCondition, withConditions } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
@@ -36,6 +36,7 @@ export function storageGroup(retry: Retry, fence: Fence, coordinator: Coordinato
   let isBusy = false;
   return {
     name: 'storage',
+    follows: report => last !== undefined && isOfStorage(report),
     restMs: () => (isBusy ? storageBusyMs : storageRestMs),
     watch: async host =>
       last

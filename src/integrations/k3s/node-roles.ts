@@ -47,6 +47,8 @@ export class NodeRoles implements RoleGroup {
     this.#agent = new K3sAgent(means);
   }
 
+  follows = ({ role }: ServiceReport) => role !== 'agent';
+
   /** The view used in the last pass; undefined before the first pass. */
   get lastView(): ClusterView | undefined {
     return this.#lastView;

@@ -213,15 +213,17 @@ function controllerGroup(parts: Parts): RoleGroup {
     missingControllerStep(host, view, assignment, { ...parts, refusal, unconfirmed }),
   );
   let awaitsAccounting = false;
+  let holds = false;
   return {
     name: 'controller',
+    follows: ({ role }) => holds || role !== 'worker',
     isRestless: () => awaitsAccounting,
     watch: host => pidsOf(host, [munged, slurmctld]),
     async pass(host, view, onReport) {
       awaitsAccounting = false;
       const assignment = controllerAssignment(view);
       if (!assignment) return [];
-      const holds = assignment.node === view.self.id;
+      holds = assignment.node === view.self.id;
       // Write slurm.conf before any step that might block, because SLURM's commands contact the first controller in the file.
       const failed = await writeSlurmConf(host, parts, view, {
         ...assignment,

@@ -77,21 +77,36 @@ test('a pass that throws fails its roles, keeps their conditions, and is retried
   assert.equal(seen.reports[0]?.state, 'ready');
 });
 
-test('a group that rests for long gets a pass when its daemon exits, and when another member reports a change', async () => {
+test('a group that rests for long gets a pass when its daemon exits, and when a report that it follows changes', async () => {
   let pid = '7';
   const { seen, executor, runUntil } = bench({
     pass: async () => [ready],
     restMs: () => 600_000,
     watch: async () => pid,
+    follows: ({ role }) => role === 'followed',
   });
   await runUntil(101);
   pid = '';
   await runUntil(200);
-  executor.hear('other');
+  const followed = { ...ready, role: 'followed' };
+  executor.hear([], [{ ...followed, service: 'other' }], ['s', 'other']);
+  executor.hear([followed], [followed, ready], ['other']);
+  executor.hurry();
   await runUntil(300);
-  executor.hear('s');
+  executor.hear([], [followed], []);
   await runUntil(400);
-  assert.deepEqual(seen.passesAtS, [0, 105, 300.25]);
+  // This member holds the exclusive role of the service.
+  executor.hear([], [ready], ['s']);
+  await runUntil(500);
+  assert.deepEqual(seen.passesAtS, [0, 105, 300.25, 400.25]);
+});
+
+test('a group that is starting gets a pass as soon as another one is ready', async () => {
+  const { seen, executor, runUntil } = bench({ pass: async () => [{ ...ready, state: 'starting' }] });
+  await runUntil(0.5);
+  executor.hurry();
+  await runUntil(1);
+  assert.deepEqual(seen.passesAtS, [0, 0.75]);
 });
 
 test('a report names the drain that the pass knew of', async () => {

@@ -12,13 +12,16 @@ test("a member's generation is that of its slowest role, not counting housekeepi
   const [fast, slow] = [group('fast'), group('slow')];
   const [record, consensus] = [{ observedGeneration: 0 }, { appliedIndex: 5 }];
   const timers: (() => void)[] = [];
-  const generation = new ObservedGeneration({
-    options: { controllers: [{ roleGroups: [fast, slow, { ...group('cleaning'), isBackground: true }] }] },
-    environment: { setTimer: (_ms: number, run: () => void) => timers.push(run) && (() => timers.pop()) },
-    consensus,
-    membership: { self: () => record },
-    membershipQueue: { submit: ({ change }: { change: object }) => Object.assign(record, change) },
-  } as unknown as AgentContext);
+  const generation = new ObservedGeneration(
+    {
+      options: { controllers: [{ roleGroups: [fast, slow, { ...group('cleaning'), isBackground: true }] }] },
+      environment: { setTimer: (_ms: number, run: () => void) => timers.push(run) && (() => timers.pop()) },
+      consensus,
+      membership: { self: () => record },
+      membershipQueue: { submit: ({ change }: { change: object }) => Object.assign(record, change) },
+    } as unknown as AgentContext,
+    () => {},
+  );
   const published = () => {
     timers.pop()?.();
     return record.observedGeneration;
@@ -32,8 +35,11 @@ test("a member's generation is that of its slowest role, not counting housekeepi
   commit(true);
   generation.observed(fast, 6);
   generation.observed(slow, 5);
-  assert.equal(published(), 5);
+  assert.equal(record.observedGeneration, 5, 'the first generation does not wait');
   generation.observed(slow, 6);
+  assert.equal(record.observedGeneration, 5);
+  generation.publish();
+  assert.equal(record.observedGeneration, 6);
   commit(false);
   assert.equal(published(), 7, 'an entry that changes nothing causes no pass');
   commit(false);

@@ -69,6 +69,8 @@ export class Coordinator implements RoleGroup {
     this.#troubles = new Troubles(kube, wallMs);
   }
 
+  follows = () => this.#view !== undefined;
+
   isRestless(): boolean {
     return this.#view !== undefined && isBusy(this.#view);
   }
