@@ -1,5 +1,5 @@
 # Entry points for people. "make help" prints the comment above each target. Durations are for two cores without KVM.
-.PHONY: demo demo-stop test test-e2e test-faults test-vm soak check package release image usb cluster-key limits mutants clean help
+.PHONY: demo demo-stop test test-e2e test-faults test-vm soak bench check package release image usb cluster-key limits mutants clean help
 # cluster-key, image and usb depend on each other's files, so targets run one after the other, even with -j.
 .NOTPARALLEL:
 SHELL := /bin/bash
@@ -36,9 +36,14 @@ test-vm: node_modules/.installed
 	@$(NODE) test/run.ts --suite vm --only "$$ONLY"
 
 # Run jobs on three machines while gaps, packet loss, slow disks and killed agents hit them, and count what the faults cost. SEED=1 selects
-# the faults, and MINUTES=10 their duration. Needs root.
+# the faults, and MINUTES=10 their duration. SITES=2 uses five machines at two sites, with k3s. Needs root.
 soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
+
+# Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 45 minutes;
+# ONLY=jobs, sizes or peers runs one part. Needs root, etcd-server and serf.
+bench: node_modules/.installed
+	@$(NODE) bench/cluster/run.ts
 
 # Build the Debian packages in dist/. ARCH=arm64 and VERSION=1.2.3 select the architecture and version; RELEASE=1 makes smaller packages and
 # takes a minute longer.

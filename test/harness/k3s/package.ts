@@ -59,17 +59,21 @@ export function publishK3s(site: Site, hosts: readonly Host[]): void {
   }
 }
 
-/** The package contains a launcher for the lab's k3s, which needs folders in place of the control groups, and cannot stack overlays. */
-export function publishCompiledK3s(site: Site, hosts: readonly Host[], version: string): void {
+/** Copies the lab's k3s to the hosts, and returns a launcher for it. It needs folders in place of the control groups, and cannot stack overlays. */
+export function compiledK3sLauncher(hosts: readonly Host[], version = k3sVersion): string {
   labFolder(version);
   for (const host of hosts) must('cp', ['-a', buildFolder(version), host.outside(`/opt/${version}`)]);
-  const text = `#!/bin/sh
+  return `#!/bin/sh
 case $1 in server | agent) exec unshare --mount sh -ec 'mount -t tmpfs none /sys/fs/cgroup
   mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
   mount --mkdir -t tmpfs none /var/lib/rancher/k3s/agent/containerd
   exec "$0" "$@"' /opt/${version}/lab/k3s "$@" ;; esac
 exec /opt/${version}/lab/k3s "$@"
 `;
+}
+
+export function publishCompiledK3s(site: Site, hosts: readonly Host[], version: string): void {
+  const text = compiledK3sLauncher(hosts, version);
   site.publish('debian', [
     { ...k3sPackage('', 'all', version), entries: [{ path: '/usr/bin/k3s', text, mode: 0o755 }] },
   ]);

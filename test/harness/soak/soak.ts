@@ -1,6 +1,7 @@
 // Runs jobs on a cluster while a seeded series of faults hits it, and judges the result.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomFrom } from '../../simulation/random.ts';
+import { type AgentSize, sizeOfAgent } from '../cluster/agent-size.ts';
 import { controllerOf, controllerStarts } from '../cluster/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
@@ -10,6 +11,8 @@ import { beginLoad, endLoad } from './load.ts';
 /** The pause between two faults. It is long enough to tell whether squeue has recovered from the first. */
 const calmMs = 10_000;
 const recoveryMsMax = 5000;
+/** An agent grows for a while after its start, as it meets each kind of work. */
+const leakMinutesMin = 30;
 
 export interface Row {
   readonly what: string;
@@ -34,10 +37,13 @@ export async function soak(
   const beganMs = Date.now();
   const faultEndsMs: number[] = [];
   const commands: Promise<unknown>[] = [];
+  const sizes: (readonly AgentSize[])[] = [];
   let restartsAsked = 0;
   for (const { kind, on, seconds, strength, command } of plan(randomFrom(seed), hosts.length)) {
     if (Date.now() - beganMs > minutes * 60_000) break;
-    const hit = on === 'all' ? hosts : [hosts[on] as Host];
+    // Only an agent that is never killed can show a leak.
+    const exposed = kind === 'killed agent' && minutes >= leakMinutesMin ? hosts.slice(-2) : hosts;
+    const hit = on === 'all' ? exposed : [exposed[on % exposed.length] as Host];
     const controller = await controllerOf(lab);
     const names = hit.map(host => (host === controller ? `${host.name} (controller)` : host.name));
     const during = command ? `, with "clusterctl ${command.args.join(' ')}"` : '';
@@ -54,6 +60,7 @@ export async function soak(
     await end();
     faultEndsMs.push(Date.now());
     await sleep(calmMs);
+    sizes.push(hosts.slice(0, -2).map(sizeOfAgent));
   }
   await Promise.all(commands);
   say('waiting for the last jobs');
@@ -72,6 +79,7 @@ export async function soak(
     { what: 'failed writes to /cluster', value: counts.failedWrites, most: 0 },
     { what: 'refused submissions', value: counts.refused },
     { what: 'controller restarts', value: (await controllerStarts(lab)) - startsBefore, most: restartsAsked },
+    ...(minutes >= leakMinutesMin ? growthRows(sizes, say) : []),
     { what: 'time without squeue, s', value: seconds(counts.silentMs), isTime: true },
     {
       what: 'slowest squeue after a fault, s',
@@ -79,6 +87,26 @@ export async function soak(
       most: seconds(recoveryMsMax),
       isTime: true,
     },
+  ];
+}
+
+/** Compares the second quarter of the soak with the last. The least value of each counts, because a leak raises the floor. */
+function growthRows(sizes: readonly (readonly AgentSize[])[], say: (line: string) => void): readonly Row[] {
+  const quarter = Math.floor(sizes.length / 4);
+  const agents = (sizes[0] ?? []).map((_, at) => sizes.map(all => all[at] as AgentSize));
+  const growthOf = (key: 'residentBytes' | 'descriptors', unit: number) => {
+    const least = (some: readonly AgentSize[]) => Math.round(Math.min(...some.map(each => each[key])) / unit);
+    const pairs = agents.map(
+      all => [least(all.slice(quarter, 2 * quarter)), least(all.slice(-quarter))] as const,
+    );
+    say(`${key} of the agents, earlier and later: ${pairs.map(pair => pair.join(' -> ')).join(', ')}`);
+    return Math.max(...pairs.map(([earlier, later]) => later - earlier));
+  };
+  const restarted = agents.filter(all => new Set(all.map(({ pid }) => pid)).size > 1);
+  return [
+    { what: 'agents that restarted unasked', value: restarted.length, most: 0 },
+    { what: 'growth of an agent, MiB', value: growthOf('residentBytes', 2 ** 20), most: 10 },
+    { what: 'growth of an agent, descriptors', value: growthOf('descriptors', 1), most: 5 },
   ];
 }
 

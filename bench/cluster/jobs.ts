@@ -1,0 +1,76 @@
+// Compares short jobs on ClusterOS with the same jobs on a SLURM that was set up by hand, with its defaults. Both have three nodes and no
+// accounting, and take turns. Only ClusterOS has shared homes and scratch space.
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { done } from '../../test/harness/cluster/agent-service.ts';
+import { asUser, shell, startCluster, user } from '../../test/harness/cluster/cluster.ts';
+import { untilWorks } from '../../test/harness/cluster/large-cluster.ts';
+import type { Host } from '../../test/harness/lab/host.ts';
+import { logProgress } from '../testbed/progress.ts';
+
+/** Milliseconds on ClusterOS, and on plain SLURM. */
+export type Pair = readonly [ours: number[], plain: number[]];
+
+async function startPlainSlurm(hosts: readonly Host[]): Promise<void> {
+  const [first] = hosts as [Host];
+  const key = randomBytes(128).toString('base64');
+  const shape = /CPUs=.*RealMemory=\d+/.exec(await shell(first, 'slurmd -C'))?.[0];
+  // The hosts have no control groups, and no DNS.
+  const conf = `ClusterName=plain
+SlurmctldHost=${first.name}(${first.ip})
+SlurmUser=slurm
+StateSaveLocation=/var/lib/slurm/slurmctld
+ProctrackType=proctrack/linuxproc
+${hosts.map(({ name, ip }) => `NodeName=${name} NodeAddr=${ip} ${shape}`).join('\n')}
+PartitionName=main Nodes=ALL Default=YES
+`;
+  for (const host of hosts) {
+    host.writeFile('/etc/slurm/slurm.conf', conf);
+    host.writeFile('/etc/hosts', hosts.map(({ ip, name }) => `${ip} ${name}\n`).join(''));
+    const units = host === first ? 'munge slurmctld slurmd' : 'munge slurmd';
+    await shell(
+      host,
+      `echo ${key} >/etc/munge/munge.key; useradd -u 20000 ${user}; systemctl restart ${units}`,
+    );
+  }
+  await untilWorks(first, 'plain SLURM', ['srun', '--immediate=5', '--nodes=3', 'true']);
+}
+
+export async function measureJobs(): Promise<Readonly<Record<'srun' | 'hooked' | 'sbatch' | 'array', Pair>>> {
+  const lab = await startCluster({ spares: 3, accounting: false });
+  try {
+    // Only the soak needs the library that slows down disks.
+    for (const host of lab.hosts) await shell(host, 'rm /etc/ld.so.preload');
+    await startPlainSlurm(lab.hosts.slice(3));
+    const logins = [lab.host('node-b'), lab.host('node-e')];
+    const compare = async (runs: number, pauseMs: number, command: string): Promise<Pair> => {
+      logProgress(`${runs} times: ${command}`);
+      const samples: Pair = [[], []];
+      for (let run = 0; run < runs; run++)
+        for (const [at, host] of logins.entries()) {
+          const timed = asUser(`TIMEFORMAT=%R; { time ${command} >/dev/null 2>&1; } 2>&1`);
+          samples[at]?.push(1000 * Number(await done(host, timed, 3_600_000)));
+          await sleep(pauseMs);
+        }
+      return samples;
+    };
+    const reconfigure = async (line: string) => {
+      for (const host of lab.hosts.slice(3)) await shell(host, `echo ${line} >>/etc/slurm/slurm.conf`);
+      await shell(lab.host('node-d'), 'scontrol reconfigure');
+      await untilWorks(lab.host('node-d'), 'plain SLURM', ['srun', '--immediate=5', '--nodes=3', 'true']);
+    };
+    const sbatch = 'sbatch --output=/dev/null --wrap=true';
+    const srun = await compare(41, 200, 'srun true');
+    const held = await compare(41, 50, `${sbatch} --hold`);
+    for (const host of logins) await shell(host, `scancel --user=${user}`);
+    // By default, SLURM starts the next batch jobs only every three seconds.
+    await reconfigure('SchedulerParameters=batch_sched_delay=0');
+    // sbatch --wait looks only every 32 seconds.
+    const untilEmpty = 'while [ -n "$(squeue --noheader)" ]; do sleep 0.5; done';
+    const array = await compare(1, 0, `{ ${sbatch} --array=1-1000 && ${untilEmpty}; }`);
+    await reconfigure('Prolog=/bin/true TaskProlog=/bin/true');
+    return { srun, hooked: await compare(41, 200, 'srun true'), sbatch: held, array };
+  } finally {
+    await lab.stop();
+  }
+}

@@ -1,0 +1,66 @@
+// The largest cluster that we promise, with homes and accounting. Nobody helps it after the first commands.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { done } from '../../harness/cluster/agent-service.ts';
+import { asUser, controllerOf, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
+import {
+  addServices,
+  onAll,
+  prepareMembers,
+  untilJobRuns,
+  untilJobWrites,
+  untilWorks,
+} from '../../harness/cluster/large-cluster.ts';
+import { secondsSince } from '../../harness/cluster/observe.ts';
+import type { Host } from '../../harness/lab/host.ts';
+import type { Lab } from '../../harness/lab/lab.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForSoak(), 1_800_000);
+/** The members share this computer's cores. */
+const batch = 10;
+let lab: Lab;
+let held = '';
+after(() => lab?.stop());
+
+const untilHealthy = (host: Host) =>
+  untilWorks(host, 'a healthy cluster', ['clusterctl', 'wait', '--for', 'healthy']);
+
+test('thirty members form, and a job writes to the shared folders on all', async t => {
+  lab = await prepareMembers(30);
+  const sinceMs = performance.now();
+  for (let count = batch; count <= lab.hosts.length; count += batch) {
+    await onAll(lab.hosts.slice(count - batch, count), 'systemctl start --no-block node-agent');
+    await untilJobRuns(lab.hosts.slice(0, count));
+  }
+  t.diagnostic(`a job has run on all after ${secondsSince(sinceMs)} s`);
+  const first = lab.host('node-a');
+  await addServices(first);
+  await untilJobWrites(lab.hosts);
+  t.diagnostic(`a job has written on all after ${secondsSince(sinceMs)} s`);
+  held = (await done(first, asUser('sbatch --parsable --hold --wrap true'))).trim();
+  await untilHealthy(first);
+});
+
+test("they lose the controller's machine, and keep the queue", async t => {
+  const controller = await controllerOf(lab);
+  const others = lab.hosts.filter(each => each !== controller);
+  const sinceMs = performance.now();
+  await lab.powerOff(controller.name);
+  await untilJobWrites(others);
+  t.diagnostic(`a job has written on all others after ${secondsSince(sinceMs)} s`);
+  assert.equal(await shell(others[0] as Host, `squeue -h -j ${held} -o %u`), 'ada\n');
+});
+
+test('they return from a power cut of all', async t => {
+  await Promise.all(lab.hosts.filter(each => each.isOn).map(({ name }) => lab.powerOff(name)));
+  const sinceMs = performance.now();
+  for (const { name } of lab.hosts) await lab.powerOn(name);
+  const first = lab.host('node-a');
+  await untilJobWrites(lab.hosts);
+  t.diagnostic(`a job has written on all after ${secondsSince(sinceMs)} s`);
+  await untilHealthy(first);
+  t.diagnostic(await shell(first, 'clusterctl status'));
+  assert.equal(await shell(first, `squeue -h -j ${held} -o %u`), 'ada\n');
+  assert.equal(await shell(first, 'ls /cluster/home/ada | grep -c ^node-'), '30\n');
+});

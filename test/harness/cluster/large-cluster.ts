@@ -1,0 +1,70 @@
+// Brings up a cluster of many members from the built package, in the two phases that bench/cluster measures.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { configureLine } from '../configure.ts';
+import { debianTree } from '../lab/debian-tree.ts';
+import type { Host } from '../lab/host.ts';
+import { Lab } from '../lab/lab.ts';
+import { waitFor } from '../wait-for.ts';
+import { done } from './agent-service.ts';
+import { asUser, user } from './cluster.ts';
+import { installPackage } from './installed-package.ts';
+import { untilBooted } from './systemd-cluster.ts';
+
+const phaseTimeoutMs = 20 * 60_000;
+
+/** Boots hosts that have the package and the settings of one cluster without accounting. Their agents do not run yet. */
+export async function prepareMembers(count: number): Promise<Lab> {
+  const lab = await Lab.start({ hosts: count, tree: debianTree('trixie') });
+  try {
+    for (const host of lab.hosts) await untilBooted(host);
+    await installPackage(lab.hosts, false);
+    await onAll(lab.hosts, 'systemctl enable node-agent');
+    await onAll(lab.hosts.slice(0, 1), "ssh-keygen -q -t ed25519 -N '' -f /root/key");
+    return lab;
+  } catch (error) {
+    await lab.stop();
+    throw error;
+  }
+}
+
+export const onAll = (hosts: readonly Host[], script: string) =>
+  Promise.all(hosts.map(host => done(host, ['bash', '-ec', script], phaseTimeoutMs)));
+
+/** Repeats a command until it succeeds. The pause keeps the waiting from slowing down what it waits for. */
+export async function untilWorks(host: Host, what: string, argv: readonly string[]): Promise<void> {
+  let output = '';
+  const works = async () => {
+    const { exitCode, stdout, stderr } = await host.run(argv, { timeoutMs: phaseTimeoutMs });
+    output = `${stdout}${stderr}`;
+    if (exitCode !== 0) await sleep(1000);
+    return exitCode === 0;
+  };
+  await waitFor(works, { what, timeoutMs: phaseTimeoutMs, explain: () => output });
+}
+
+const jobOn = ({ length }: readonly Host[], command: string) =>
+  `timeout 60 srun --nodes ${length} --mem=10 --immediate=5 ${command}`;
+
+/** Waits until a job has run on all these hosts at once. */
+export const untilJobRuns = (hosts: readonly Host[]) =>
+  untilWorks(hosts[0] as Host, `a job on ${hosts.length} members`, ['sh', '-c', jobOn(hosts, 'true')]);
+
+/** Waits until a job of the user has written to her home folder from all these hosts, and the accounting has its record. */
+export async function untilJobWrites(hosts: readonly Host[]): Promise<void> {
+  const [first] = hosts as [Host];
+  const write = jobOn(hosts, `--job-name=write sh -c 'hostname >/cluster/home/${user}/$SLURMD_NODENAME'`);
+  await untilWorks(first, `a write from ${hosts.length} members`, asUser(write));
+  const isRecorded = 'timeout 10 sacct --allusers --name=write --format=state | grep -q COMPLETED';
+  await untilWorks(first, 'the record of the job', ['sh', '-c', isRecorded]);
+}
+
+/** Asks for replicated homes, accounting and a user, as an operator would. */
+export async function addServices(first: Host): Promise<void> {
+  // Exit code 6: the change is saved, but the command has stopped waiting for it.
+  for (const line of [
+    'clusterctl home set replicated --yes',
+    configureLine('slurm', '{ accounting: { enabled: true } }'),
+    `clusterctl user add ${user} --ssh-key /root/key.pub`,
+  ])
+    await onAll([first], `${line} || [ $? = 6 ]`);
+}
