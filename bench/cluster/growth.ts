@@ -1,12 +1,7 @@
 // Measures how quickly a cluster forms, and what its agents cost. All members share this computer's cores.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sizeOfAgent, usedMs } from '../../test/harness/cluster/agent-size.ts';
-import {
-  addServices,
-  onAll,
-  untilJobRuns,
-  untilJobWrites,
-} from '../../test/harness/cluster/large-cluster.ts';
+import { addServices, onAll, startAgents, untilJobWrites } from '../../test/harness/cluster/large-cluster.ts';
 import type { Host } from '../../test/harness/lab/host.ts';
 import type { Lab } from '../../test/harness/lab/lab.ts';
 import { logProgress } from '../testbed/progress.ts';
@@ -27,12 +22,8 @@ async function timeMs(run: () => Promise<unknown>): Promise<number> {
   return performance.now() - sinceMs;
 }
 
-/** Starts all agents at once, and waits for a job on all of them. Resolves with the milliseconds. */
-export const form = ({ hosts }: Lab) =>
-  timeMs(async () => {
-    await onAll(hosts, 'systemctl start --no-block node-agent');
-    await untilJobRuns(hosts);
-  });
+/** Resolves with the milliseconds until a job has run on all members. */
+export const form = ({ hosts }: Lab) => timeMs(() => startAgents(hosts));
 
 export async function equip({ hosts }: Lab) {
   const [first] = hosts as [Host];

@@ -54,8 +54,9 @@ export async function measureJobs(): Promise<Readonly<Record<'srun' | 'hooked' |
         }
       return samples;
     };
-    const reconfigure = async (line: string) => {
-      for (const host of lab.hosts.slice(3)) await shell(host, `echo ${line} >>/etc/slurm/slurm.conf`);
+    const reconfigure = async (...lines: readonly string[]) => {
+      for (const host of lab.hosts.slice(3))
+        await shell(host, `printf '%s\\n' ${lines.join(' ')} >>/etc/slurm/slurm.conf`);
       await shell(lab.host('node-d'), 'scontrol reconfigure');
       await untilWorks(lab.host('node-d'), 'plain SLURM', ['srun', '--immediate=5', '--nodes=3', 'true']);
     };
@@ -68,7 +69,7 @@ export async function measureJobs(): Promise<Readonly<Record<'srun' | 'hooked' |
     // sbatch --wait looks only every 32 seconds.
     const untilEmpty = 'while [ -n "$(squeue --noheader)" ]; do sleep 0.5; done';
     const array = await compare(1, 0, `{ ${sbatch} --array=1-1000 && ${untilEmpty}; }`);
-    await reconfigure('Prolog=/bin/true TaskProlog=/bin/true');
+    await reconfigure('Prolog=/bin/true', 'TaskProlog=/bin/true');
     return { srun, hooked: await compare(41, 200, 'srun true'), sbatch: held, array };
   } finally {
     await lab.stop();

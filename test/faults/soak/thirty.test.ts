@@ -5,9 +5,8 @@ import { done } from '../../harness/cluster/agent-service.ts';
 import { asUser, controllerOf, missingForSoak, shell } from '../../harness/cluster/cluster.ts';
 import {
   addServices,
-  onAll,
   prepareMembers,
-  untilJobRuns,
+  startAgents,
   untilJobWrites,
   untilWorks,
 } from '../../harness/cluster/large-cluster.ts';
@@ -17,8 +16,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 
 const test = testUnless(missingForSoak(), 1_800_000);
-/** The members share this computer's cores. */
-const batch = 10;
 let lab: Lab;
 let held = '';
 after(() => lab?.stop());
@@ -29,10 +26,7 @@ const untilHealthy = (host: Host) =>
 test('thirty members form, and a job writes to the shared folders on all', async t => {
   lab = await prepareMembers(30);
   const sinceMs = performance.now();
-  for (let count = batch; count <= lab.hosts.length; count += batch) {
-    await onAll(lab.hosts.slice(count - batch, count), 'systemctl start --no-block node-agent');
-    await untilJobRuns(lab.hosts.slice(0, count));
-  }
+  await startAgents(lab.hosts);
   t.diagnostic(`a job has run on all after ${secondsSince(sinceMs)} s`);
   const first = lab.host('node-a');
   await addServices(first);

@@ -46,8 +46,16 @@ const jobOn = ({ length }: readonly Host[], command: string) =>
   `timeout 60 srun --nodes ${length} --mem=10 --immediate=5 ${command}`;
 
 /** Waits until a job has run on all these hosts at once. */
-export const untilJobRuns = (hosts: readonly Host[]) =>
+const untilJobRuns = (hosts: readonly Host[]) =>
   untilWorks(hosts[0] as Host, `a job on ${hosts.length} members`, ['sh', '-c', jobOn(hosts, 'true')]);
+
+/** Starts the agents, and waits until a job has run on all. More than `batch` at once would starve each other on two cores. */
+export async function startAgents(hosts: readonly Host[], batch = 16): Promise<void> {
+  for (let at = 0; at < hosts.length; at += batch) {
+    await onAll(hosts.slice(at, at + batch), 'systemctl start --no-block node-agent');
+    await untilJobRuns(hosts.slice(0, at + batch));
+  }
+}
 
 /** Waits until a job of the user has written to her home folder from all these hosts, and the accounting has its record. */
 export async function untilJobWrites(hosts: readonly Host[]): Promise<void> {
@@ -60,11 +68,11 @@ export async function untilJobWrites(hosts: readonly Host[]): Promise<void> {
 
 /** Asks for replicated homes, accounting and a user, as an operator would. */
 export async function addServices(first: Host): Promise<void> {
-  // Exit code 6: the change is saved, but the command has stopped waiting for it.
+  // With the exit codes 6 and 7, the command has only stopped waiting. The caller waits for the result.
   for (const line of [
     'clusterctl home set replicated --yes',
     configureLine('slurm', '{ accounting: { enabled: true } }'),
     `clusterctl user add ${user} --ssh-key /root/key.pub`,
   ])
-    await onAll([first], `${line} || [ $? = 6 ]`);
+    await onAll([first], `${line} || [[ $? == [67] ]]`);
 }
