@@ -40,7 +40,7 @@ test-vm: node_modules/.installed
 soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 
-# Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 45 minutes;
+# Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 50 minutes;
 # ONLY=jobs, sizes or peers runs one part. Needs root, etcd-server and serf.
 bench: node_modules/.installed
 	@$(NODE) bench/cluster/run.ts
