@@ -56,7 +56,7 @@ async function keepSpare(dataDir: string, folder: string): Promise<void> {
   const bytes = Math.min(diskSpareBytes, Math.floor(0.03 * disk.blocks * disk.bsize));
   if (disk.bavail * disk.bsize < 4 * bytes || (disk.files > 0 && disk.ffree < 4 * diskSpareInodes)) return;
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  // One program is a hundred times cheaper than a call for each file.
+  // One program is cheaper than a call for each file.
   const names = Array.from({ length: diskSpareInodes }, (_, number) => join(folder, String(number)));
   const { exitCode, stderr } = await runChild('truncate', ['--size=0', ...names], {
     timeoutMs: commandTimeoutMs,

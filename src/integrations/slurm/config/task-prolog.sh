@@ -45,7 +45,9 @@ case $TMPDIR in '' | /tmp | "$own" | "$own/$tmpdirs"/*) ;; *) tmpdir= ;; esac
 # Every task pays for each program that is started here, so mkdir also finds out whether the mount responds. The agent may not have
 # noticed yet that it is dead.
 usable=false
-if [ -n "$SLURM_JOB_USER" ] && [ -e "$scratch_ready" ]; then
+# Only root could create a folder in /scratch itself, and that one would have no limit.
+if [ -n "$SLURM_JOB_USER" ] && [ -e "$scratch_ready" ] &&
+  { [ "$SLURM_JOB_USER" != root ] || timeout --signal=KILL 10 test -O "$own" >/dev/null 2>&1; }; then
   timeout --signal=KILL 10 mkdir -p "${tmpdir:-$own}" >/dev/null 2>&1
   created=$?
   [ $created -gt 1 ] || [ ! -O "$own" ] || usable=true
