@@ -51,6 +51,20 @@ export function claimText(claim: Claim): string {
   return JSON.stringify(Object.fromEntries(fields.map(field => [field, claim[field]])));
 }
 
+/**
+ * True if `body` begins like a claim that the same process has since replaced. This needs no validation. A busy node gets such claims from
+ * all its neighbours, and validating them would keep it busy.
+ */
+export function isOutdated(
+  body: string,
+  latestOf: (id: string) => Omit<Claim, 'state'> | undefined,
+): boolean {
+  const [, id = '', epoch, boot, incarnation] =
+    /^\{"id":"(\w+)","epoch":(\d+),"boot":"([^"]*)","incarnation":(\d+),/.exec(body) ?? [];
+  const latest = latestOf(id);
+  return latest?.epoch === Number(epoch) && latest.boot === boot && latest.incarnation > Number(incarnation);
+}
+
 /** Parses and validates `body`. Returns the claim without unknown fields, or the reason it was rejected. Never throws. */
 export function claimFrom(body: string): Claim | 'oversized' | 'malformed' | 'absurd' {
   if (body.length > claimBytesMax) return 'oversized';

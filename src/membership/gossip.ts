@@ -3,12 +3,16 @@
 
 import { bucketOf } from './digest.ts';
 import {
+  busyComparisonMs,
   comparisonIntervalMs,
   digestMissesMax,
+  gossipRestMsMax,
+  gossipSpacingMs,
   gossipWindowMs,
   recordBytesPerMessageMax,
   recordsPerMessageMax,
 } from './limits.ts';
+import type { LocalHealth } from './local-health.ts';
 import type { CarriedRecord, MemberRecord } from './member.ts';
 import type { MembershipMessage } from './messages.ts';
 import type { Streams } from './streams.ts';
@@ -19,6 +23,8 @@ interface Neighbour {
   readonly unreported: Set<string>;
   /** Number of consecutive digests from the neighbour that differed from this node's digest. */
   misses: number;
+  /** Both digests at the last mismatch. */
+  mismatch: string;
   /** Earliest time at which the neighbour can request another table comparison. */
   comparableAtMs: number;
   /** Digest buckets whose records this node has requested but not received yet. */
@@ -28,10 +34,14 @@ interface Neighbour {
 export class Gossip {
   readonly #table: Table;
   readonly #streams: Streams;
+  readonly #health: Pick<LocalHealth, 'score'>;
   readonly #neighbours = new Map<string, Neighbour>();
   #flushAtMs = Number.POSITIVE_INFINITY;
+  #restsUntilMs = Number.NEGATIVE_INFINITY;
+  #comparedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(table: Table, streams: Streams) {
+  constructor(table: Table, streams: Streams, health: Pick<LocalHealth, 'score'>) {
+    this.#health = health;
     this.#table = table;
     this.#streams = streams;
   }
@@ -42,21 +52,33 @@ export class Gossip {
 
   /** Starts sending updates to the neighbour `id`. */
   add(id: string): void {
-    this.#neighbours.set(id, { unreported: new Set(), misses: 0, comparableAtMs: 0, asked: new Set() });
+    this.#neighbours.set(id, {
+      unreported: new Set(),
+      misses: 0,
+      mismatch: '',
+      comparableAtMs: 0,
+      asked: new Set(),
+    });
   }
   remove(id: string): void {
     this.#neighbours.delete(id);
   }
 
-  /** Queues a changed record for all neighbours except `from`, the neighbour that sent it. */
-  news(id: string, from: string | undefined, nowMs: number): void {
+  /**
+   * Queues a changed record for all neighbours except `from`, the neighbour that sent it.
+   * @param isUrgent whether to send it even while this node rests (`gossipSpacingMs`), and also on temporary streams. If all news used those,
+   * they would never become idle, and a busy cluster would stay a full mesh
+   */
+  news(id: string, from: string | undefined, nowMs: number, isUrgent: boolean): void {
     let isQueued = false;
+    const edges = isUrgent ? undefined : this.#streams.edges();
     for (const [neighbour, { unreported }] of this.#neighbours) {
-      if (neighbour === from) continue;
+      if (neighbour === from || edges?.has(neighbour) === false) continue;
       unreported.add(id);
       isQueued = true;
     }
-    if (isQueued) this.#flushAtMs = Math.min(this.#flushAtMs, nowMs + gossipWindowMs);
+    const dueMs = Math.max(nowMs + gossipWindowMs, isUrgent ? nowMs : this.#restsUntilMs);
+    if (isQueued) this.#flushAtMs = Math.min(this.#flushAtMs, dueMs);
   }
 
   /** Queues member `id`'s record for `neighbour`, even if it was sent before. */
@@ -85,9 +107,12 @@ export class Gossip {
   }
 
   /** Sends the pending updates to all neighbours. */
-  flush(): void {
+  flush(nowMs: number): void {
+    const waiting = [...this.#neighbours].filter(([, { unreported }]) => unreported.size > 0);
+    const spacingMs = gossipSpacingMs * this.#table.size * (1 + this.#health.score);
+    this.#restsUntilMs = nowMs + Math.min(gossipRestMsMax, waiting.length * spacingMs);
     this.#flushAtMs = Number.POSITIVE_INFINITY;
-    for (const neighbour of this.#neighbours.keys()) this.flushTo(neighbour);
+    for (const [neighbour] of waiting) this.flushTo(neighbour);
   }
   flushTo(neighbour: string): void {
     for (let records = this.take(neighbour); records.length > 0; records = this.take(neighbour))
@@ -97,12 +122,17 @@ export class Gossip {
   /**
    * Compares a neighbour's digest with this node's digest. Returns true if a mismatch has lasted longer than an update takes to propagate.
    */
-  compare(neighbour: string, digest: number): boolean {
+  compare(neighbour: string, digest: number, nowMs: number): boolean {
     const state = this.#neighbours.get(neighbour);
     if (!state) return false;
-    if (digest === this.#table.digest.total()) state.misses = 0;
-    else state.misses += 1;
+    const own = this.#table.digest.total();
+    const former = state.mismatch;
+    state.mismatch = digest === own ? '' : `${own} ${digest}`;
+    state.misses = digest === own ? 0 : state.misses + 1;
     if (state.misses < digestMissesMax) return false;
+    const isBusy = state.mismatch !== former || this.#health.score > 0;
+    if (isBusy && nowMs < this.#comparedAtMs + busyComparisonMs * (1 + this.#health.score)) return false;
+    this.#comparedAtMs = nowMs;
     state.misses = 0;
     return true;
   }

@@ -129,6 +129,12 @@ export const awarenessMax = 8;
 
 /** How long a node batches changes before sending them. */
 export const gossipWindowMs = 50;
+/** How long a node rests for each gossip message that it has sent, multiplied by the number of members and by its local health score plus one. News of failures does not wait. Without this limit, 30 members on two cores never caught up with each other's reports. */
+export const gossipSpacingMs = 6;
+/** Longest such rest. Pings carry the news meanwhile. */
+export const gossipRestMsMax = 3000;
+/** Minimum interval between the table comparisons that a node starts while its table keeps changing, multiplied by its local health score plus one. The digests then always differ, and a comparison sends nearly the whole table. */
+export const busyComparisonMs = 5000;
 /** Number of consecutive digest mismatches with a neighbour that trigger a table comparison. A single mismatch may just mean that an update is still in transit. */
 export const digestMissesMax = 2;
 /** Number of buckets in the table digest. If one record differs, only 1/32 of the table is transferred. */

@@ -25,7 +25,7 @@ export class LocalNode {
     this.health = new LocalHealth(nowMs);
     this.table = new Table(id, seal);
     this.streams = new Streams(this.table, this.effects, random, nowMs);
-    this.gossip = new Gossip(this.table, this.streams);
+    this.gossip = new Gossip(this.table, this.streams, this.health);
     this.prober = new Prober(random);
   }
 

@@ -188,7 +188,7 @@ export class Membership {
         break;
       case 'leave':
         publish(node, {}, 'left', nowMs);
-        node.gossip.flush();
+        node.gossip.flush(nowMs);
         break;
     }
   }
@@ -201,7 +201,7 @@ export class Membership {
     const healthMultiplier = 1 + health.score;
     for (const action of prober.tick(streams.ids(), healthMultiplier, nowMs)) perform(node, action, nowMs);
     for (const id of streams.tick(healthMultiplier, nowMs)) node.disconnect(id);
-    if (gossip.flushAtMs <= nowMs) gossip.flush();
+    if (gossip.flushAtMs <= nowMs) gossip.flush(nowMs);
     if (this.#reapAtMs > nowMs) return;
     this.#reapAtMs = nowMs + reapIntervalMs;
     for (const id of table.reap(nowMs)) {
@@ -273,7 +273,7 @@ export class Membership {
         const records = gossip.take(from);
         streams.send(from, { kind: 'ack', seq: message.seq, digest: this.digest, records });
         evaluateLink(node, from, nowMs);
-        this.#compare(from, message.digest);
+        this.#compare(from, message.digest, nowMs);
         break;
       }
       case 'ack': {
@@ -284,7 +284,7 @@ export class Membership {
           health.better();
           evaluateLink(node, from, nowMs);
         }
-        this.#compare(from, message.digest);
+        this.#compare(from, message.digest, nowMs);
         break;
       }
       case 'ping-request': {
@@ -318,9 +318,9 @@ export class Membership {
   }
 
   /** Starts anti-entropy if the neighbour's table has been out of sync with this node's table for too long. */
-  #compare(from: string, digest: number): void {
+  #compare(from: string, digest: number, nowMs: number): void {
     const { gossip } = this.#node;
-    if (!gossip.compare(from, digest)) return;
+    if (!gossip.compare(from, digest, nowMs)) return;
     this.counters.repairs += 1;
     gossip.ask(from);
   }

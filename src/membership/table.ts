@@ -1,5 +1,5 @@
 // A node's member table. Validates records and accusations (failure reports) from peers, and derives each member's state from them.
-import { claimFrom, claimText } from './claim-codec.ts';
+import { claimFrom, claimText, isOutdated } from './claim-codec.ts';
 import { TableDigest } from './digest.ts';
 import {
   endedStrangersMax,
@@ -41,7 +41,7 @@ export interface Change {
 export interface MergeResult {
   readonly rejections: readonly { readonly subject: string; readonly reason: Rejection }[];
   readonly changes: readonly Change[];
-  /** ID of the member that the record describes; empty if the record was rejected. */
+  /** ID of the member that the record describes; empty if the record was rejected or discarded unread. */
   readonly subject: string;
   /** True if the sender's record is now identical to this node's record. */
   readonly same: boolean;
@@ -124,6 +124,7 @@ export class Table {
     const known = holder === undefined ? undefined : this.#records.get(holder);
     if (known?.signed.body === signed.body && known.signed.publicKey === signed.publicKey)
       return this.#hearAccusations(known, known, carried.accusations, nowMs);
+    if (isOutdated(signed.body, id => this.#records.get(id))) return nothing;
     const reject = (reason: Rejection, subject: string): MergeResult => ({
       ...nothing,
       rejections: [{ subject, reason }],

@@ -84,13 +84,19 @@ export function accuse(node: LocalNode, id: string, evidence: Evidence, nowMs: n
   announce(node, node.table.accuse(id, evidence, nowMs), nowMs);
 }
 
+/** A member has come, left, been accused or refuted that. */
+const isUrgent = ({ before, after }: Change) =>
+  before?.epoch !== after.epoch ||
+  after.state === 'left' ||
+  before.accusations.length + after.accusations.length > 0;
+
 /** Saves changed records, gossips them to all neighbours except `from`, and reports them to the agent. */
 export function announce(node: LocalNode, changes: readonly Change[], nowMs: number, from?: string): void {
   for (const { before, after } of changes) {
     if (before?.state === 'dead' && after.state !== 'dead') node.prober.quality(after.id)?.resetLoss();
     node.effects.push({ kind: 'save', records: [after] }, { kind: 'changed', before, after });
     if (before?.signed !== after.signed || before.accusations !== after.accusations)
-      node.gossip.news(after.id, from, nowMs);
+      node.gossip.news(after.id, from, nowMs, isUrgent({ before, after }));
     node.streams.isPlanDue = true;
     // A higher epoch means that the member's agent has restarted, so dial it without waiting for the backoff.
     if (before && after.epoch > before.epoch) node.streams.hurry(after.address);
