@@ -72,6 +72,8 @@ export const steadyAfterMs = 30_000;
 export const learnersMax = 2;
 /** Delay before a node announces a new commit index to its neighbours, so that one message can cover several changes. */
 export const noticeWindowMs = 20;
+/** How long a node waits, for each notice that it has sent, before it announces another commit index. A busy log would otherwise cost each member ten messages for each entry. */
+export const noticeSpacingMs = 50;
 /** Interval at which a node re-announces its commit index in case earlier messages were lost. Each announcement goes to a single neighbour. */
 export const noticeRepeatMs = 5000;
 /** Timeout for fetching committed entries from a neighbour. When it expires, the node tries another neighbour. */

@@ -6,6 +6,7 @@ import {
   electionTimeoutMaxMs,
   fetchTimeoutMs,
   noticeRepeatMs,
+  noticeSpacingMs,
   noticeWindowMs,
   snapshotRetryMs,
   snapshotTriesMax,
@@ -29,6 +30,7 @@ export class ObserverSync {
   /** Summary of the state last announced to neighbours. When the summary changes, this node sends a new commit notice. */
   #reported = '';
   #noticeAtMs = Number.POSITIVE_INFINITY;
+  #restsUntilMs = Number.NEGATIVE_INFINITY;
   #repeatAtMs = 0;
   #repeatCount = 0;
   /** Nodes that this node has asked for entries. */
@@ -122,13 +124,14 @@ export class ObserverSync {
     const news = [clusterId, commitIndex, term, leader, this.heard.term, this.heard.leader].join(' ');
     if (clusterId !== '' && news !== this.#reported) {
       this.#reported = news;
-      this.#noticeAtMs = Math.min(this.#noticeAtMs, nowMs + noticeWindowMs);
+      this.#noticeAtMs = Math.min(this.#noticeAtMs, Math.max(nowMs + noticeWindowMs, this.#restsUntilMs));
     }
     if (Math.min(this.#noticeAtMs, this.#repeatAtMs) > nowMs) return;
     // Notify only observers, because voters and learners get the commit index from the leader.
     const observers = [...this.#neighbours].filter(id => !isMember(raft.configuration, id));
     if (this.#noticeAtMs <= nowMs) {
       this.#noticeAtMs = Number.POSITIVE_INFINITY;
+      this.#restsUntilMs = nowMs + observers.length * noticeSpacingMs;
       this.#notify(observers, raft);
     }
     if (this.#repeatAtMs > nowMs) return;
