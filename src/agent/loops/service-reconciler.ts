@@ -24,6 +24,12 @@ import { Executor } from './executor.ts';
 import { ObservedGeneration } from './observed-generation.ts';
 import { openRoleLease, type RoleLease } from './role-lease.ts';
 
+/**
+ * How long the leader waits for its decisions before it decides again. A slow proposal is still committed, and a second `assign` would
+ * restart the join. A leader without a majority steps down much sooner, which ends the wait.
+ */
+const commitTimeoutMs = 120_000;
+
 export class ServiceReconciler {
   readonly #context: AgentContext;
   readonly #executors: readonly Executor[];
@@ -260,7 +266,7 @@ export class ServiceReconciler {
     // The log keeps their order. One at a time, each would cost every member a round of passes.
     const proposals = this.#pending().map(async decision => {
       const command = this.#commandFrom(decision);
-      const reason = await consensus.decide(command);
+      const reason = await consensus.decide(command, undefined, commitTimeoutMs);
       if (reason === undefined) return;
       const message = `the cluster rejected the command "${command.kind}": ${reason}`;
       log.report('decision.refused', message, { fields: { reason } });

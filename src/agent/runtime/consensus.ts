@@ -83,9 +83,9 @@ export class Consensus {
    * Proposes `command`. Only the leader can propose commands. If `session` is provided, the command takes effect at most once. Resolves
    * with undefined once the command is committed, or with the reason if it was rejected.
    */
-  async decide(command: Command, session?: Session): Promise<string | undefined> {
+  async decide(command: Command, session?: Session, timeoutMs = readTimeoutMs): Promise<string | undefined> {
     const once = session ? { session } : {};
-    return (await this.#ask(request => ({ kind: 'propose', request, command, ...once }))).refused;
+    return (await this.#ask(request => ({ kind: 'propose', request, command, ...once }), timeoutMs)).refused;
   }
 
   /** Resolves a pending request with the core's response. */
@@ -95,12 +95,12 @@ export class Consensus {
   }
 
   /** Submits a request. Resolves with the response, or with `timed-out` if the outcome is unknown. */
-  async #ask(input: (request: number) => ElectionInput): Promise<Answer> {
+  async #ask(input: (request: number) => ElectionInput, timeoutMs = readTimeoutMs): Promise<Answer> {
     this.#requests += 1;
     const request = this.#requests;
     const { promise, resolve } = Promise.withResolvers<Answer>();
     this.#waiting.set(request, resolve);
-    const cancel = this.#environment.setTimer(readTimeoutMs, () =>
+    const cancel = this.#environment.setTimer(timeoutMs, () =>
       this.answer(request, { index: 0, refused: 'timed-out' }),
     );
     this.#queue.submit(input(request));
