@@ -27,7 +27,8 @@ export function makeExecutable({ architecture, runtime, code, work }: Executable
     disableExperimentalSEAWarning: true,
     useCodeCache: architecture === ownArchitecture,
     // The programs mostly wait. V8's default young generation and its optimising compilers would each cost 10 MB or more, and save little.
-    execArgv: ['--max-semi-space-size=2', '--max-opt=1'],
+    // On a busy machine, a collection of 2 MB would mostly wait for its helper threads.
+    execArgv: ['--max-semi-space-size=2', '--max-opt=1', '--no-parallel-scavenge'],
     // Ignore NODE_OPTIONS, which users set for other programs.
     execArgvExtension: 'none',
   };

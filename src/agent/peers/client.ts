@@ -1,5 +1,6 @@
 // Creates gRPC clients that connect to peers over mTLS, and reports each peer's authenticated id.
 import { X509Certificate } from 'node:crypto';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import { type ChannelCredentials, type ClientOptions, credentials } from '@grpc/grpc-js';
 import { v1 } from '../../api/proto.ts';
 import type { Credentials } from '../identity/certificates.ts';
@@ -20,12 +21,17 @@ export function peerClient(
   return new v1.PeerService(address, ...channelFor(own, onIdentity));
 }
 
+/** A machine that is off is dialled every few seconds, so the keys are loaded only once. */
+const contexts = new WeakMap<Credentials, SecureContext>();
+
 /** Returns the credentials and options for a gRPC client. @param onIdentity see {@link peerClient} */
 export function channelFor(
-  { keyId, ca, cert, key }: Credentials,
+  own: Credentials,
   onIdentity: (id: string) => Error | undefined = () => undefined,
 ): [ChannelCredentials, ClientOptions] {
-  const secure = credentials.createSsl(Buffer.from(ca), Buffer.from(key), Buffer.from(cert), {
+  const { keyId, ca, cert, key } = own;
+  const context = contexts.getOrInsertComputed(own, () => createSecureContext({ ca, cert, key }));
+  const secure = credentials.createFromSecureContext(context, {
     checkServerIdentity: (_name, peer) => {
       const id = idIn(new X509Certificate(peer.raw));
       return id === '' ? new Error("the peer's certificate has no Ed25519 key") : onIdentity(id);

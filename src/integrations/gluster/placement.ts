@@ -171,9 +171,10 @@ export function decideHome(view: ClusterView): Decision[] {
   // Two copies are worse than one: if either copy fails, GlusterFS rejects all writes, because it cannot know whether the remaining copy is
   // up to date.
   const wanted = present.length + able.length >= storageFacts.copies ? storageFacts.copies : 1;
-  const chosen = isMeasuring(able)
-    ? []
-    : bestFirst(view, present, able).slice(0, Math.max(0, wanted - present.length));
+  const chosen =
+    present.length >= wanted || isMeasuring(able)
+      ? []
+      : bestFirst(view, present, able).slice(0, wanted - present.length);
   return [
     ...secret,
     ...chosen.map(({ id }): Decision => ({ kind: 'assign', service, role: 'storage', node: id })),

@@ -16,12 +16,16 @@ export function reachCheck(counterparts: Counterparts): HealthCheck {
     name: 'firewall',
     effect: 'drain',
     async run(host, { nodes, self }) {
-      const others = nodes.filter(each => each.id !== self.id && isHere(each));
-      const other = others[turn++ % others.length];
+      // Each member asks its successor, so that nobody is asked by all, and the connection is used again.
+      const at = nodes.findIndex(({ id }) => id === self.id);
+      const others = [...nodes.slice(at + 1), ...nodes.slice(0, at)].filter(isHere);
+      const other = others[turn % others.length];
       if (!other) return '';
       const ask = (port: number) => counterparts.ask(other, 'health.connect', { port }, 2 * connectTimeoutMs);
+      const isReached = await withListener(self.ip, ask);
+      if (!isReached) turn += 1;
       // Without an answer, the network is at fault, and the membership reports that.
-      if ((await withListener(self.ip, ask)) !== false) return '';
+      if (isReached !== false) return '';
       const network = networkOf(nodes.map(({ ip }) => ip));
       return await firewallAdvice(host, host.interfaceWith(self.ip) ?? '', network);
     },
