@@ -17,6 +17,8 @@ export async function prepareMembers(count: number): Promise<Lab> {
   const lab = await Lab.start({ hosts: count, tree: debianTree('trixie') });
   try {
     for (const host of lab.hosts) await untilBooted(host);
+    // The image does not start Debian's own database either. It hangs if it is stopped while it starts.
+    await onAll(lab.hosts, 'systemctl start mariadb; systemctl disable --now mariadb');
     await installPackage(lab.hosts, false);
     await onAll(lab.hosts, 'systemctl enable node-agent');
     await onAll(lab.hosts.slice(0, 1), "ssh-keygen -q -t ed25519 -N '' -f /root/key");
@@ -43,7 +45,7 @@ export async function untilWorks(host: Host, what: string, argv: readonly string
 }
 
 const jobOn = ({ length }: readonly Host[], command: string) =>
-  `timeout 60 srun --nodes ${length} --mem=10 --immediate=5 ${command}`;
+  `timeout --kill-after=10 60 srun --nodes ${length} --mem=10 --immediate=5 ${command}`;
 
 /** Waits until a job has run on all these hosts at once. */
 const untilJobRuns = (hosts: readonly Host[]) =>

@@ -41,6 +41,9 @@ export interface LabOptions {
   readonly diskGib?: number | undefined;
 }
 
+/** Thirty at once would starve each other. */
+const bootsAtOnce = 5;
+
 let labsOfThisProcess = 0;
 
 export class Lab {
@@ -84,7 +87,8 @@ export class Lab {
             diskGib,
           }),
       );
-      await Promise.all(hosts.map(host => host.boot()));
+      for (let at = 0; at < count; at += bootsAtOnce)
+        await Promise.all(hosts.slice(at, at + bootsAtOnce).map(host => host.boot()));
       return new Lab(name, hosts, network, janitor);
     } catch (error) {
       await takeApart(name, janitor);

@@ -7,10 +7,10 @@ export const mtuBytes = 1280;
 /** MTU in bytes of the Ethernet network on which a tailnet runs. */
 export const groundMtuBytes = 1500;
 
-/** Timeout for booting a host: ten times the longest boot on a busy two-core machine. */
-export const bootTimeoutMs = 10_000;
+/** Timeout for booting a host: it takes a second, but far longer while 29 others start their services. */
+export const bootTimeoutMs = 60_000;
 /** Timeout from the start of nsenter until its child process exists. */
-export const launchTimeoutMs = 5_000;
+export const launchTimeoutMs = 30_000;
 /** Interval in milliseconds between checks for a new child process. A fork takes about one millisecond. */
 export const launchPollMs = 2;
 /** Default timeout of `run`, so that no command hangs forever. */
