@@ -5,8 +5,8 @@ import { after } from 'node:test';
 import { must } from '../../harness/command.ts';
 import { type FlashedMachine, flash } from '../../harness/disk/flashed-machine.ts';
 import { missingForDisk } from '../../harness/disk/image.ts';
+import { releaseImage } from '../../harness/release/image.ts';
 import { missingForFleet, Site, withPostinst } from '../../harness/release/site.ts';
-import { buildTools, tailscalePackage } from '../../harness/tailnet/tools.ts';
 import { testUnless } from '../../harness/test-unless.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
@@ -31,17 +31,13 @@ function untilEnded(): Promise<string> {
 }
 
 test('the image of a release has no key, and has the apt sources of ClusterOS and Tailscale', async t => {
-  buildTools();
   site = new Site('127.0.0.1');
-  site.publish('tailscale/debian', [tailscalePackage]);
-  t.diagnostic(
-    site.release({ VERSION: '0.3.0', IMAGE: '1', TAILSCALE_URL: `file://${site.folder}/tailscale` }),
-  );
-  must('sh', ['-c', 'pigz -dc release/*.raw.gz >image'], { cwd: site.folder });
+  const { image, output } = releaseImage(site);
+  t.diagnostic(output);
   flashed = flash({
     firmware: 'bios',
     uuid: 'a1f0c0de-1111-4222-8333-444455556670',
-    image: `${site.folder}/image`,
+    image,
     sizeMib: 8192,
   });
   await flashed.machine.powerOn();

@@ -1,0 +1,64 @@
+// The check before a release: its image boots from a stick, installs itself, and runs a job from the disk with both firmwares.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { DiskMachine, type MachineDisk, makeDisk, makeKey } from '../../harness/disk/disk-machine.ts';
+import { missingForUefi } from '../../harness/disk/image.ts';
+import { installTimeoutMs } from '../../harness/disk/limits.ts';
+import { releaseImage } from '../../harness/release/image.ts';
+import { missingForFleet, Site } from '../../harness/release/site.ts';
+import { testUnless } from '../../harness/test-unless.ts';
+
+const test = testUnless(missingForUefi() ?? missingForFleet());
+const long = { timeoutMs: installTimeoutMs };
+let site: Site;
+let stick: MachineDisk;
+let target: MachineDisk;
+after(() => site?.stop());
+
+test('the release builds, with its SLURM and its image', t => {
+  site = new Site('127.0.0.1');
+  const { image, output } = releaseImage(site, { SLURM: '1' });
+  t.diagnostic(output);
+  assert.match(output, /Created release 0\.3\.0/);
+  makeKey(site.folder);
+  stick = {
+    file: makeDisk(`${site.folder}/stick`, 8192, image),
+    format: 'qcow2',
+    bus: 'usb',
+    serial: 'STICK',
+  };
+  target = {
+    file: makeDisk(`${site.folder}/target`, 32_768),
+    format: 'qcow2',
+    bus: 'virtio',
+    serial: 'TARGET',
+  };
+});
+
+test('the stick boots, and installs the system', async () => {
+  const machine = new DiskMachine({
+    folder: site.folder,
+    name: 'live',
+    firmware: 'uefi',
+    disks: [stick, target],
+  });
+  await machine.whileOn(async () => {
+    assert.match(await machine.must('cluster-os-install /dev/vda --yes 2>&1', long), /is ready/);
+    await machine.shutDown();
+  });
+});
+
+for (const [firmware, command] of [
+  ['uefi', 'clusterctl init --no-tailscale --address 10.0.2.15 --timeout 25m'],
+  ['bios', 'clusterctl wait --for healthy --timeout 25m'],
+] as const)
+  test(`the disk boots with ${firmware}, and runs a job after "${command}"`, async t => {
+    const machine = new DiskMachine({ folder: site.folder, name: firmware, firmware, disks: [target] });
+    await machine.whileOn(async () => {
+      assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
+      assert.equal(await machine.must('test -d /sys/firmware/efi && echo uefi || echo bios'), firmware);
+      t.diagnostic(await machine.must(command, long));
+      assert.equal(await machine.must('srun hostname', long), await machine.must('hostname'));
+      await machine.shutDown();
+    });
+  });
