@@ -63,9 +63,10 @@ export function openRoleLease(options: RoleLeaseOptions): RoleLease {
 
     renew(baseMs) {
       untilMs = Math.max(untilMs, baseMs + lifeMs());
-      if (held.size === 0) return;
+      // A confirmation that comes too late must not make the lease expire again.
+      if (held.size === 0 || leftMs() === 0) return;
       for (const service of held.keys()) watch(service, untilMs);
-      if (leftMs() === 0 || nowMs() - renewedAtMs < roleLeaseRenewMs) return;
+      if (nowMs() - renewedAtMs < roleLeaseRenewMs) return;
       renewedAtMs = nowMs();
       onRenewed(held);
     },

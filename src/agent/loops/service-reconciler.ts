@@ -29,6 +29,8 @@ import { openRoleLease, type RoleLease } from './role-lease.ts';
  * restart the join. A leader without a majority steps down much sooner, which ends the wait.
  */
 const commitTimeoutMs = 120_000;
+/** A busy member can lose and regain its lease with each heartbeat. A pass over all roles each time would keep it busy. */
+const leasePokeIntervalMs = 5000;
 
 export class ServiceReconciler {
   readonly #context: AgentContext;
@@ -40,6 +42,7 @@ export class ServiceReconciler {
   readonly #startedAtMs: number;
   readonly #decisions = new SerialQueue();
   #isDecisionDue = false;
+  #leasePokeAtMs = Number.NEGATIVE_INFINITY;
   #nodesSettledAtMs: number;
   #cancelSettle: () => void = () => {};
   /** Set while some reports have not been published. */
@@ -103,7 +106,16 @@ export class ServiceReconciler {
     const hadLapsed = this.#roleLease.leftMs() === 0;
     this.absences.confirmed();
     this.#roleLease.renew(baseMs);
-    if (hadLapsed && this.#roleLease.leftMs() > 0) this.poke();
+    if (hadLapsed && this.#roleLease.leftMs() > 0) this.#pokeForLease();
+  }
+
+  #pokeForLease(): void {
+    const { environment } = this.#context;
+    const nowMs = environment.nowMs();
+    if (this.#leasePokeAtMs > nowMs) return;
+    this.#leasePokeAtMs = Math.max(nowMs, this.#leasePokeAtMs + leasePokeIntervalMs);
+    if (this.#leasePokeAtMs === nowMs) this.poke();
+    else environment.setTimer(this.#leasePokeAtMs - nowMs, () => this.poke());
   }
 
   /** Returns whether the role groups need a pass. */
@@ -241,7 +253,7 @@ export class ServiceReconciler {
       const why =
         'the role lease expired because a majority of the voters is unreachable or the role has moved';
       log.report('service.lapsed', `paused ${service}: ${why}`);
-      this.poke();
+      this.#pokeForLease();
     }, onFatal);
   }
 

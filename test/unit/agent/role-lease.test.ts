@@ -128,3 +128,13 @@ test('the age of an assignment is the time since this node learnt of it', () => 
   roleLease.decided([]);
   assert.equal(roleLease.knownForMs(9), 0);
 });
+
+test('confirmations that come too late do not report the expiry again', () => {
+  const { roleLease, results, advanceTo } = setUp();
+  roleLease.decided([held]);
+  for (let baseMs = 0; baseMs < 10 * heartbeatMs; baseMs += heartbeatMs) {
+    advanceTo(baseMs + 2 * roleLeaseMs);
+    roleLease.renew(baseMs);
+  }
+  assert.deepEqual(results.lapses, ['s']);
+});
