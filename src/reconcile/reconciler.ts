@@ -102,15 +102,20 @@ export async function reconcile(
   }
 }
 
-/** Runs all maintenance steps for a ready role in order, continuing even if one fails. Resolves with the updated report. */
+/**
+ * Runs all maintenance steps for a ready role in order, continuing even if one fails. Resolves with the updated report.
+ * @param isHeld false once an exclusive role has moved. Each further step would wait for the paused daemon, and delay the handover
+ */
 export async function maintain(
   steps: readonly MaintenanceStep[],
   host: Host,
   view: ClusterView,
   ready: ServiceReport,
+  isHeld = () => true,
 ): Promise<ServiceReport> {
   let report = ready;
   for (const { problem, warns, run } of steps) {
+    if (!isHeld()) break;
     const change = await run(host, view, report).catch(error => ({
       detail: `${problem}: ${messageOf(error)}`,
       ...(warns && { reason: serviceErrorFrom(error).reason }),

@@ -241,7 +241,10 @@ function controllerGroup(parts: Parts): RoleGroup {
         reason: 'limits-off',
         detail: 'the limits of users have no effect: see "Turn on accounting" in slurm.md',
       };
-      return [await maintain(maintenance, host, view, ignoresLimits ? { ...ready, ...warning } : ready)];
+      const isHeld = () => view.roleLease.stands(assignment.token);
+      return [
+        await maintain(maintenance, host, view, ignoresLimits ? { ...ready, ...warning } : ready, isHeld),
+      ];
     },
   };
 }

@@ -1,0 +1,19 @@
+// The maintenance of a role that moves meanwhile.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { maintain, readyReport } from '../../../src/reconcile/reconciler.ts';
+import { MemoryHost } from '../integrations/memory-host.ts';
+import { clusterView } from '../integrations/views.ts';
+
+test('no step starts after the role has moved', async () => {
+  const ran: string[] = [];
+  const steps = ['a', 'b', 'c'].map(problem => ({ problem, run: async () => void ran.push(problem) }));
+  await maintain(
+    steps,
+    new MemoryHost(),
+    clusterView({ self: { id: 'a', name: 'a', ip: '' }, nodes: [] }),
+    readyReport('s', 'r'),
+    () => ran.length < 2,
+  );
+  assert.deepEqual(ran, ['a', 'b']);
+});
