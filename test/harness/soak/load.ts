@@ -13,16 +13,20 @@ const sbatch = 'sbatch --parsable --mem=10 -D /tmp -o /dev/null';
 const scripts = {
   short: `echo $1 >>${folder}/ran; ${save}`,
   long: `echo $1 >>${folder}/ran; until [ -e ${folder}/end ]; do ${save}; sleep 1; done; echo $1 >>${folder}/finished`,
-  // The three hosts together submit a job every two seconds.
+  // $1 is the number of hosts, which together submit a job every two seconds.
   submit: `for ((n = 1; ; n++)); do
   [ -e ${folder}/end ] && break
   name=$HOSTNAME-$n
   if id=$(${sbatch} ${folder}/short $name 2>>${folder}/errors); then echo $name $id >>${folder}/acknowledged; else echo $name >>${folder}/refused; fi
-  sleep 6
+  sleep $((2 * $1))
 done`,
   // Probes overlap, so that one that hangs does not delay the next.
   probe: `until [ -e ${folder}/end ]; do { timeout 10 squeue >/dev/null 2>&1 && date +%s%3N >>${folder}/answers; } & sleep 1; done; wait`,
 };
+
+/** With k3s, each of five hosts has one core for jobs. One host at each site stays free, or no short job would run before the end. */
+const withLongJob = (hosts: readonly Host[]) =>
+  hosts.filter(({ name }) => hosts.length < 5 || !['node-c', 'node-e'].includes(name));
 
 export async function beginLoad({ hosts }: Lab): Promise<void> {
   for (const host of hosts) {
@@ -31,12 +35,13 @@ export async function beginLoad({ hosts }: Lab): Promise<void> {
       host.writeFile(`${folder}/${name}`, `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   }
   for (const host of hosts) {
-    await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
+    if (withLongJob(hosts).includes(host))
+      await done(host, asUser(`${sbatch} -w ${host.name} ${folder}/long long-${host.name}`));
     for (const name of ['submit', 'probe'])
-      await shell(host, `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name}`);
+      await shell(host, `systemd-run --quiet --unit=${name} --uid=${user} ${folder}/${name} ${hosts.length}`);
   }
   const areRunning = async () =>
-    (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === hosts.length;
+    (await linesOf(hosts, `${folder}/ran`)).filter(isLong).length === withLongJob(hosts).length;
   await waitFor(areRunning, { what: 'the long jobs to start', timeoutMs: 60_000 });
 }
 
@@ -46,6 +51,7 @@ const isLong = (name: string) => name.startsWith('long-');
 export async function endLoad({ hosts }: Lab, faultEndsMs: readonly number[]) {
   const [first] = hosts as [Host];
   const lines = (name: string) => linesOf(hosts, `${folder}/${name}`);
+  const ranInTime = (await lines('ran')).filter(name => !isLong(name)).length;
   for (const host of hosts)
     await shell(host, `touch ${folder}/end; while systemctl is-active --quiet submit; do sleep 0.2; done`);
   const reasons = async () =>
@@ -71,9 +77,11 @@ export async function endLoad({ hosts }: Lab, faultEndsMs: readonly number[]) {
     jobs: acknowledged.length,
     lost: Math.max(0, acknowledged.filter(([name = '']) => !ran.includes(name)).length - held),
     held,
+    /** The jobs that had not started when the faults ended. */
+    late: Math.max(0, acknowledged.length - ranInTime),
     ranTwice: ran.length - new Set(ran).size,
     reusedIds: acknowledged.length - new Set(acknowledged.map(([, id]) => id)).size,
-    killed: hosts.length - (await lines('finished')).length + ran.filter(isLong).length - hosts.length,
+    killed: ran.filter(isLong).length - (await lines('finished')).length,
     failedWrites: (await lines('failed-writes')).length,
     refused: (await lines('refused')).length,
     errors: await lines('errors'),

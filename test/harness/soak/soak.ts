@@ -71,6 +71,12 @@ export async function soak(
   return [
     { what: 'faults', value: faultEndsMs.length },
     { what: 'jobs', value: counts.jobs },
+    {
+      what: 'jobs that ran only afterwards',
+      value: counts.late,
+      most: Math.floor(counts.jobs / 2),
+      isTime: true,
+    },
     { what: 'jobs lost', value: counts.lost, most: 0 },
     { what: 'jobs held', value: counts.held, most: 0 },
     { what: 'jobs run twice', value: counts.ranTwice, most: 0 },
