@@ -1,6 +1,8 @@
 // Kills the daemons of a member, and breaks its storage. The cluster must say so, and must repair itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { mariadbd } from '../../../src/integrations/slurm/accounting/database.ts';
+import { slurmctld } from '../../../src/integrations/slurm/daemons/daemons.ts';
 import { done } from '../../harness/cluster/agent-service.ts';
 import {
   asUser,
@@ -62,7 +64,18 @@ for (const [name, pattern] of Object.entries(daemons))
 
 test('the accounting has every one of these jobs', async () => {
   const count = Object.keys(daemons).length + 1;
-  await untilOutput(host, 'sacct -a -X -n -P -o state', new RegExp(`^(COMPLETED\\n){${count}}$`));
+  await untilOutput(host, 'sacct -u ada -X -n -P -o state', new RegExp(`^(COMPLETED\\n){${count}}$`));
+});
+
+test('a daemon whose PID file names a process that has ended is replaced, and runs only once', async () => {
+  for (const { program, pidFile } of [mariadbd, slurmctld]) {
+    const pid = (await shell(host, `pgrep --exact ${program}`)).trim();
+    await shell(host, `sh -c 'echo $$' >${pidFile}`);
+    await untilOutput(host, `ps -o comm= -p ${pid} || echo ended`, /^ended/);
+    await untilSettled(lab);
+    assert.equal(await shell(host, `pgrep --count --exact ${program}`), '1\n');
+  }
+  await runJobOn(host);
 });
 
 test('/cluster is mounted again while a shell is inside it, and a job that is launched meanwhile waits', async () => {

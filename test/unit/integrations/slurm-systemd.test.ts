@@ -26,6 +26,7 @@ function withSystemd(host: MemoryHost): string[] {
     return on.programs.get(program)?.(rest, on, input) ?? { exitCode: 1 };
   });
   host.programs.set('systemctl', ([verb = '', ...units]) => {
+    if (verb === 'show') return {};
     calls.push(
       `${verb} ${units.join(' ')}, slurm.conf ${host.text('/etc/slurm/slurm.conf') === '' ? 'absent' : 'there'}`,
     );
@@ -119,6 +120,25 @@ test('if a daemon dies before it opens its log, the report quotes the journal', 
   assert.match(worker().detail, /running slurmd .*failed: fatal: no cgroup plugin/);
 });
 
+test('a daemon whose start has timed out, but still succeeds, is not started again', async () => {
+  const { node, host } = await machine(({ programs }) => {
+    const [run, systemctl] = [programs.get('systemd-run'), programs.get('systemctl')];
+    const late: (() => unknown)[] = [];
+    programs.set('systemd-run', (args, ...rest) => {
+      if (!args.includes('slurmd')) return run?.(args, ...rest) ?? {};
+      late.push(() => run?.(args, ...rest));
+      return { exitCode: -1, stderr: 'did not finish' };
+    });
+    programs.set('systemctl', (args, ...rest) => {
+      if (late.length === 0 || args[0] !== 'show') return systemctl?.(args, ...rest) ?? {};
+      late.pop()?.();
+      return { stdout: 'MainPID=7\n' };
+    });
+  });
+  assert.deepEqual(states(node), ready);
+  assert.equal(host.commands.filter(each => each.includes('-- slurmd -D')).length, 1);
+});
+
 test('packaged units are masked once before slurm.conf is written, and again after somebody unmasks one', async () => {
   const { bench, node, host, calls } = await machine();
   assert.deepEqual(calls, ['mask slurmctld.service slurmd.service munge.service, slurm.conf absent']);
@@ -132,7 +152,9 @@ test('packaged units are masked once before slurm.conf is written, and again aft
 
 test('if a unit cannot be masked, no daemon of SLURM starts, and the report contains the fix', async () => {
   const refuse = ({ programs }: MemoryHost) =>
-    programs.set('systemctl', () => ({ exitCode: 1, stderr: 'File already exists' }));
+    programs.set('systemctl', ([verb]) =>
+      verb === 'show' ? {} : { exitCode: 1, stderr: 'File already exists' },
+    );
   const { node, host } = await machine(refuse);
   const { state, reason, detail } = reportOf(node, 'controller');
   assert.deepEqual([state, reason], ['failing', 'unit-not-masked']);

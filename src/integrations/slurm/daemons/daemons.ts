@@ -76,6 +76,9 @@ export async function pidsOf(host: Host, daemons: readonly Daemon[]): Promise<st
   return (await Promise.all(daemons.map(each => pidOf(host, each)))).join();
 }
 
+/** How long an earlier start gets, which is already known to be slow. Each look starts systemctl. */
+const earlierStart = { timeoutMs: 15_000, pollMs: 250 };
+
 type Command = readonly [string, ...string[]];
 
 /** Returns `command` with a prefix that runs it as the system account `user`. The group slurm may use the disk's reserve. */
@@ -103,6 +106,7 @@ export async function startDaemon(
 ): Promise<void> {
   const { program, log, ports = [] } = daemon;
   const isRunning = async () => (await pidOf(host, daemon)) !== undefined;
+  if (await hasSystemd(host)) await awaitEarlierStart(host, daemon);
   if (await isRunning()) return;
   // Ignore existing log lines, which describe earlier problems.
   const logLength = await sizeOf(host, log);
@@ -119,6 +123,23 @@ export async function startDaemon(
   const logged = await logEnd(host, log, logLength);
   const printed = unit === undefined ? await textOrEmpty(host, errorFile) : await journalOf(host, unit);
   throw errorFrom(attempt(daemon), fatalLineOf(logged) || fatalLineOf(printed) || stderr);
+}
+
+/**
+ * Waits until an earlier start has written its PID file or has ended, and stops it otherwise. A start that has timed out can still succeed.
+ * A second daemon would then overwrite the PID file and exit, and the agent would never find the first one again.
+ * @throws ServiceError if systemd does not answer
+ */
+async function awaitEarlierStart(host: Host, daemon: Daemon): Promise<void> {
+  const onUnits = async (...args: readonly string[]) => {
+    const argv = [...args, `clusteros-${daemon.program}-*.service`];
+    const { exitCode, stdout, stderr } = await host.run('systemctl', argv, { timeoutMs: commandTimeoutMs });
+    if (exitCode !== 0) throw errorFrom(attempt(daemon), stderr);
+    return stdout;
+  };
+  const isSettled = async () =>
+    (await pidOf(host, daemon)) !== undefined || !/[1-9]/.test(await onUnits('show', '--property=MainPID'));
+  if (!(await waitUntil(host, earlierStart, isSettled))) await onUnits('stop');
 }
 
 /**
