@@ -44,6 +44,9 @@ step('a job that fills the scratch space of all members stops only its user, who
   assert.deepEqual(await onAll('find /scratch/*/.tmpdirs -mindepth 1'), ['', '', '']);
   await guide.follow('Change the scratch space', shellOn(a, '/root'), { values: { '500G': '1500M' } });
   assert.match(await shell(a, 'df -m --output=size /scratch'), /\b1500\n/);
+  // The node registers again with its new size, and cannot be named meanwhile.
+  await untilOutput(a, 'sinfo -h -n node-a -o %d', /^9\d\d$/m);
+  await waitForHealthy(a);
   guide.assertFinished();
 });
 

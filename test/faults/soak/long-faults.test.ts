@@ -67,7 +67,7 @@ test('a worker that is cut off for three minutes gets no new jobs, and finishes 
   await until(
     controller,
     { what: 'the records of the jobs' },
-    async () => (await shell(controller, 'sacct -a -X -D -n -P -o state')) === 'COMPLETED\n'.repeat(3),
+    async () => (await shell(controller, 'sacct -u ada -X -D -n -P -o state')) === 'COMPLETED\n'.repeat(3),
   );
   await untilSettled(lab);
   assert.equal(await controllerStarts(lab), starts + 1, 'only the new settings have restarted slurmctld');
