@@ -52,12 +52,12 @@ for (const [firmware, command] of [
   ['uefi', 'clusterctl init --no-tailscale --address 10.0.2.15 --timeout 25m'],
   ['bios', 'clusterctl wait --for healthy --timeout 25m'],
 ] as const)
-  test(`the disk boots with ${firmware}, and runs a job after "${command}"`, async t => {
+  test(`the disk boots with ${firmware}, and runs a job after "${command}"`, async () => {
     const machine = new DiskMachine({ folder: site.folder, name: firmware, firmware, disks: [target] });
     await machine.whileOn(async () => {
       assert.equal(await machine.must('findmnt -no SOURCE /'), '/dev/vda3');
       assert.equal(await machine.must('test -d /sys/firmware/efi && echo uefi || echo bios'), firmware);
-      t.diagnostic(await machine.must(command, long));
+      await machine.must(command, long);
       assert.equal(await machine.must('srun hostname', long), await machine.must('hostname'));
       await machine.shutDown();
     });
