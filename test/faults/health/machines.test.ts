@@ -42,7 +42,7 @@ test('accounting that is turned on after a change of the settings records every 
   await configure('memoryPerCpuMib: 500, accounting: {enabled: true}');
   await untilSettled(lab);
   for (const each of members) await runJobOn(each);
-  await untilOutput(controller, 'sacct -a -X -n -P -o state', /^(COMPLETED\n){3}$/);
+  await untilOutput(controller, 'sacct -u ada -X -n -P -o state', /^(COMPLETED\n){3}$/);
 });
 
 test('if the database loses the cluster, jobs are recorded again without help', async () => {
@@ -54,7 +54,7 @@ test('if the database loses the cluster, jobs are recorded again without help', 
   await untilStatus(controller, /^slurm +starting .*register/m);
   await untilSettled(lab);
   await runJobOn(worker);
-  await untilOutput(controller, 'sacct -a -X -n -P -o state', /COMPLETED/);
+  await untilOutput(controller, 'sacct -u ada -X -n -P -o state', /COMPLETED/);
 });
 
 test('a node that SLURM has drained returns once its checks pass, and not before', async () => {

@@ -185,7 +185,10 @@ export class DiskMachine {
 
   /** Shuts down with systemd, so that all data is written to the disks. */
   async shutDown(): Promise<void> {
-    await this.run(['systemctl', 'poweroff', '--no-block']);
+    // The shutdown can end the session before systemctl has answered.
+    await this.run(['systemctl', 'poweroff', '--no-block']).catch((error: Error) => {
+      if (!error.message.startsWith('the connection was lost')) throw error;
+    });
     const end = this.#qemu?.exited;
     await Promise.race([end, sleep(powerOffTimeoutMs * this.#slowdown, undefined, { ref: false })]);
     await this.powerOff();
