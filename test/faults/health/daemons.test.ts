@@ -69,11 +69,12 @@ test('the accounting has every one of these jobs', async () => {
 
 test('a daemon whose PID file names a process that has ended is replaced, and runs only once', async () => {
   for (const { program, pidFile } of [mariadbd, slurmctld]) {
-    const pid = (await shell(host, `pgrep --exact ${program}`)).trim();
+    const pid = (await shell(host, `cat ${pidFile}`)).trim();
     await shell(host, `sh -c 'echo $$' >${pidFile}`);
     await untilOutput(host, `ps -o comm= -p ${pid} || echo ended`, /^ended/);
     await untilSettled(lab);
-    assert.equal(await shell(host, `pgrep --count --exact ${program}`), '1\n');
+    // Debian's own MariaDB runs too.
+    assert.equal(await shell(host, `ps -C ${program} -o unit:60= | grep -c ^clusteros-`), '1\n');
   }
   await runJobOn(host);
 });

@@ -63,6 +63,9 @@ export async function soak(
     sizes.push(hosts.slice(0, -2).map(sizeOfAgent));
   }
   await Promise.all(commands);
+  // The probes must see the recovery from the last fault.
+  await controllerOf(lab);
+  await sleep(calmMs);
   say('waiting for the last jobs');
   const counts = await endLoad(lab, faultEndsMs);
   for (const error of new Set(counts.errors)) say(error);
