@@ -101,7 +101,10 @@ testForArm('packages for arm64 can be built on this machine', () => {
   assert.equal(fieldOf(deb, 'Architecture'), 'arm64');
   must('dpkg-deb', ['--extract', deb, join(out, 'tree')]);
   const programFolder = join(out, 'tree/usr/lib/clusteros');
+  const binaries = readdirSync(programFolder)
+    .map(name => ({ name, bytes: readFileSync(join(programFolder, name)) }))
+    .filter(({ bytes }) => bytes.toString('latin1', 0, 2) !== '#!');
+  assert.ok(binaries.length > 0);
   // In the ELF header, e_machine is 183 for AArch64.
-  for (const name of readdirSync(programFolder))
-    assert.equal(readFileSync(join(programFolder, name)).readUInt16LE(18), 183, name);
+  for (const { name, bytes } of binaries) assert.equal(bytes.readUInt16LE(18), 183, name);
 });

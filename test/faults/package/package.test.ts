@@ -11,10 +11,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, before } from 'node:test';
 import { ownArchitecture as architecture } from '../../../deploy/package/architectures.ts';
 import { programs } from '../../../deploy/package/program/names.ts';
+import { jobProgram } from '../../../src/model/containers.ts';
 import { must } from '../../harness/command.ts';
 import type { Child } from '../../harness/lab/child.ts';
 import { DebianTree } from '../../harness/package/debian-tree.ts';
@@ -26,7 +27,8 @@ import { testUnless } from '../../harness/test-unless.ts';
 const missing = missingForPackage();
 const test = testUnless(missing);
 const [former, version] = ['1.0.0', '1.1.0'];
-const names = Object.keys(programs);
+/** The programs on the PATH. */
+const names = Object.keys(programs).filter(name => name !== basename(jobProgram));
 const keepSettings = ['-o', 'Dpkg::Options::=--force-confold'];
 const install = ['apt-get', 'install', '--yes', '--no-install-recommends', ...keepSettings];
 let folder: string;
@@ -104,6 +106,7 @@ test('every program in bin/ runs on a machine without Node', async () => {
     assert.match(await tree.must(['sh', '-c', `find /usr/share/man -name "${name}.*"`]), /[18]\.gz\n$/);
   }
   assert.match(await tree.must(['node-agent', 'version']), new RegExp(`node-agent ${former} `));
+  assert.match(await tree.must([jobProgram, '--help']), /Usage: clusteros-job /);
   const { exitCode, stderr } = await tree.run(['/usr/lib/clusteros/clusteros']);
   assert.deepEqual([exitCode, /hint: .*clusterctl/.test(stderr)], [2, true]);
 });
