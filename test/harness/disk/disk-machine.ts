@@ -14,7 +14,7 @@ import {
   memoryMib as usualMemoryMib,
 } from '../image/limits.ts';
 import { acceleration } from '../image/requirements.ts';
-import { Shell } from '../image/shell.ts';
+import { ignoreLostConnection, Shell } from '../image/shell.ts';
 import { Child } from '../lab/child.ts';
 import { environment, type RunOptions, type RunResult } from '../lab/machine.ts';
 import { explainFailure, machinesInUse } from '../post-mortem.ts';
@@ -185,10 +185,7 @@ export class DiskMachine {
 
   /** Shuts down with systemd, so that all data is written to the disks. */
   async shutDown(): Promise<void> {
-    // The shutdown can end the session before systemctl has answered.
-    await this.run(['systemctl', 'poweroff', '--no-block']).catch((error: Error) => {
-      if (!error.message.startsWith('the connection was lost')) throw error;
-    });
+    await this.run(['systemctl', 'poweroff', '--no-block']).catch(ignoreLostConnection);
     const end = this.#qemu?.exited;
     await Promise.race([end, sleep(powerOffTimeoutMs * this.#slowdown, undefined, { ref: false })]);
     await this.powerOff();

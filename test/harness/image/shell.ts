@@ -93,3 +93,8 @@ export class Shell {
 function quoted(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
+
+/** For a command that shuts the machine down, which can end the session before the command has answered. @throws any other error */
+export function ignoreLostConnection(error: Error): void {
+  if (!error.message.includes('the connection was lost')) throw error;
+}

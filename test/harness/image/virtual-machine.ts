@@ -19,7 +19,7 @@ import {
 } from './limits.ts';
 import type { MachineRoot } from './machine-root.ts';
 import { acceleration } from './requirements.ts';
-import { Shell } from './shell.ts';
+import { ignoreLostConnection, Shell } from './shell.ts';
 
 export interface MachineMake {
   readonly name: string;
@@ -103,7 +103,7 @@ export class VirtualMachine {
 
   /** Shuts down with systemd. @throws Error with the last lines of the console output if it takes too long */
   async shutDown(): Promise<void> {
-    await this.run(['systemctl', 'poweroff', '--no-block']);
+    await this.run(['systemctl', 'poweroff', '--no-block']).catch(ignoreLostConnection);
     const end = this.#qemu?.exited;
     const late = sleep(powerOffTimeoutMs, 'late' as const, { ref: false });
     const how = await Promise.race([end, late]);
