@@ -11,6 +11,8 @@ export const usedMs = (host: Host): number =>
 export interface AgentSize {
   readonly pid: number;
   readonly residentBytes: number;
+  /** The part of `residentBytes` in which a leak would show. The rest are pages of files, which the kernel drops and reads again at will. */
+  readonly anonymousBytes: number;
   readonly descriptors: number;
 }
 
@@ -18,6 +20,12 @@ export interface AgentSize {
 export function sizeOfAgent(host: Host): AgentSize {
   // The first process is the oldest.
   const pid = Number.parseInt(host.readFile(`${group}/cgroup.procs`), 10);
-  const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
-  return { pid, residentBytes: residentKib * 1024, descriptors: readdirSync(`/proc/${pid}/fd`).length };
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const bytesOf = (field: string) => Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1]) * 1024;
+  return {
+    pid,
+    residentBytes: bytesOf('VmRSS'),
+    anonymousBytes: bytesOf('RssAnon'),
+    descriptors: readdirSync(`/proc/${pid}/fd`).length,
+  };
 }

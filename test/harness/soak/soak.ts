@@ -103,7 +103,7 @@ export async function soak(
 function growthRows(sizes: readonly (readonly AgentSize[])[], say: (line: string) => void): readonly Row[] {
   const quarter = Math.floor(sizes.length / 4);
   const agents = (sizes[0] ?? []).map((_, at) => sizes.map(all => all[at] as AgentSize));
-  const growthOf = (key: 'residentBytes' | 'descriptors', unit: number) => {
+  const growthOf = (key: 'anonymousBytes' | 'descriptors', unit: number) => {
     const least = (some: readonly AgentSize[]) => Math.round(Math.min(...some.map(each => each[key])) / unit);
     const pairs = agents.map(
       all => [least(all.slice(quarter, 2 * quarter)), least(all.slice(-quarter))] as const,
@@ -114,7 +114,7 @@ function growthRows(sizes: readonly (readonly AgentSize[])[], say: (line: string
   const restarted = agents.filter(all => new Set(all.map(({ pid }) => pid)).size > 1);
   return [
     { what: 'agents that restarted unasked', value: restarted.length, most: 0 },
-    { what: 'growth of an agent, MiB', value: growthOf('residentBytes', 2 ** 20), most: 10 },
+    { what: 'growth of an agent, MiB', value: growthOf('anonymousBytes', 2 ** 20), most: 10 },
     { what: 'growth of an agent, descriptors', value: growthOf('descriptors', 1), most: 5 },
   ];
 }
