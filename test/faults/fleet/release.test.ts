@@ -63,6 +63,7 @@ testUnless(missingForFleet() ?? missingForBuild('arm64'))(
         .filter(name => !name.endsWith('_all.deb'))
         .map(name => name.replace(/restic_.*_/, 'restic_')),
       [
+        '-apptainer_1.5.3_amd64',
         '-k3s_1.35.1+k3s1_amd64',
         '-k3s_1.35.1+k3s1_arm64',
         '-restic_amd64',
