@@ -12,8 +12,8 @@ export const outputDrainMs = 100;
 export const stuckAfterMs = 1000;
 /** Maximum size of a command's output, in bytes. Further output is discarded, so that a program cannot exhaust the agent's memory. */
 export const outputBytesMax = 1024 * 1024;
-/** Timeout for `slurmd -V`, `k3s --version` and `uname`. These commands run in parallel with nvidia-smi, so they do not delay agent startup. */
-export const versionQueryTimeoutMs = 2000;
+/** Timeout for `slurmd -V`, `k3s --version` and `uname`. A version that is missed stays unknown, and k3s has needed 7 s on an overloaded machine. */
+export const versionQueryTimeoutMs = 15_000;
 /** Earliest plausible time, in milliseconds since the Unix epoch (1 January 2026). ClusterOS did not exist before then, so a clock that shows an earlier time was never set. */
 export const clockEarliestMs = 1_767_225_600_000;
 /** Lowest UID and GID of an ordinary user. Lower IDs belong to the system (Debian policy, 9.2.2). */

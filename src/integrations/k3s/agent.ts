@@ -9,7 +9,7 @@ import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { action, type Step } from '../../reconcile/step.ts';
 import { ownStatus } from './api/member-requests.ts';
-import { caSecret, files } from './names.ts';
+import { caSecret, files, roles } from './names.ts';
 import { agentConfig, essenceOf, joinLineOf, urlOf } from './node/config-file.ts';
 import { fixedByCoordinator } from './node/failures.ts';
 import { FlannelWatch } from './node/flannel.ts';
@@ -17,7 +17,7 @@ import { writeInstallation } from './node/installation-record.ts';
 import { forgetKubelet, inspect, letIn, type Means, writeConfig, writeSecret } from './node/local-k3s.ts';
 import { logOf, startK3s, stopK3s } from './node/service-unit.ts';
 import { skewOf, versionOf } from './versions.ts';
-import { leaveOf, readyServers } from './view.ts';
+import { holdersOf, leaveOf, readyServers } from './view.ts';
 
 export class K3sAgent {
   readonly #means: Means;
@@ -38,7 +38,9 @@ export class K3sAgent {
     const { running, traces, installation, config } = own;
     const [server] = readyServers(view);
     const isLeaving = leaveOf(view, view.self.id) !== undefined;
-    const skew = server && !running ? skewOf(versionOf(own.member), versionOf(server)) : '';
+    // A k3s that starts while all servers are down would join them when they return.
+    const anyServer = server ?? holdersOf(view, roles.server)[0]?.member;
+    const skew = anyServer && !running ? skewOf(versionOf(own.member), versionOf(anyServer)) : '';
     if (skew !== '') throw new ServiceError('version-skew', true, skew);
     if (isLeaving && !running)
       throw new Waiting('ready', "k3s has stopped: this node's role is being unassigned");

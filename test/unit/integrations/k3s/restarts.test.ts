@@ -232,3 +232,21 @@ for (const [what, bookedMib, restarts] of [
     await bench.rounds(500);
     assert.deepEqual(starts(bench), expected);
   });
+
+test('a k3s that is newer than the servers does not start, even while no server is known to be ready', async () => {
+  const bench = await readyBench(4);
+  const doris = bench.node('doris');
+  const servers = bench.nodes.filter(node => node !== doris);
+  const { capabilities } = doris;
+  for (const node of servers) {
+    node.capabilities = [...node.capabilities, 'k3s=v1.34.9'];
+    node.state = 'dead';
+  }
+  doris.capabilities = [...capabilities, 'k3s=v1.35.1'];
+  const before = bench.starts(doris);
+  bench.k3s.kill(doris.machine);
+  await bench.rounds(100);
+  assert.deepEqual(bench.starts(doris), before);
+  doris.capabilities = [...capabilities, 'k3s=v1.34.9'];
+  await bench.until(() => doris.machine.life !== undefined, 'a compatible k3s to start without a server');
+});
