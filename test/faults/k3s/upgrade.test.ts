@@ -33,9 +33,11 @@ async function install(name: string, version = k3sVersion): Promise<void> {
   await cluster.restart(name, {}, { PATH: pathWith(version) });
 }
 
+/** Only a server has a kubeconfig, and any of the four machines may be the agent. */
+const anyServer = async () => cluster.lab.host((await membersWith('server', cluster.first))[0] ?? '');
+
 async function releaseOf(name: string): Promise<string | undefined> {
-  const server = cluster.lab.host((await membersWith('server', cluster.first))[0] ?? '');
-  const node = (await nodesOn(server)).find(({ metadata }) => metadata.name === name);
+  const node = (await nodesOn(await anyServer())).find(({ metadata }) => metadata.name === name);
   return node?.status.nodeInfo.kubeletVersion;
 }
 
@@ -54,7 +56,7 @@ test('three servers and an agent run the older release', async () => {
   await untilRoles(cluster.first, { server: 3, agent: 1 });
   await untilWhole(cluster.first, cluster.lab.hosts);
   for (const { name } of cluster.lab.hosts) assert.equal(await releaseOf(name), olderK3sVersion);
-  await kubectl(cluster.first, ['create', 'configmap', 'before', '--from-literal=release=old']);
+  await kubectl(await anyServer(), ['create', 'configmap', 'before', '--from-literal=release=old']);
   await done(cluster.first, ['k3s', 'snapshot', 'save', '--name', 'before-upgrade'], 120_000);
 });
 
@@ -85,14 +87,13 @@ test('after the servers have been upgraded one at a time, the agent starts', asy
 
 test('installing the old program and restoring a snapshot downgrades k3s', async () => {
   const [agent = ''] = await membersWith('agent', cluster.first);
-  await kubectl(cluster.first, ['create', 'configmap', 'after']);
+  await kubectl(await anyServer(), ['create', 'configmap', 'after']);
   for (const { name } of cluster.lab.hosts) await install(name, olderK3sVersion);
   await done(cluster.first, ['k3s', 'recover', '--snapshot', 'before-upgrade', '--yes'], 600_000);
   await untilRoles(cluster.first, { server: 3, agent: 1 });
   await restartK3s(agent);
   for (const { name } of cluster.lab.hosts) await untilRunning(name, olderK3sVersion);
   await untilWhole(cluster.first, cluster.lab.hosts);
-  const [server = ''] = await membersWith('server', cluster.first);
-  const kept = await kubectl(cluster.lab.host(server), ['get', 'configmaps', '-o', 'name']);
+  const kept = await kubectl(await anyServer(), ['get', 'configmaps', '-o', 'name']);
   assert.deepEqual([kept.includes('configmap/before'), kept.includes('configmap/after')], [true, false]);
 });
