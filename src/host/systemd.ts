@@ -1,9 +1,11 @@
 // Detects systemd, runs systemctl, and starts commands in units of their own.
+
 import { randomUUID } from 'node:crypto';
 import { ServiceError } from '../model/service-error.ts';
 import { keepFiles, logEnd, textOf } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
+import { untraceable } from './untraceable.ts';
 
 export async function hasSystemd(host: Host): Promise<boolean> {
   return (await textOf(host, '/proc/1/comm'))?.trim() === 'systemd';
@@ -84,8 +86,8 @@ export async function startTask(host: Host, command: readonly string[], unit: Tr
 }
 
 /**
- * Runs a command as a user, outside the agent's unit. The user can take control of any process with their UID, and inside the unit such a
- * process could bind the cluster's ports, use the agent's priority, and tell systemd that the agent hangs.
+ * Runs a command as a user, who cannot attach to it. It works on her input, so it also stays outside the agent's unit. There, it could
+ * bind the cluster's ports, use the agent's priority, and tell systemd that the agent hangs.
  * @param command the arguments of setpriv(1)
  */
 export async function runAsUser(
@@ -93,9 +95,14 @@ export async function runAsUser(
   command: readonly string[],
   options: RunOptions,
 ): Promise<Outcome> {
-  if (!(await hasSystemd(host))) return host.run('setpriv', command, options);
+  if (!(await hasSystemd(host))) return host.run('setpriv', [...untraceable, ...command], options);
   const scope = { type: 'scope', properties: ['Slice=user.slice'] } as const;
-  return runInUnit(host, ['choom', '--adjust', '0', '--', 'setpriv', ...command], scope, options);
+  return runInUnit(
+    host,
+    ['choom', '--adjust', '0', '--', 'setpriv', ...untraceable, ...command],
+    scope,
+    options,
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 // Works on the files of an account that a machine had before it joined.
 import { randomUUID } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
+import { untraceable } from '../host/untraceable.ts';
 import { storageFacts } from '../integrations/gluster/facts.ts';
 import { sharedFolder } from '../model/home.ts';
 import type { InputOf } from '../model/tasks.ts';
@@ -71,7 +72,12 @@ export async function copyHome(
   work: Work,
 ): Promise<null> {
   topOf(shared);
-  const user = [`--reuid=${account.uid}`, `--regid=${account.gids[0]}`, `--groups=${account.gids}`];
+  const user = [
+    ...untraceable,
+    `--reuid=${account.uid}`,
+    `--regid=${account.gids[0]}`,
+    `--groups=${account.gids}`,
+  ];
   const options = [
     ...['--archive', '--hard-links', '--sparse', '--one-file-system', '--fsync'],
     // With one ending for all runs, the copy from a second member would replace what the first has kept.

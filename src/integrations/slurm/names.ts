@@ -69,6 +69,8 @@ export const files = {
 } as const;
 
 export const folders = {
+  /** slurmd creates its scope here, with a control group for each job. */
+  scopes: '/sys/fs/cgroup/system.slice',
   state: '/var/lib/slurm/slurmctld',
   stateParent: '/var/lib/slurm',
   /** Data folder for the accounting database, which runs only on the controller's machine. */

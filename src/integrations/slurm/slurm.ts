@@ -63,6 +63,7 @@ import { recoveryGroup } from './unsaved-jobs/recovery-group.ts';
 import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
+import { outOfMemoryGroup } from './worker/job-cgroups.ts';
 import { registeredNode } from './worker/registration.ts';
 import { StuckSteps } from './worker/stuck-steps.ts';
 import { runTrial, Trial } from './worker/trial.ts';
@@ -165,6 +166,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
     roleGroups: [
       controllerGroup(parts),
       workerGroup(parts),
+      outOfMemoryGroup(),
       accountingGroup(parts),
       recoveryGroup(parts),
       gpuUses,

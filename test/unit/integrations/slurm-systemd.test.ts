@@ -3,7 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { slurmCapabilities } from '../../../src/integrations/slurm/capabilities.ts';
+import { nodesFrom } from '../../../src/integrations/slurm/commands.ts';
 import { supervisedSlurmctld } from '../../../src/integrations/slurm/controller/lease.ts';
+import { outOfMemoryGroup } from '../../../src/integrations/slurm/worker/job-cgroups.ts';
+import { StuckSteps } from '../../../src/integrations/slurm/worker/stuck-steps.ts';
 import type { MemoryHost } from './memory-host.ts';
 import { Bench, reportOf, states } from './slurm-bench.ts';
 
@@ -195,4 +198,43 @@ test('a removed member ends only its own job steps, even if it had another name 
   const updates = host.commands.filter(command => command.includes('state=down'));
   assert.deepEqual(updates, ['scontrol update nodename=atlas state=down reason=ClusterOS: removed']);
   assert.equal(left, 'some job steps are still running: atlas_17.batch');
+});
+
+const stepGroup = (job: number) =>
+  `/sys/fs/cgroup/system.slice/atlas_slurmstepd.scope/job_${job}/step_batch/user`;
+
+/** Like {@link machine}, with a list of the control groups that were killed. */
+async function machineWithJobs() {
+  const { bench, node, host } = await machine();
+  const killed: (string | undefined)[] = [];
+  host.programs.set('timeout', args => {
+    killed.push(args.at(-1));
+    return {};
+  });
+  return { host, killed, viewAt: (seconds: number) => ({ ...bench.view(node), wallMs: 1000 * seconds }) };
+}
+
+test('a step is killed if it keeps losing many processes for lack of memory, but not for a few or for one burst', async () => {
+  const { host, killed, viewAt } = await machineWithJobs();
+  const group = outOfMemoryGroup();
+  for (let seconds = 0; seconds <= 600; seconds += 10) {
+    const kills = { 1: 5 * seconds, 2: 1000 + seconds / 5, 3: seconds < 100 ? 0 : 200 };
+    for (const [job, count] of Object.entries(kills))
+      host.put(`${stepGroup(Number(job))}/memory.events`, `oom 9999\noom_kill ${count}\n`);
+    await group.pass(host, viewAt(seconds), () => {});
+  }
+  assert.deepEqual([...new Set(killed)], [stepGroup(1)]);
+});
+
+test("the programs of a job that does not end are killed, but only after the lab's KillWait", async () => {
+  const { host, killed, viewAt } = await machineWithJobs();
+  for (const job of [1, 12]) host.put(`${stepGroup(job)}/cgroup.kill`, '');
+  host.programs.set('squeue', () => ({ stdout: '1 eve\n' }));
+  host.programs.set('scontrol', () => ({ stdout: 'KillWait                = 120 sec\n' }));
+  const [node] = nodesFrom('NodeName=atlas State=IDLE+COMPLETING\n');
+  const stuck = new StuckSteps();
+  for (const seconds of [0, 110]) await stuck.end(host, viewAt(seconds), node);
+  assert.deepEqual(killed, []);
+  await stuck.end(host, viewAt(130), node);
+  assert.deepEqual(killed, [stepGroup(1)]);
 });

@@ -159,7 +159,15 @@ test('each job is resubmitted once with its script and environment, and its file
   assert.ok(first && second);
   assert.equal(first.script, '#!/bin/sh\n');
   assert.match(first.environment, /SECRET=s3cret/);
-  assert.deepEqual(first.args.slice(0, 5), ['--reuid=5', '--regid=60', '--init-groups', 'env', '-i']);
+  assert.deepEqual(first.args.slice(0, 7), [
+    '--inh-caps=+audit_write',
+    '--ambient-caps=+audit_write',
+    '--reuid=5',
+    '--regid=60',
+    '--init-groups',
+    'env',
+    '-i',
+  ]);
   for (const each of ['--parsable', '--hold', '--export=ALL', '--time=7', '--open-mode=append'])
     assert.ok(first.args.includes(each), each);
   assert.deepEqual(first.args.slice(-2), ['/run/clusteros-offer/script', 'a b']);

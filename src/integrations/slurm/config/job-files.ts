@@ -2,6 +2,7 @@
 import { confMark } from '../../../host/file-text.ts';
 import { clientFile, homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
+import { untraceable } from '../../../host/untraceable.ts';
 import { jobProgram } from '../../../model/containers.ts';
 import { sharedFolder } from '../../../model/folders.ts';
 import {
@@ -68,6 +69,8 @@ const cgroupConf = `${confMark}
 CgroupPlugin=cgroup/v2
 ConstrainCores=yes
 ConstrainRAMSpace=yes
+# Otherwise, a job beyond its memory would go on in the swap space, and slow the whole machine down.
+ConstrainSwapSpace=yes
 ConstrainDevices=yes
 `;
 
@@ -79,6 +82,8 @@ const epilog = withVariables(
     gpu_jobs: folders.gpuJobs,
     ended_jobs: folders.endedJobs,
     epilogs_kept: epilogsKept,
+    scopes: folders.scopes,
+    untraceable: untraceable.join(' '),
     ...scratchVariables,
   },
   confMark,

@@ -1,9 +1,10 @@
 // Ends job steps that hold a node after their job has ended. slurmstepd opens a job's output before it handles signals, so it waits for ever
-// if that is a named pipe. The node then stays COMPLETING, and gets no jobs.
+// if that is a named pipe. A fork bomb can outlast it too. The node then stays COMPLETING, and gets no jobs.
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import type { ClusterView } from '../../../model/view.ts';
-import { type SlurmNode, squeue } from '../commands.ts';
+import { type SlurmNode, scontrol, squeue } from '../commands.ts';
+import { killPrograms } from './job-cgroups.ts';
 
 /** SLURM kills a job's programs after 10 s (KillWait). */
 const graceMs = 30_000;
@@ -16,6 +17,11 @@ export class StuckSteps {
 
   /** @throws Error that names a job which has been completing for too long */
   async end(host: Host, { wallMs }: ClusterView, node: SlurmNode | undefined): Promise<void> {
+    // Ask first, so that the listing is fresh. A requeued job runs again under the same ID.
+    const waitMs =
+      this.#sinceMs.size > 0 && node?.words.includes('completing')
+        ? await killWaitMs(host)
+        : Number.POSITIVE_INFINITY;
     const listing = node?.words.includes('completing')
       ? await squeue(host, '--nodelist', node.name, '--states', 'completing', '--format', '%A %u')
       : '';
@@ -25,14 +31,22 @@ export class StuckSteps {
       sinceMs: this.#sinceMs.get(id) ?? wallMs,
     }));
     this.#sinceMs = new Map(jobs.map(({ id, sinceMs }) => [id, sinceMs]));
-    for (const { id } of jobs.filter(({ sinceMs }) => wallMs - sinceMs >= graceMs))
+    for (const { id, sinceMs } of jobs.filter(each => wallMs - each.sinceMs >= graceMs)) {
+      if (wallMs - sinceMs > waitMs) await killPrograms(host, id);
       await killEmptySteps(host, id);
+    }
     const late = jobs.find(({ sinceMs }) => wallMs - sinceMs >= reportAfterMs);
     if (late)
       throw new Error(
         `job ${late.id} of ${late.user} does not end: look for its processes, or reboot this member`,
       );
   }
+}
+
+/** A lab may give its jobs more time to save their work. */
+async function killWaitMs(host: Host): Promise<number> {
+  const [, seconds] = /^KillWait\s*= (\d+)/m.exec(await scontrol(host, ['show', 'config'])) ?? [];
+  return 1000 * Number(seconds ?? Number.POSITIVE_INFINITY);
 }
 
 /** A step that still has programs stays, because SLURM drains the node if they cannot be killed. */

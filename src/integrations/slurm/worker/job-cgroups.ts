@@ -1,0 +1,79 @@
+// Ends fork bombs through the control groups of their jobs (the kernel's admin-guide/cgroup-v2). SLURM 24.11 kills one process after
+// another, and loses that race. Its slurmstepd also shares the job's memory, so it starves, and slurmd then hangs while it waits for it.
+import { textOrEmpty } from '../../../host/file-text.ts';
+import type { Host } from '../../../host/host.ts';
+import { commandTimeoutMs } from '../../../host/limits.ts';
+import { readScript } from '../../../host/scripts.ts';
+import { runUnconfined } from '../../../host/systemd.ts';
+import type { RoleGroup } from '../../../reconcile/controller.ts';
+import { confines } from '../config/node-conf.ts';
+import { folders } from '../names.ts';
+
+/** A job may lose some programs for lack of memory and go on, as on any cluster. A fork bomb loses several each second. */
+const stormKills = 50;
+const stormWindowMs = 60_000;
+/** The count must have risen at this many passes, because a large pool of workers can also die in one burst. */
+const stormRises = 3;
+const passMs = 10_000;
+
+const isStorm = (counts: readonly number[]) =>
+  Math.max(...counts) - Math.min(...counts) >= stormKills && new Set(counts).size > stormRises;
+
+/** Returns the control groups with the user's programs, one for each step. They do not contain slurmstepd. @param job an ID; default: all */
+async function stepGroups(host: Host, job = '\\d+'): Promise<readonly string[]> {
+  let paths: readonly string[] = [folders.scopes];
+  for (const pattern of [/slurmstepd\.scope$/, new RegExp(`^job_${job}$`), /^step_/, /^user$/]) {
+    const below = async (path: string) =>
+      (await host.listFolder(path)).filter(name => pattern.test(name)).map(name => `${path}/${name}`);
+    paths = (await Promise.all(paths.map(below))).flat();
+  }
+  return paths;
+}
+
+const killScript = readScript(new URL('./kill-group.sh', import.meta.url));
+/** The agent's own unit cannot write to control groups. */
+const kill = (host: Host, group: string) => runUnconfined(host, ['sh', '-c', killScript, 'sh', group]);
+
+/** Kills all programs of a job on this node at once. Does nothing if jobs have no control groups. @throws ServiceError */
+export async function killPrograms(host: Host, job: string): Promise<void> {
+  for (const group of await stepGroups(host, job)) await kill(host, group);
+}
+
+/** Returns how many processes the kernel has killed for lack of memory; undefined if the step has just ended. */
+async function killsIn(host: Host, group: string): Promise<number | undefined> {
+  const events = await textOrEmpty(host, `${group}/memory.events`).catch(error => {
+    if (error.code === 'ENODEV') return '';
+    throw error;
+  });
+  const [, count] = /^oom_kill (\d+)/m.exec(events) ?? [];
+  return count === undefined ? undefined : Number(count);
+}
+
+/** Ends each step that starts processes as fast as the kernel kills them. SLURM then reports it as out of memory. Needs no working slurmd. */
+export function outOfMemoryGroup(): RoleGroup {
+  /** The number of kills in each step at the last passes, oldest first. */
+  let history = new Map<string, readonly { readonly atMs: number; readonly kills: number }[]>();
+  return {
+    name: 'out-of-memory',
+    isBackground: true,
+    restMs: () => passMs,
+    async pass(host, view) {
+      const groups = confines(view) ? await stepGroups(host) : [];
+      history = new Map([...history].filter(([group]) => groups.includes(group)));
+      for (const group of groups) {
+        const kills = await killsIn(host, group);
+        if (kills === undefined) continue;
+        const recent = (history.get(group) ?? []).filter(
+          ({ atMs }) => Math.abs(view.wallMs - atMs) <= stormWindowMs,
+        );
+        const samples = [...recent, { atMs: view.wallMs, kills }];
+        history.set(group, samples);
+        if (!isStorm(samples.map(each => each.kills))) continue;
+        const message = `killing ${group}: it keeps starting processes for which it has no memory`;
+        await host.run('logger', ['--tag=clusteros', message], { timeoutMs: commandTimeoutMs });
+        await kill(host, group);
+      }
+      return [];
+    },
+  };
+}
