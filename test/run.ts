@@ -1,4 +1,5 @@
 // Runs the tests (CONTRIBUTING.md). No test is ever retried. The exit code is 0 only if at least one test passed and none failed.
+// A journey that did not run counts as failed.
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,8 +7,8 @@ import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFile } from './harness/cluster/installed-package.ts';
 import { diskImage, makeImage, missingForDisk } from './harness/disk/image.ts';
-import { buildK3s, k3sVersion, missingForBuild, olderK3sVersion } from './harness/k3s/build.ts';
-import { canRunOfficialK3s, downloadOfficialK3s, missingK3sPackage } from './harness/k3s/package.ts';
+import { buildK3s, isBuilt, k3sVersion, missingForBuild, olderK3sVersion } from './harness/k3s/build.ts';
+import { buildKernel, missingForKernel } from './harness/kernel/build.ts';
 import { installPackages, isRoot, missingForSystemd } from './harness/lab/requirements.ts';
 import { missingForPackage } from './harness/package/requirements.ts';
 import { suitePackages } from './harness/packages.ts';
@@ -109,24 +110,31 @@ async function prepareTailnet(): Promise<void> {
     await prepare('compile tailscaled and headscale, unless they are cached (takes minutes)', buildTools);
 }
 
-/** Takes k3s from the cache, or downloads it, or compiles it for as long as there is time. */
-async function obtainK3s(): Promise<void> {
-  if (missingK3sPackage() !== undefined && canRunOfficialK3s())
-    await downloadOfficialK3s().catch(({ message }: Error) => console.log(`cannot download k3s: ${message}`));
+/** The areas that cannot run because COMPILE_UNTIL has stopped their compiler. */
+const outOfTime = new Set<string>();
+
+/** Compiles k3s for as long as there is time. */
+async function compileK3sFor(area: string): Promise<void> {
+  if (isBuilt() || missingForBuild() !== '') return;
   const leftMs = Math.round(compileUntilS * 1000 - Date.now());
-  if (missingK3sPackage() === undefined || missingForBuild() !== '' || leftMs <= 0) return;
-  const signal = Number.isFinite(leftMs) ? AbortSignal.timeout(leftMs) : undefined;
-  await buildK3s(console.log, k3sVersion, signal).catch(error => {
-    if (!signal?.aborted) throw error;
-    console.log("the time is up; the next run continues from Go's cache");
-  });
+  if (leftMs > 0) {
+    const signal = Number.isFinite(leftMs) ? AbortSignal.timeout(leftMs) : undefined;
+    await buildK3s(console.log, k3sVersion, signal).catch(error => {
+      if (!signal?.aborted) throw error;
+    });
+  }
+  if (isBuilt()) return;
+  console.log("the time is up; the next run continues from Go's cache");
+  outOfTime.add(area);
 }
 
 /** What an area needs to have built. Tests that lack a requirement say so themselves. */
 async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
   if (area === 'install' || area === 'tailnet') await prepareTailnet();
-  if (area === 'kubernetes') await prepare('get k3s, unless it is cached', obtainK3s);
+  if ((area === 'limits' || area === 'harness') && missingForKernel() === undefined)
+    await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
+  if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', () => compileK3sFor(area));
   if (area === 'k3s' && missingForBuild() === '')
     for (const version of [k3sVersion, olderK3sVersion])
       await prepare(`compile k3s ${version}, unless it is cached`, () => buildK3s(console.log, version));
@@ -161,12 +169,18 @@ async function runAreas(): Promise<void> {
   const isLast = (area: string) => Number(area === 'kubernetes');
   for (const area of asked.toSorted((a, b) => isLast(a) - isLast(b))) {
     const { passed, failed } = results;
+    const skippedBefore = results.skipped.length;
     await prepareArea(area);
     const startMs = Date.now();
     await startFiles(area, areas[area] ?? [], area === 'simulation' ? simulationsAtOnce : 1)();
     const time = `${area} (${Math.round((Date.now() - startMs) / 1000)} s)`;
     if (results.failed > failed) lines.set(area, `FAILED   ${time}`);
-    else lines.set(area, results.passed > passed ? `PASSED   ${time}` : `NOT RUN  ${area}`);
+    else if (results.passed > passed && (suite !== 'e2e' || results.skipped.length === skippedBefore))
+      lines.set(area, `PASSED   ${time}`);
+    else {
+      lines.set(area, `NOT RUN  ${area}`);
+      if (suite === 'e2e' && !outOfTime.has(area)) count(`the journey ${area} did not run`, false);
+    }
   }
   console.log(`\n${[...lines.values()].join('\n')}`);
 }

@@ -12,7 +12,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.command && 240 || 75 }}
+    timeout-minutes: ${{ inputs.command && 240 || 90 }}
     # The tests create network namespaces, control groups and loop devices. An overlay cannot keep its changes on the container's own one.
     container:
       image: debian:13
@@ -29,6 +29,7 @@ jobs:
         with:
           path: |
             ~/.cache/clusteros/k3s
+            ~/.cache/clusteros/kernel
             ~/.cache/clusteros/tailnet
             ~/.cache/go-build
           key: programs-${{ inputs.name || 'ci' }}-${{ github.run_id }}

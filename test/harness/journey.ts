@@ -6,7 +6,7 @@ import { labTree, user } from './cluster/cluster.ts';
 import { installDeb } from './cluster/installed-package.ts';
 import { untilBooted } from './cluster/systemd-cluster.ts';
 import type { Host } from './lab/host.ts';
-import { Lab } from './lab/lab.ts';
+import { Lab, type LabOptions } from './lab/lab.ts';
 import { missingFor, missingForSystemd } from './lab/requirements.ts';
 import { missingForPackage } from './package/requirements.ts';
 import { testUnless } from './test-unless.ts';
@@ -16,7 +16,7 @@ let lab: Lab | undefined;
 
 /**
  * Returns a function that declares the next step of a journey. The steps after a failed one are skipped.
- * @param lacking why this journey cannot run on this computer. It then counts as one skipped test
+ * @param lacking why this journey cannot run on this computer. `make test-e2e` then fails
  */
 export function journey(lacking?: string): (title: string, run: (t: TestContext) => Promise<void>) => void {
   const missing =
@@ -51,15 +51,21 @@ export async function joinCluster(host: Host, member: Host): Promise<void> {
   await asRoot(host, await asRoot(member, 'clusterctl invite'));
 }
 
+/** Boots machines that have the package, but are in no cluster yet. */
+export async function newMachines(options: LabOptions): Promise<Lab> {
+  lab = await Lab.start({ tree: labTree(), ownDisks: true, ...options });
+  await Promise.all(lab.hosts.map(host => untilBooted(host).then(() => installDeb(host))));
+  return lab;
+}
+
 /** Installs the package on `hosts` machines, and makes a cluster of the first three. */
 export async function newLab(hosts: number, diskGib?: number): Promise<Lab> {
-  lab = await Lab.start({ hosts, tree: labTree(), ownDisks: true, diskGib });
-  const [a, b, c] = lab.hosts as [Host, Host, Host];
-  await Promise.all(lab.hosts.map(host => untilBooted(host).then(() => installDeb(host))));
+  const started = await newMachines({ hosts, diskGib });
+  const [a, b, c] = started.hosts as [Host, Host, Host];
   await asRoot(a, 'clusterctl init --no-tailscale --no-shared-homes --no-accounting --no-mpi');
   await Promise.all([joinCluster(b, a), joinCluster(c, a)]);
   await waitForHealthy(a);
-  return lab;
+  return started;
 }
 
 /** Like {@link newLab}, with accounting, replicated homes and a user. Her SSH key is /root/key on the first machine. */

@@ -1,6 +1,7 @@
 // The Debian packages that test/run.ts installs before it runs tests. Some packages are left out on purpose, because they would change this
 // computer at its next boot: cloud-init, docker-registry, mariadb-server, prometheus and qemu-user-static. Tests that need a missing package are skipped
 // with the reason.
+import { kernelPackages } from './kernel/build.ts';
 import { clusterPackages } from './lab/requirements.ts';
 
 const diskTools = ['dosfstools', 'e2fsprogs', 'fdisk', 'gdisk', 'mtools', 'openssh-client', 'rsync'];
@@ -16,6 +17,7 @@ const journeys = [
   ...debianBuilder,
   ...diskTools,
   ...k3sCompiler,
+  ...kernelPackages,
   ...pythonClient,
   'apt-utils',
   'curl',

@@ -5,6 +5,7 @@ import type { Machine } from './lab/machine.ts';
 
 interface Witness extends Pick<Machine, 'name' | 'run'> {
   copyLogs?(folder: string): void;
+  readonly kernelError?: Error | undefined;
 }
 
 /** The lab hosts and virtual machines of this test file. */
@@ -21,6 +22,11 @@ const scripts = {
   errors: `[ ! -d /run/systemd/system ] || journalctl --quiet --priority=err | grep -v ' slurmd\\[' | tail -n 3
 grep -ishE '(error|fatal):' /var/log/slurm/*.log | sort | tail -n 3`,
 };
+
+/** @throws KernelError if the kernel of a machine has failed */
+export function checkKernels(): void {
+  for (const { kernelError } of machinesInUse) if (kernelError) throw kernelError;
+}
 
 /** Never rejects because of a machine, so that the test's own error is the one reported. */
 export async function explainFailure(): Promise<void> {

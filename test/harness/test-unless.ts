@@ -1,7 +1,7 @@
 // Declares tests with special requirements, such as root or SLURM, and skips them on machines that do not meet the requirements.
 
 import { type TestContext, test } from 'node:test';
-import { explainFailure } from './post-mortem.ts';
+import { checkKernels, explainFailure } from './post-mortem.ts';
 
 /**
  * Returns a function that declares a test, like `test` of Node. If the test fails, its machines are examined.
@@ -18,7 +18,8 @@ export function testUnless(missing: string | undefined, timeoutMs?: number) {
       });
       // A hook also runs after a timeout. This one is the first, so the test's own hooks have not stopped the machines yet.
       t.after(() => (t.passed && !hasFailedPart ? undefined : explainFailure()));
-      return run(t);
+      // A failed kernel fails a test that has not noticed, and replaces the error of one that has.
+      return Promise.try(run, t).finally(checkKernels);
     });
   };
 }

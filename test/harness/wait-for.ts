@@ -1,5 +1,6 @@
 // Waits for a condition, with a timeout. Use this instead of a fixed sleep.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { KernelError } from './kernel/console.ts';
 import { waitPollMs, waitTimeoutMs } from './lab/limits.ts';
 
 const pollMsMax = 2000;
@@ -31,6 +32,7 @@ export async function waitFor<T extends NonNullable<unknown> | undefined>(
       const answer = await look();
       if (answer !== undefined && answer !== false) return answer as T as Exclude<T, undefined | false>;
     } catch (error) {
+      if (error instanceof KernelError) throw error;
       cause = error;
     }
     if (isLast) {

@@ -8,6 +8,7 @@ import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
 import { after, before } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { missingForKernel } from '../../harness/kernel/build.ts';
 import { Lab } from '../../harness/lab/lab.ts';
 import { folderOf, removeLab, sweepLabs } from '../../harness/lab/leftovers.ts';
 import { privateFolders } from '../../harness/lab/mount-points.ts';
@@ -172,14 +173,17 @@ test('a command that takes too long is killed, and the error contains its output
   await assert.rejects(slow, /timed out after 3000 ms: so far/);
 });
 
-for (const mode of [[], ['--may-be-kept']])
-  test(`nothing is left of a lab after its process was killed ${mode}`.trimEnd(), async () => {
-    const { held, name, pids } = await startHolder(mode);
-    held.kill('SIGKILL');
-    const look = async () =>
-      (await leftOf(name)).length === 0 && pids.every(pid => identityOf(pid) === undefined);
-    await waitFor(look, { what: `all parts of ${name} to be removed` });
-  });
+for (const mode of [[], ['--may-be-kept'], ['--may-be-kept', '--own-kernel']])
+  (mode.includes('--own-kernel') ? testUnless(missingForKernel()) : test)(
+    `nothing is left of a lab after its process was killed ${mode}`.trimEnd(),
+    async () => {
+      const { held, name, pids } = await startHolder(mode);
+      held.kill('SIGKILL');
+      const look = async () =>
+        (await leftOf(name)).length === 0 && pids.every(pid => identityOf(pid) === undefined);
+      await waitFor(look, { what: `all parts of ${name} to be removed` });
+    },
+  );
 
 test('a kept lab survives the end of its process and the cleanup of other labs', async () => {
   const { held, name, pids } = await startHolder(['--may-be-kept', '--keep']);

@@ -7,7 +7,7 @@ import { shell } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
 import { waitForHealthy } from '../../harness/journey.ts';
 import { k3sVersion, olderK3sVersion } from '../../harness/k3s/build.ts';
-import { publishCompiledK3s } from '../../harness/k3s/package.ts';
+import { publishK3s } from '../../harness/k3s/package.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { missingForK3s } from '../../harness/lab/requirements.ts';
@@ -28,7 +28,7 @@ test('three servers and an agent run the older release', async () => {
   ({ lab, site } = await startFleet(4, 3));
   const first = lab.host('node-a');
   agent = lab.host('node-d');
-  publishCompiledK3s(site, lab.hosts, olderK3sVersion);
+  publishK3s(site, lab.hosts, olderK3sVersion);
   await done(first, ['clusterctl', 'k3s', 'enable'], longMs);
   await waitForHealthy(first);
   await shell(agent, 'systemctl start node-agent');
@@ -36,7 +36,7 @@ test('three servers and an agent run the older release', async () => {
 });
 
 test('the servers are upgraded one at a time before the agent, and the API stays available', async t => {
-  publishCompiledK3s(site, lab.hosts, k3sVersion);
+  publishK3s(site, lab.hosts, k3sVersion);
   const servers = lab.hosts.slice(0, 3);
   const readyz =
     'cd /var/lib/rancher/k3s/server/tls; sleep 1; curl -sfk -m 20 --cert client-admin.crt --key client-admin.key https://127.0.0.1:6443/api/v1/namespaces/default';

@@ -95,7 +95,7 @@ export async function controllerStarts({ hosts }: Lab): Promise<number> {
 
 /** Packages of a machine that people log in to. */
 export const loginPackages =
-  'adduser dbus jq less libpam-systemd make python3-venv restic rsync strace stress-ng sudo'.split(' ');
+  'adduser dbus jq less libpam-systemd make python3-venv restic rsync strace stress-ng sudo udev'.split(' ');
 
 /** The Debian system of the journeys and of the testbed. */
 export const labTree = () => debianTree('trixie', loginPackages);

@@ -21,6 +21,8 @@ export interface LaunchOptions {
   readonly logFile?: string;
   /** True if argv starts with a wrapper, such as nsenter, that forks the actual process. */
   readonly wrapped?: boolean;
+  /** True if the process stands for a command in a guest, and passes signals on (../kernel/remote.py). */
+  readonly isRelay?: boolean;
 }
 
 const signalNumbers: Readonly<Record<string, number>> = { SIGINT: 2, SIGKILL: 9, SIGSEGV: 11, SIGTERM: 15 };
@@ -35,8 +37,10 @@ export class Child {
   #wrapper: ProcessIdentity | undefined;
   #process: ProcessIdentity | undefined;
   #running = true;
+  readonly #isRelay: boolean;
 
-  private constructor(spawned: ChildProcess, log: LogFile | undefined) {
+  private constructor(spawned: ChildProcess, log: LogFile | undefined, isRelay = false) {
+    this.#isRelay = isRelay;
     this.#spawned = spawned;
     // Listen immediately, because output without a listener is lost when the process ends.
     if (spawned.stdout) this.#readLines(spawned.stdout, this.stdout);
@@ -67,7 +71,7 @@ export class Child {
       env: { ...options.env },
       stdio: [options.input === undefined ? 'ignore' : 'pipe', output, output],
     });
-    const child = new Child(spawned, log);
+    const child = new Child(spawned, log, options.isRelay);
     if (log !== undefined) {
       closeSync(log.descriptor);
       spawned.unref();
@@ -96,6 +100,7 @@ export class Child {
 
   /** Sends a signal to the process. @returns whether the process still existed */
   kill(signal: NodeJS.Signals = 'SIGTERM'): boolean {
+    if (signal === 'SIGSTOP' && this.#isRelay) return this.kill('SIGTSTP');
     // nsenter stops itself when its child is stopped, so it needs its own SIGCONT.
     if (signal === 'SIGCONT' && this.#wrapper !== undefined) sendSignal(this.#wrapper, signal);
     return this.#process !== undefined && sendSignal(this.#process, signal);

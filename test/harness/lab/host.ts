@@ -1,9 +1,8 @@
 // A host of a lab. To the programs on it, a host looks like a machine with its own name, address, disk and processes.
-import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { type KernelError, kernelErrorIn } from '../kernel/console.ts';
 import { Child, type LaunchOptions } from './child.ts';
 import { bootTimeoutMs, launchPollMs, reachTimeoutMs } from './limits.ts';
 import {
@@ -15,23 +14,13 @@ import {
   type RunResult,
   resultOf,
 } from './machine.ts';
-import { layOutDisk, privateFolders } from './mount-points.ts';
 import type { Port } from './network.ts';
-import { createDisk, cutDisk, diskMountPoint, imageIn, untilDiskFree } from './own-disk.ts';
 import { childrenOf, isRunning, type ProcessIdentity, sendSignal, untilGone } from './processes.ts';
+import { type System, type SystemOptions, systemAt } from './systems.ts';
 
-const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-const initScript = pathOf('host-init.sh');
-const systemdScript = pathOf('systemd-init.sh');
-const checkout = pathOf('../../..');
-
-export interface HostOptions {
+export interface HostOptions extends SystemOptions {
   /** If false, the kernel kills the host's processes when the process that booted the host ends. */
   readonly outlivesOwner: boolean;
-  /** Folder with a Debian system from `debianTree`, which the host boots with systemd. The checkout is then at /opt/clusteros. */
-  readonly tree?: string | undefined;
-  readonly hasOwnDisk: boolean;
-  readonly diskGib?: number | undefined;
 }
 
 export class Host implements Machine {
@@ -45,16 +34,21 @@ export class Host implements Machine {
     log: '/var/log/node-agent.log',
   };
   readonly #disk: string;
-  readonly #options: HostOptions;
+  readonly #outlivesOwner: boolean;
+  readonly #system: System;
   #init: ProcessIdentity | undefined;
 
   constructor(port: Port, labFolder: string, options: HostOptions) {
     this.name = `node-${port.letter}`;
     this.port = port;
     this.#disk = `${labFolder}/${port.letter}`;
-    this.#options = options;
-    if (options.tree === undefined) layOutDisk(this.#disk);
-    if (options.hasOwnDisk) createDisk(this.#disk, options.diskGib);
+    this.#outlivesOwner = options.outlivesOwner;
+    const root = () => `/proc/${this.initPid}/root`;
+    this.#system = systemAt(
+      { name: this.name, folder: this.#disk, namespace: port.namespace, root },
+      options,
+    );
+    this.#system.createDisk?.();
   }
 
   get ip(): string {
@@ -63,23 +57,19 @@ export class Host implements Machine {
 
   /** Gives a host with systemd that is off a fresh system. */
   async erase(): Promise<void> {
-    if (this.#options.hasOwnDisk) await untilDiskFree(this.#disk);
+    this.#checkKernel();
+    await this.#system.untilDiskFree?.();
     rmSync(this.#disk, { recursive: true });
-    if (this.#options.hasOwnDisk) createDisk(this.#disk, this.#options.diskGib);
+    this.#system.createDisk?.();
   }
 
   /** Boots the host. @throws Error with the output of PID 1 if the host does not become ready */
   async boot(): Promise<void> {
-    const { outlivesOwner, tree, hasOwnDisk } = this.#options;
-    if (hasOwnDisk) await untilDiskFree(this.#disk);
-    const deathWish = outlivesOwner ? [] : ['setpriv', '--pdeathsig', 'KILL', '--'];
+    await this.#system.untilDiskFree?.();
+    const deathWish = this.#outlivesOwner ? [] : ['setpriv', '--pdeathsig', 'KILL', '--'];
     const unshare = 'unshare --mount --uts --pid --ipc --fork --kill-child=KILL --mount-proc'.split(' ');
     const enter = ['ip', 'netns', 'exec', this.port.namespace, ...deathWish];
-    const init =
-      tree === undefined
-        ? [initScript, this.name, this.#disk, ...privateFolders]
-        : [systemdScript, this.name, this.#disk, tree, checkout, this.port.namespace];
-    const child = await Child.launch([...enter, ...unshare, 'bash', ...init], {
+    const child = await Child.launch([...enter, ...unshare, 'bash', ...this.#system.init], {
       env: environment,
       wrapped: true,
     });
@@ -87,6 +77,7 @@ export class Host implements Machine {
     while (!child.stdout.includes('ready')) {
       if (!child.isRunning || performance.now() > deadline) {
         child.kill('SIGKILL');
+        this.#checkKernel();
         throw new Error(
           `${this.name} did not boot: ${child.stderr.join('; ') || `not ready within ${bootTimeoutMs} ms`}`,
         );
@@ -103,14 +94,14 @@ export class Host implements Machine {
 
   /** PID of the host's first process, as seen in the root PID namespace. @throws Error if the host is off */
   get initPid(): number {
-    if (this.#init === undefined || !this.isOn) throw new Error(`${this.name} is off`);
+    if (this.#init === undefined || !this.isOn) throw this.kernelError ?? new Error(`${this.name} is off`);
     return this.#init.pid;
   }
 
   /** Kills all processes on the host at once. Unplug the host first. Otherwise, its peers notice that their connections are closed. */
   async kill(): Promise<void> {
     if (this.#init === undefined) return;
-    if (this.#options.hasOwnDisk && this.isOn) cutDisk(this.#disk, this.outside(diskMountPoint));
+    if (this.isOn) this.#system.cutDisk?.();
     const wrapped = childrenOf(this.#init.pid);
     sendSignal(this.#init, 'SIGKILL');
     await untilGone([this.#init, ...wrapped]);
@@ -119,16 +110,25 @@ export class Host implements Machine {
 
   /** Copies as much of /var/log as can be read to the folder `log` in `folder`, even if the host is off. */
   copyLogs(folder: string): void {
-    const { tree, hasOwnDisk } = this.#options;
-    if (this.isOn || tree === undefined) spawnSync('cp', ['-r', this.outside('/var/log'), folder]);
-    else if (hasOwnDisk)
-      spawnSync('debugfs', ['-c', '-R', 'rdump /changes/var/log .', imageIn(this.#disk)], { cwd: folder });
-    else spawnSync('cp', ['-r', `${this.#disk}/changes/var/log`, folder]);
+    this.#system.copyLogs(folder, this.isOn);
+  }
+
+  /** The first BUG or panic of the host's own kernel, also from an earlier boot. */
+  get kernelError(): KernelError | undefined {
+    return kernelErrorIn(this.#disk, this.name);
+  }
+
+  #checkKernel(): void {
+    const error = this.kernelError;
+    if (error) throw error;
   }
 
   async run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     const { timeoutMs, ...launch } = options;
-    return await resultOf(await this.spawn(argv, launch), [this.name, ...argv].join(' '), timeoutMs);
+    const child = await this.spawn(argv, launch);
+    return await resultOf(child, [this.name, ...argv].join(' '), timeoutMs).finally(() =>
+      this.#checkKernel(),
+    );
   }
 
   async spawn(argv: readonly string[], options: Omit<LaunchOptions, 'wrapped'> = {}): Promise<Child> {
@@ -137,6 +137,7 @@ export class Host implements Machine {
       ...rest,
       env: { ...environment, ...env },
       wrapped: true,
+      isRelay: this.#system.hasRelay ?? false,
       ...(logFile === undefined ? {} : { logFile: this.outside(logFile) }),
     });
   }
@@ -144,7 +145,8 @@ export class Host implements Machine {
   /** Returns the prefix that a command needs to run on this host when it is started from a shell on this computer. */
   enterCommand(): string[] {
     const namespaces = ['--mount', '--uts', '--ipc', '--net', '--pid', '--root', '--wd'];
-    return ['nsenter', '--target', String(this.initPid), ...namespaces];
+    const nsenter = ['nsenter', '--target', String(this.initPid), ...namespaces];
+    return this.#system.enter?.(nsenter) ?? nsenter;
   }
 
   /** Writes a file on the host, and creates its parent folders. @throws Error if the path is not private to the host */
@@ -176,9 +178,6 @@ export class Host implements Machine {
    * @throws Error if the path is not private to the host, or if it is in /run and the host is off
    */
   outside(path: string): string {
-    if (this.#options.tree !== undefined) return `/proc/${this.initPid}/root${path}`;
-    if (privateFolders.some(folder => `${path}/`.startsWith(`${folder}/`))) return `${this.#disk}${path}`;
-    if (path.startsWith('/run/')) return `/proc/${this.initPid}/root${path}`;
-    throw new Error(`${path} is not private to ${this.name}, but shared with the computer that runs the lab`);
+    return this.#system.outside(path);
   }
 }

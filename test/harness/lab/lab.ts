@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { buildKernel } from '../kernel/build.ts';
 import { machinesInUse } from '../post-mortem.ts';
 import { Host } from './host.ts';
 import {
@@ -17,6 +18,7 @@ import {
 import { ensureMountPoints } from './mount-points.ts';
 import { Network, type Wire } from './network.ts';
 import { identityOf } from './processes.ts';
+import type { GuestSize } from './systems.ts';
 
 const janitorProgram = fileURLToPath(new URL('janitor.ts', import.meta.url));
 
@@ -39,6 +41,11 @@ export interface LabOptions {
   readonly ownDisks?: boolean;
   /** The size of each such disk. */
   readonly diskGib?: number | undefined;
+  /**
+   * Gives the first `hosts` hosts (default: all) a kernel and a disk of their own, with cgroup controllers, NFS, DRBD and quotas. They are
+   * several times slower. Needs a `tree` with Python, udev and sftp-server. Call `missingForKernel` first.
+   */
+  readonly ownKernels?: (GuestSize & { readonly hosts?: number }) | undefined;
 }
 
 /** Thirty at once would starve each other. */
@@ -68,7 +75,9 @@ export class Lab {
     tree,
     ownDisks = false,
     diskGib,
+    ownKernels,
   }: LabOptions): Promise<Lab> {
+    if (ownKernels) await buildKernel();
     await sweepLabs();
     labsOfThisProcess += 1;
     const name = `clab-${process.pid}-${labsOfThisProcess}`;
@@ -85,6 +94,7 @@ export class Lab {
             tree: typeof tree === 'object' ? tree[at] : tree,
             hasOwnDisk: ownDisks,
             diskGib,
+            ownKernel: at < (ownKernels?.hosts ?? count) ? ownKernels : undefined,
           }),
       );
       for (let at = 0; at < count; at += bootsAtOnce)
@@ -159,10 +169,12 @@ export class Lab {
     this.#janitor.stdin?.end();
   }
 
-  /** Kills all processes in the lab, and removes everything that the lab created. */
+  /** Kills all processes in the lab, and removes everything that the lab created. @throws KernelError afterwards, if a kernel has failed */
   async stop(): Promise<void> {
     for (const host of this.hosts) machinesInUse.delete(host);
+    const error = this.hosts.map(host => host.kernelError).find(Boolean);
     await takeApart(this.name, this.#janitor);
+    if (error) throw error;
   }
 
   /** Removes all kept labs on this computer. @returns their names */

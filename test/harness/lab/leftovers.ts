@@ -2,8 +2,9 @@
 // the janitor was killed too, the next `Lab.start` removes the lab. Several removals can run at the same time, so every step must succeed
 // even if its work is already done.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { removeControlGroups } from './control-groups.ts';
 import { labsFolder, releaseMountPoints } from './mount-points.ts';
-import { deleteNamespace, namespaceNames, runOutside } from './network.ts';
+import { deleteNamespace, namespaceNames } from './network.ts';
 import {
   identityOf,
   isRunning,
@@ -74,13 +75,6 @@ export async function removeLab(lab: string): Promise<void> {
   await releaseMountPoints(folderOf(lab));
   // Retry, because a SLURM daemon that is stopping can still write a file.
   rmSync(folderOf(lab), { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
-}
-
-/** Removes the control groups of hosts with systemd. They have the same names as the network namespaces. */
-async function removeControlGroups(names: readonly string[]): Promise<void> {
-  const script = `mount -t cgroup2 cgroup2 /mnt 2>/dev/null || exit 0
-for group; do [ ! -d "/mnt/$group" ] || find "/mnt/$group" -depth -type d -exec rmdir {} +; done`;
-  await runOutside('unshare', ['--mount', 'bash', '-c', script, 'bash', ...names]);
 }
 
 /** Removes all labs whose process has ended, except kept labs. @returns the names of the removed labs */

@@ -1,6 +1,6 @@
 // An ext4 disk of its own for a host with systemd, so that a power cut loses what was not synced. Killing a host alone loses nothing,
 // because this computer's kernel keeps the page cache. systemd-init.sh mounts the disk.
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { must } from '../command.ts';
 import { waitFor } from '../wait-for.ts';
 
@@ -8,18 +8,25 @@ import { waitFor } from '../wait-for.ts';
 export const diskMountPoint = '/dev/.disk';
 export const imageIn = (folder: string) => `${folder}/disk.img`;
 
-export function createDisk(folder: string, gib = 40): void {
+const defaultGib = 40;
+const sparse = 'lazy_itable_init=1,lazy_journal_init=1';
+
+export function createDisk(folder: string, gib = defaultGib): void {
   mkdirSync(folder, { recursive: true });
   // The file is sparse. There is no reserve for root, because the overlay on top writes everybody's files as root.
-  must('mkfs.ext4', [
-    '-q',
-    '-m',
-    '0',
-    '-E',
-    'lazy_itable_init=1,lazy_journal_init=1',
-    imageIn(folder),
-    `${gib}G`,
-  ]);
+  must('mkfs.ext4', ['-q', '-m', '0', '-E', sparse, imageIn(folder), `${gib}G`]);
+}
+
+/** Creates a disk with the whole Debian system, for a host with its own kernel. The original is cached beside the tree. */
+export function createSystemDisk(folder: string, tree: string, gib = defaultGib): void {
+  const original = `${tree}-${gib}G.img`;
+  if (!existsSync(original) || statSync(original).mtimeMs < statSync(tree).ctimeMs) {
+    const fresh = `${original}.${process.pid}`;
+    must('mkfs.ext4', ['-q', '-E', sparse, '-d', tree, fresh, `${gib}G`]);
+    renameSync(fresh, original);
+  }
+  mkdirSync(folder, { recursive: true });
+  must('cp', ['--reflink=auto', original, imageIn(folder)]);
 }
 
 /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. The check keeps it away from this computer's own disks. */

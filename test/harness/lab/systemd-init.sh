@@ -1,9 +1,9 @@
 #!/bin/bash
 # PID 1 of a lab host with systemd. It mounts the host's Debian system, prints "ready", and then executes systemd. Changes to the system are
 # kept in the host's folder, or on its own disk there (own-disk.ts).
-# usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP
+# usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP CGROUP-OPTIONS
 set -euo pipefail
-name=$1 folder=$2 tree=$3 checkout=$4 group=$5
+name=$1 folder=$2 tree=$3 checkout=$4 group=$5 cgroup_options=$6
 root=$folder/root
 
 printf %s "$name" > /proc/sys/kernel/hostname
@@ -47,14 +47,20 @@ done
 # udev would let users open it, which containers need.
 mknod -m 666 "$root/dev/fuse" c 10 229
 
-# Disable control groups in SLURM. Otherwise, slurmd would not start on a computer that has both cgroup versions.
+# udev would act on the devices of the whole computer.
+for unit in systemd-udevd{.service,-control.socket,-kernel.socket} systemd-udev-trigger.service; do
+  ln -sf /dev/null "$root/etc/systemd/system/$unit"
+done
+
+# The host has no cgroup controllers, and slurmd would not start if it looked for them.
 mkdir -p "$root/etc/slurm"
 printf 'CgroupPlugin=disabled\n' > "$root/etc/slurm/cgroup.conf"
 
 # The host gets its own control group. systemd sees this group as the root, because systemd starts in a new cgroup namespace.
-mount -t cgroup2 cgroup2 "$root/mnt"
-mkdir -p "$root/mnt/$group"
-echo 0 > "$root/mnt/$group/cgroup.procs"
+# Its parent passes on no controllers, so that the host is the same on every computer. Hosts would otherwise pin their jobs to the same cores.
+mount -t cgroup2 -o "$cgroup_options" cgroup2 "$root/mnt"
+mkdir -p "$root/mnt/$group/host"
+echo 0 > "$root/mnt/$group/host/cgroup.procs"
 umount "$root/mnt"
 # shellcheck disable=SC2016 # the inner shell expands these
 exec unshare --cgroup bash -euc '

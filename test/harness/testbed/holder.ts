@@ -1,5 +1,5 @@
 // Holds one testbed until `bed NAME down`, and carries out the verbs that main.ts sends.
-// usage: holder.ts SOCKET TREE HOSTS MEMBERS
+// usage: holder.ts SOCKET TREE HOSTS MEMBERS own|shared
 import { globSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -13,7 +13,7 @@ import { Lab } from '../lab/lab.ts';
 
 export type Reply = { readonly lines: readonly string[] } | { readonly error: string };
 
-const [socket = '', tree = '', hostCount, memberCount] = process.argv.slice(2);
+const [socket = '', tree = '', hostCount, memberCount, kernels] = process.argv.slice(2);
 const pattern =
   process.env.CLUSTEROS_TEST_PACKAGE ??
   join(import.meta.dirname, `../../../dist/clusteros_*_${ownArchitecture}.deb`);
@@ -23,7 +23,12 @@ if (deb === undefined) {
   process.exit(1);
 }
 
-const lab = await Lab.start({ hosts: Number(hostCount), tree, ownDisks: true });
+const lab = await Lab.start({
+  hosts: Number(hostCount),
+  tree,
+  ownDisks: true,
+  ownKernels: kernels === 'own' ? {} : undefined,
+});
 const members = lab.hosts.slice(0, Number(memberCount));
 const configure = newCluster(members, false);
 
@@ -46,9 +51,10 @@ async function perform(verb: string, one: string, other: string): Promise<readon
     isolate: () => lab.isolate(one),
     heal: () => lab.heal(),
     async down() {
-      await lab.stop();
-      server.close(() => process.exit(0));
-      rmSync(dirname(socket), { recursive: true });
+      await lab.stop().finally(() => {
+        server.close(() => process.exit(0));
+        rmSync(dirname(socket), { recursive: true });
+      });
     },
   }[verb];
   if (!action) throw new Error(`unknown verb "${verb}"`);

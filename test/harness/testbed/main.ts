@@ -10,6 +10,7 @@ import type { Reply } from './holder.ts';
 const usage = `usage: bed NAME VERB ...
 
 A testbed has Debian 13 hosts with systemd, and the package from "make package". Needs root.
+With OWN_KERNEL=1, "up" gives each host a kernel of its own, with job limits, NFS and DRBD. These hosts are slower.
 
   up HOSTS [MEMBERS]   start hosts a, b, c... at 100.64.0.1...; the first MEMBERS (default: all) form a cluster
   on a 'SHELL'         run a script as root
@@ -37,11 +38,22 @@ async function ask(...words: readonly string[]): Promise<readonly string[]> {
   return reply.lines;
 }
 
+async function prepareKernel(): Promise<void> {
+  const { buildKernel, kernelPackages, missingForKernel } = await import('../kernel/build.ts');
+  const { installPackages } = await import('../lab/requirements.ts');
+  installPackages('hosts with their own kernel', kernelPackages);
+  const missing = missingForKernel();
+  if (missing !== undefined) throw new Error(`cannot use OWN_KERNEL=1: ${missing}`);
+  await buildKernel();
+}
+
 async function up(hosts = '', members = hosts): Promise<void> {
   if (!/^\d+ \d+$/.test(`${hosts} ${members}`) || Number(members) > Number(hosts))
     throw new Error('"up" needs a number of hosts, and at most as many members');
   if (await ask('ns', 'a').catch(() => false))
     throw new Error(`the testbed ${name} is already running: run "bed ${name} down" first`);
+  const kernels = process.env.OWN_KERNEL === '1' ? 'own' : 'shared';
+  if (kernels === 'own') await prepareKernel();
   // The first time, this takes minutes and prints its progress.
   const { labTree } = await import('../cluster/cluster.ts');
   const tree = labTree();
@@ -50,7 +62,7 @@ async function up(hosts = '', members = hosts): Promise<void> {
   const log = openSync(join(folder, 'log'), 'w');
   const holder = spawn(
     process.execPath,
-    [join(import.meta.dirname, 'holder.ts'), socket, tree, hosts, members],
+    [join(import.meta.dirname, 'holder.ts'), socket, tree, hosts, members, kernels],
     {
       detached: true,
       stdio: ['ignore', log, log, 'ipc'],
