@@ -88,20 +88,6 @@ test('each machine has its own identity, and no systemd unit has failed', async 
   );
 });
 
-test('control groups limit jobs to the memory that they requested', async () => {
-  const [first] = machines;
-  // Remove the step and the task from the control group's path, to get the control group of the job.
-  const script =
-    'own=$(sed "s/^0:://; s,/step_.*,," /proc/self/cgroup); echo "$own $(cat /sys/fs/cgroup$own/memory.max)"';
-  const job = `srun -N3 --mem=50M sh -c '${script}' || { clusterctl events; exit 1; }`;
-  const said = await first?.must(job, { timeoutMs: jobTimeoutMs });
-  const lines = (said ?? '').split('\n').sort();
-  assert.deepEqual(
-    lines.map(line => line.replace(/job_\d+/, 'job_N')),
-    names.map(name => `/system.slice/${name}_slurmstepd.scope/job_N ${50 * 2 ** 20}`),
-  );
-});
-
 test('the output of "systemd-analyze critical-chain" is saved next to the image', async () => {
   const [first] = machines;
   const chain = await first?.must('systemd-analyze critical-chain node-agent.service --no-pager');

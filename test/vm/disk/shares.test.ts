@@ -1,5 +1,5 @@
-// Checks that the kernel enforces the shares of logins, jobs and pods, on the image with the real k3s. Lab hosts have no cgroup
-// controllers. `make test-vm ONLY=disk` runs this file.
+// Checks what the journey `limits` cannot: the share of pods on the image with the real k3s, and a GPU that has a driver.
+// `make test-vm ONLY=disk` runs this file.
 import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
 import { after } from 'node:test';
@@ -59,37 +59,13 @@ test('a user of the image can compile, and has Python, uv, git and tmux', async 
   );
 });
 
-test('a login has little memory, a low weight and no GPU', async () => {
-  assert.match(await login('ada', fill(300)), /exit 0$/);
-  assert.match(await login('ada', `${fill(900)}; exit $?`), /exit 137$/);
-  assert.equal(await root('cat /sys/fs/cgroup/user.slice/cpu.weight'), '10');
+test('a login cannot open a render node', async () => {
   await root('modprobe vgem; udevadm settle; chmod 666 /dev/dri/renderD128');
-  assert.match(
-    await login('bob', `${openGpu}; : </dev/dri/renderD128`),
-    /nvidia0: Operation not permitted.*renderD128: Operation not permitted/s,
-  );
-  assert.match(await login('root', openGpu), /No such device/);
+  assert.match(await login('bob', ': </dev/dri/renderD128'), /renderD128: Operation not permitted/);
 });
 
-test('root and another user can log in while one user holds all her memory', async () => {
-  assert.doesNotMatch(await login('ada', 'head -c 2G /dev/zero >/dev/shm/full'), /exit 0$/);
-  assert.match(await login('root', fill(700)), /exit 0$/);
-  assert.equal(await login('bob', 'true'), 'exit 0');
-  await root('rm -f /dev/shm/full');
-});
-
-test('a job and a workspace get the second core, their memory and their GPU', async () => {
-  const script = `grep Cpus_allowed_list /proc/self/status; ${openGpu}; ${fill(900)}`;
-  const expected = /list:\s1\n.*No such device.*exit 0$/s;
-  assert.match(await login('bob', `srun --mem=1G --gres=gpu:1 sh -c "exec 2>&1; ${script}"`), expected);
-  await root(
-    'ssh bob@localhost clusterctl workspace start --gpus 1 --memory 1G >/root/.ssh/config; ssh-keyscan 100.64.0.1 >>/root/.ssh/known_hosts',
-  );
-  const enter = (command: string) =>
-    root(`ssh $(sed -n 's/^Host //p' /root/.ssh/config) '${command}' 2>&1; echo exit $?`);
-  assert.match(await enter(script), expected);
-  assert.doesNotMatch(await enter(fill(1500)), /exit 0$/);
-  await root('scancel -u bob');
+test('a job leaves the first core to the pods', async () => {
+  assert.match(await login('bob', 'srun --mem=100 grep Cpus_allowed_list /proc/self/status'), /list:\s1\n/);
 });
 
 test("a pod without limits gets the first core, and no more than the pods' memory", async () => {

@@ -1,5 +1,4 @@
-// Tests the agent as a systemd service on Debian, with the packaged units and with control groups that limit jobs. The hosts of a lab have
-// no such control groups.
+// Tests the agent as a systemd service on Debian 12, with the packaged units and Debian's kernel.
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import {
@@ -28,7 +27,6 @@ let machine: VirtualMachine;
 
 before(async () => {
   if (missing !== undefined) return;
-  // Two processors, so that a test can limit a job to one of them.
   rack = await Rack.build(1, 2);
   machine = rack.machine('node-a');
   await machine.powerOn();
@@ -36,8 +34,8 @@ before(async () => {
 after(() => rack?.remove());
 
 /** Runs a shell script as an ordinary user's job, and waits until the job has finished. */
-async function runJob(options: readonly string[], script: string) {
-  const argv = [...asUser, 'srun', '--chdir=/tmp', ...options, 'sh', '-c', script];
+async function runJob(script: string) {
+  const argv = [...asUser, 'srun', '--chdir=/tmp', 'sh', '-c', script];
   return await machine.run(argv, { timeoutMs: jobTimeoutMs });
 }
 
@@ -80,7 +78,7 @@ test('the packaged units are enabled before the agent is installed', async () =>
 test('the agent runs SLURM on a single machine', async () => {
   await installAgents([machine]);
   await untilHealthy(machine);
-  const { exitCode, stdout, stderr } = await runJob([], 'hostname; id --user --name');
+  const { exitCode, stdout, stderr } = await runJob('hostname; id --user --name');
   assert.equal(exitCode, 0, stderr);
   assert.equal(stdout, 'node-a\ngames\n');
   const shown = await clusterctl(machine, ['service', 'show', 'slurm']);
@@ -93,20 +91,6 @@ test('the agent has masked the packaged units, and none of them is running', asy
   assert.deepEqual(enabled.trim().split('\n'), ['masked', 'masked', 'masked']);
   const { stdout: active } = await machine.run(['systemctl', 'is-active', ...packagedUnits]);
   assert.ok(!/^active$/m.test(active), active);
-});
-
-test('a job cannot use more processors than it requested', async () => {
-  const { stdout, stderr } = await runJob(['--cpus-per-task=1'], 'taskset -pc 0-1 $$ > /dev/null; nproc');
-  assert.equal(stdout, '1\n', stderr);
-});
-
-test('a job that uses more memory than it requested is killed, and its node keeps working', async () => {
-  const script = `perl -e 'my $x = "x" x (300 << 20); print "had it all\\n"'`;
-  const { exitCode, stdout, stderr } = await runJob(['--mem=50M'], script);
-  assert.notEqual(exitCode, 0);
-  assert.equal(stdout, '');
-  assert.match(stderr, /oom-kill|Out Of Memory/);
-  assert.equal((await runJob(['--mem=700M'], script)).stdout, 'had it all\n');
 });
 
 test('restarting the agent stops neither the daemons nor a running job', async () => {
@@ -134,5 +118,5 @@ test('after a power cut, the machine and its job queue recover automatically', a
   await untilHealthy(machine);
   assert.match(await jobText(job), new RegExp(`^JobId=${job} `));
   await done(machine, ['scancel', job]);
-  assert.equal((await runJob([], 'hostname')).stdout, 'node-a\n');
+  assert.equal((await runJob('hostname')).stdout, 'node-a\n');
 });
