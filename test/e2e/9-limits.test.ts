@@ -200,3 +200,16 @@ step('a fork bomb in a login disturbs nobody', async () => {
   await root('echo 1 >/sys/fs/cgroup/user.slice/user-$(id -u eve).slice/cgroup.kill');
   await waitForHealthy(host);
 });
+
+step('jobs run again after their scope has failed', async () => {
+  await root(`scancel ${bystander}`);
+  await untilState(bystander, /CANCELLED/);
+  // The scope fails by itself if systemd is too slow for slurmd. Here, one of the same name runs into its time limit.
+  const scope = 'node-a_slurmstepd.scope';
+  await root(`systemctl stop node-agent; systemctl kill --signal=KILL ${scope}; systemctl stop ${scope} || true
+systemd-run --scope --unit=${scope} --property=RuntimeMaxSec=1 sleep 100 || true`);
+  await untilOutput(host, `systemctl is-failed ${scope}`, /^failed/);
+  await root('systemctl start node-agent');
+  await waitForHealthy(host);
+  assert.match(await login('ada', 'srun cat /proc/self/cgroup'), /slurmstepd\.scope\/job_.*exit 0$/s);
+});

@@ -29,7 +29,7 @@ function withSystemd(host: MemoryHost): string[] {
     return on.programs.get(program)?.(rest, on, input) ?? { exitCode: 1 };
   });
   host.programs.set('systemctl', ([verb = '', ...units]) => {
-    if (verb === 'show') return {};
+    if (verb === 'show' || verb === 'reset-failed') return {};
     calls.push(
       `${verb} ${units.join(' ')}, slurm.conf ${host.text('/etc/slurm/slurm.conf') === '' ? 'absent' : 'there'}`,
     );

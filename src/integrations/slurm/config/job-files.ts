@@ -25,12 +25,14 @@ import type { GeneratedFile } from './generated-files.ts';
  * @param device local network interface that has one of these addresses, such as `tailscale0`
  * @param confines whether slurmd can limit jobs to the resources that they requested
  * @param plugin path of the SPANK plugin for this machine's SLURM
+ * @param release this machine's release of SLURM, such as `24.11`
  */
 export function jobFiles(
   ips: readonly string[],
   device: string | undefined,
   confines: boolean,
   plugin?: string,
+  release = '',
 ): readonly GeneratedFile[] {
   return [
     { path: files.prolog, text: prolog, mode: 0o755 },
@@ -39,7 +41,7 @@ export function jobFiles(
     { path: files.taskProlog, text: taskProlog(ips, plugin !== undefined, device), mode: 0o755 },
     { path: files.containerScript, text: containerScript, mode: 0o755 },
     { path: files.pluginsConf, text: pluginsConf(plugin), mode: 0o644 },
-    ...(confines ? [{ path: files.cgroupConf, text: cgroupConf, mode: 0o644 }] : []),
+    ...(confines ? [{ path: files.cgroupConf, text: cgroupConf(release), mode: 0o644 }] : []),
   ];
 }
 
@@ -65,14 +67,14 @@ const prolog = withVariables(
 );
 
 /** cgroup.conf(5). */
-const cgroupConf = `${confMark}
+const cgroupConf = (release: string) => `${confMark}
 CgroupPlugin=cgroup/v2
 ConstrainCores=yes
 ConstrainRAMSpace=yes
 # Otherwise, a job beyond its memory would go on in the swap space, and slow the whole machine down.
 ConstrainSwapSpace=yes
 ConstrainDevices=yes
-`;
+${release >= '24.11' ? '# A busy systemd needs more than the default of one second to create the scope of the jobs.\nSystemdTimeout=30000\n' : ''}`;
 
 const scratchVariables = { scratch: scratchFolder, scratch_ready: scratchReadyFile, tmpdirs: tmpdirsName };
 

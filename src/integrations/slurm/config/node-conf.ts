@@ -62,6 +62,7 @@ export async function keepNodeConf(host: Host, view: ClusterView, serves: boolea
     host.interfaceWith(view.self.ip),
     confines(view),
     await pluginOn(host, view),
+    releaseOf(versionOf(ownNode(view))),
   ))
     if (await generate(host, file)) isNew = true;
   const text = nodeConfText(view);

@@ -1,10 +1,10 @@
-// Ends fork bombs through the control groups of their jobs (the kernel's admin-guide/cgroup-v2). SLURM 24.11 kills one process after
+// Keeps the control groups of jobs, and ends fork bombs through them (the kernel's admin-guide/cgroup-v2). SLURM 24.11 kills one process after
 // another, and loses that race. Its slurmstepd also shares the job's memory, so it starves, and slurmd then hangs while it waits for it.
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { readScript } from '../../../host/scripts.ts';
-import { runUnconfined } from '../../../host/systemd.ts';
+import { runUnconfined, systemctl } from '../../../host/systemd.ts';
 import type { RoleGroup } from '../../../reconcile/controller.ts';
 import { confines } from '../config/node-conf.ts';
 import { folders } from '../names.ts';
@@ -18,6 +18,15 @@ const passMs = 10_000;
 
 const isStorm = (counts: readonly number[]) =>
   Math.max(...counts) - Math.min(...counts) >= stormKills && new Set(counts).size > stormRises;
+
+/** Whether the scope for jobs has gone. slurmd creates it only when it starts, and cannot run any job without it. */
+export async function hasLostScope(host: Host): Promise<boolean> {
+  const names = await host.listFolder(folders.scopes);
+  return names.length > 0 && !names.some(name => name.endsWith('slurmstepd.scope'));
+}
+
+/** slurmd cannot create its scope while systemd remembers a failed one. @throws ServiceError */
+export const resetFailedScope = (host: Host) => systemctl(host, 'reset-failed', '*slurmstepd.scope');
 
 /** Returns the control groups with the user's programs, one for each step. They do not contain slurmstepd. @param job an ID; default: all */
 async function stepGroups(host: Host, job = '\\d+'): Promise<readonly string[]> {

@@ -33,6 +33,7 @@ import { controllerPort, files, folders, mungeKey } from '../names.ts';
 import { ownReasons } from '../plan/availability.ts';
 import { controllerNode, isServing, ownNode, uidProblem } from '../plan/candidates.ts';
 import { accepts, releaseOf, versionOf } from '../plan/versions.ts';
+import { hasLostScope, resetFailedScope } from './job-cgroups.ts';
 import { type changeOf, nodeLine, type Offer, offerOf } from './offer.ts';
 import { giveUpJobs, markRun } from './reboot.ts';
 import { missingRegistrationStep } from './registration.ts';
@@ -80,6 +81,10 @@ export async function missingWorkerStep(
     });
   if (isRunning && ((await runningName(host)) ?? view.self.name) !== view.self.name)
     return action('slurmd', 'restart slurmd with the new name of this member', () =>
+      stopDaemon(host, slurmd),
+    );
+  if (isRunning && confines(view) && (await hasLostScope(host)))
+    return action('slurmd', 'restart slurmd, which has lost the scope for its jobs', () =>
       stopDaemon(host, slurmd),
     );
   const blocker = isRunning ? undefined : await startBlocker(host, view, controller);
@@ -140,6 +145,7 @@ async function startWorker(host: Host, view: ClusterView, offer: Offer): Promise
     ...(startsDrained ? [`State=DRAIN Reason="${drainMark}registering"`] : []),
   ];
   const conf = shape.length === 0 ? [] : ['--conf', shape.join(' ')];
+  if (confines(view)) await resetFailedScope(host);
   // Only a slurmd that confines jobs moves them out of its own control group.
   await startDaemon(host, slurmd, ['slurmd', '-D', '-Z', '-N', name, ...conf], confines(view));
 }
