@@ -81,6 +81,8 @@ export const files = {
 
 /** Node label that holds the member ID. */
 export const memberLabel = 'clusteros.io/member';
+/** Node labels that k3s gives a server, often after the node has become ready. */
+export const serverLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/etcd'];
 /** Ends a line of k3s's config file while the pods may use the GPUs. */
 export const podGpusComment = 'gpus-for-pods';
 /** The label of a node whose pods may use its GPUs. */

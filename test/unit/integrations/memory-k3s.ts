@@ -12,6 +12,8 @@ export interface Habits {
   startMs: number;
   /** Milliseconds from the registration of the node until it is ready. */
   readyMs: number;
+  /** Milliseconds from then until a server has labelled its node. */
+  labelMs: number;
   /** If set, k3s only logs this line, and then exits if `ends` is true. */
   failure: { readonly line: string; readonly ends: boolean } | undefined;
   /** k3s ignores SIGTERM. */
@@ -76,7 +78,7 @@ export class MemoryK3s {
   add(name: string, ip: string, host = new MemoryHost()): MemoryMachine {
     const former = this.machines.get(ip);
     if (former) this.powerOff(former);
-    const habits: Habits = { startMs: 1000, readyMs: 2000, failure: undefined, hangs: false };
+    const habits: Habits = { startMs: 1000, readyMs: 2000, labelMs: 1500, failure: undefined, hangs: false };
     const machine: MemoryMachine = { name, ip, host, habits, life: undefined };
     this.machines.set(ip, machine);
     host.accepting = (there, port) => {

@@ -44,6 +44,11 @@ export class Restarts {
     return this.#wasReady;
   }
 
+  /** True if this process has started k3s, and has not seen it ready yet. */
+  get isStarting(): boolean {
+    return Number.isFinite(this.#startedAtMs) && !this.#wasReady;
+  }
+
   /** Milliseconds until the backoff ends and k3s can be started. */
   waitMs({ key, nowMs }: Pick<Life, 'key' | 'nowMs'>): number {
     if (key !== this.#key || this.#isFixed) return 0;

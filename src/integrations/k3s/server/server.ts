@@ -14,7 +14,7 @@ import type { Kube, KubeNode } from '../api/kube-client.ts';
 import { isRoleConfirmed } from '../api/member-requests.ts';
 import { resetDatastore, setAside } from '../datastore/datastore.ts';
 import { k3sDisruptions } from '../leader/availability.ts';
-import { apiPort, caSecret, files, folders, roles, serverToken } from '../names.ts';
+import { apiPort, caSecret, files, folders, roles, serverLabels, serverToken } from '../names.ts';
 import { essenceOf, joinLineOf, serverConfig, shareLineOf, urlOf } from '../node/config-file.ts';
 import { fixedByCoordinator } from '../node/failures.ts';
 import { FlannelWatch } from '../node/flannel.ts';
@@ -151,8 +151,9 @@ export class K3sServer {
     const isAnnounced = !resizes || Math.abs(view.wallMs - (this.#resizeSinceMs ?? 0)) >= announceMs;
     if (running && installation?.startedWith !== startedWith && isAnnounced && isOwnTurn(view))
       return action('start', 'restart k3s with the new settings', this.#stop);
-    const isLost = await this.#flannel.isDue(host, view, restarts, node?.ready === true);
-    if (node?.ready) {
+    const why = whyNotReady(node, restarts.isStarting);
+    const isLost = await this.#flannel.isDue(host, view, restarts, why === '');
+    if (why === '') {
       restarts.ready(view.wallMs);
       return isLost ? action('ready', 'restart k3s: flannel has lost its interface', this.#stop) : undefined;
     }
@@ -179,7 +180,6 @@ export class K3sServer {
     }
     if (problem === '' && !node && !isLeaving && restarts.lacksNode(life))
       return action('ready', 'restart k3s: the node was deleted from Kubernetes', this.#stop);
-    const why = node ? `the node is not ready: ${node.why}` : 'the node is not registered yet';
     throw new Waiting(problem === '' ? 'ready' : 'answering', restarts.progress(life, problem || why));
   }
 
@@ -247,6 +247,16 @@ const fixedInEtcd: ReadonlySet<string> = new Set([
   'address-changed',
   'datastore-differs',
 ]);
+
+/** Why a server's node is not ready; empty if it is. */
+function whyNotReady(node: KubeNode | undefined, isStarting: boolean): string {
+  if (!node) return 'the node is not registered yet';
+  if (!node.ready) return `the node is not ready: ${node.why}`;
+  // An unlabelled node looks like a worker, so deleting it would leave its etcd member behind (k3s, pkg/etcd/member_controller.go). Wait
+  // only after a start, because k3s does not restore the control plane's label if somebody removes it later.
+  const isUnlabelled = isStarting && serverLabels.some(label => !(label in node.labels));
+  return isUnlabelled ? 'k3s has not labelled the node as a server yet' : '';
+}
 
 /** Why the coordinator must admit this server before k3s starts; empty if no admission is needed. */
 function whyAdmission({ isFirst, isCoordinator, isLeaving, traces, installation, assignment }: Pass): string {

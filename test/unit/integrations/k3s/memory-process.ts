@@ -15,6 +15,8 @@ export interface Life {
   member: string;
   /** UID of the Kubernetes node; empty until k3s has registered the node. */
   node: string;
+  /** Set once a server has labelled its node. */
+  hasLabelled?: true;
   /** The last logged line. k3s does not log the same line twice in a row. */
   said: string;
 }
@@ -67,7 +69,22 @@ function asServer(world: MemoryK3s, machine: MemoryMachine, life: Life): Words |
   if (!world.etcd.members.some(({ name }) => name === life.member)) return fatal(removed);
   if (!world.etcd.hasQuorum()) return { line: 'level=error msg="etcdserver: no leader"', ends: false };
   if (life.node === '' && world.isUp(machine)) return register(world, machine, life);
+  label(world, machine, life);
   return renew(world, life);
+}
+
+/** k3s keeps etcd's label and annotation up to date, but sets the other label only once after each start (pkg/server/server.go). */
+function label(world: MemoryK3s, { habits }: MemoryMachine, life: Life): void {
+  const node = [...world.kube.nodes.values()].find(({ uid }) => uid === life.node);
+  if (!node || !world.answers() || world.nowMs() < node.readyAtMs + habits.labelMs) return;
+  world.kube.change(node.name, {
+    labels: {
+      'node-role.kubernetes.io/etcd': 'true',
+      ...(!life.hasLabelled && { 'node-role.kubernetes.io/control-plane': 'true' }),
+    },
+    annotations: { 'etcd.k3s.cattle.io/node-name': life.member },
+  });
+  life.hasLabelled = true;
 }
 
 function asAgent(world: MemoryK3s, machine: MemoryMachine, life: Life): Words | undefined {
@@ -85,8 +102,6 @@ function renew(world: MemoryK3s, life: Life): Words | undefined {
     };
   if (!world.answers()) return undefined;
   node.leaseAtMs = world.nowMs();
-  if (life.member !== '' && node.annotations['etcd.k3s.cattle.io/node-name'] !== life.member)
-    node.annotations = { ...node.annotations, 'etcd.k3s.cattle.io/node-name': life.member };
   return undefined;
 }
 

@@ -43,6 +43,21 @@ test('a restart of the agent does not restart k3s', async () => {
   assert.deepEqual(bench.pids(), before);
 });
 
+test('a new server is ready only once k3s has labelled its node, and stays ready if somebody removes a label', async () => {
+  const bench = new K3sBench();
+  const node = await bench.add('atlas');
+  node.machine.habits.labelMs = 30_000;
+  await bench.until(() => bench.report(node, 'server')?.state === 'ready', 'the server');
+  const label = 'node-role.kubernetes.io/control-plane';
+  assert.equal(bench.k3s.kube.nodes.get('atlas')?.labels[label], 'true');
+  bench.k3s.kube.change('atlas', { labels: { [label]: null } });
+  await bench.rounds(5);
+  assert.equal(bench.report(node, 'server')?.state, 'ready');
+  await bench.restartAgent(node);
+  await bench.rounds(5);
+  assert.equal(bench.report(node, 'server')?.state, 'ready');
+});
+
 test('after a power cut of all machines, every server returns with its datastore, and no server creates a new cluster', async () => {
   const bench = await readyBench(4);
   for (const { machine } of bench.nodes) bench.k3s.powerOff(machine);
