@@ -18,7 +18,7 @@ export const savePlan = (host: Host, file: string, changes: readonly Renumbering
     ? host.removeFile(file)
     : host.writeFile(file, JSON.stringify({ changes, attempt }), { mode: 0o600 });
 
-/** Whether a change has to wait, because its user has processes. They would keep the old UID. */
+/** Whether a change has to wait, because its user has processes, or pgrep cannot tell. They would keep the old UID. */
 export async function isInUse(host: Host, { database, name, from }: Renumbering): Promise<boolean> {
   if (database !== 'passwd') return false;
   const isDue = (await localEntries(host, database)).some(
@@ -26,7 +26,7 @@ export async function isInUse(host: Host, { database, name, from }: Renumbering)
   );
   return (
     isDue &&
-    (await host.run('pgrep', ['--uid', String(from)], { timeoutMs: commandTimeoutMs })).exitCode === 0
+    (await host.run('pgrep', ['--uid', String(from)], { timeoutMs: commandTimeoutMs })).exitCode !== 1
   );
 }
 

@@ -1,8 +1,7 @@
 // The replicated home folders, as the homes controller sees them. With facts.ts, this is all that other folders import.
 import type { Host } from '../../host/host.ts';
-import { commandTimeoutMs } from '../../host/limits.ts';
+import { pgrep } from '../../host/pgrep.ts';
 import { storageMembers, storageReport } from '../../model/home.ts';
-import { ServiceError } from '../../model/service-error.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -54,12 +53,7 @@ export const isClient = (host: Host, pid: number) => host.isRunning(pid, 'gluste
 
 /** The PID of the client that serves /cluster; undefined if there is none. @throws ServiceError */
 export async function clientPid(host: Host): Promise<number | undefined> {
-  const args = ['--uid', '0', '--newest', '--full', clientPattern];
-  const { exitCode, stdout, stderr } = await host.run('pgrep', args, { timeoutMs: commandTimeoutMs });
-  // Only exit code 1 means that there is no such process. A working mount must not be detached after any other failure.
-  if (exitCode !== 0 && exitCode !== 1)
-    throw new ServiceError('unexpected', false, `pgrep failed: ${stderr}`);
-  return exitCode === 0 ? Number(stdout) : undefined;
+  return (await pgrep(host, '--uid', '0', '--newest', '--full', clientPattern))[0];
 }
 
 export function replicatedStorage({

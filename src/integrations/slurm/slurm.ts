@@ -269,7 +269,7 @@ function workerGroup(parts: Parts): RoleGroup {
   const endStuck: MaintenanceStep = {
     problem: 'the node gets no jobs',
     warns: true,
-    run: (host, view) => stuck.end(host, view, foreignDrain.node),
+    run: host => stuck.end(host, foreignDrain.node, performance.now()),
   };
   const keepDrain: MaintenanceStep = {
     problem: 'cannot resume the node in SLURM',

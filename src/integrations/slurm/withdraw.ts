@@ -65,8 +65,8 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   const { stdout } = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], options);
   let isBusy = false;
   for (const stepd of stdout.match(/\d+/g) ?? []) {
-    const hasTasks = (await host.run('pgrep', ['--parent', stepd], options)).exitCode === 0;
-    if (hasTasks) isBusy = true;
+    const mayHaveTasks = (await host.run('pgrep', ['--parent', stepd], options)).exitCode !== 1;
+    if (mayHaveTasks) isBusy = true;
     else await host.signal(Number(stepd), 'SIGKILL');
   }
   return isBusy ? left : [];

@@ -184,16 +184,16 @@ test('a removed member ends only its own job steps, even if it had another name 
   const { node, host } = await machine();
   host.put(`/proc/${host.pidOf('slurmd')}/cmdline`, 'slurmd\0-D\0-Z\0-N\0atlas\0');
   for (const socket of ['ares_3.batch', 'atlas_17.batch']) host.put(`/var/spool/slurmd/${socket}`, '');
-  const [busy, finished] = ['busy', 'finished'].map(name => host.startProcess('slurmstepd', `/run/${name}`));
+  // pgrep finds programs of the first step, finds none of the second, and times out on the third.
+  const exitCodes = new Map([0, 1, -1].map(code => [host.startProcess('slurmstepd', `/run/${code}`), code]));
+  const pids = [...exitCodes.keys()];
   host.programs.set('pgrep', ([option, parent]) =>
-    option === '--parent'
-      ? { exitCode: Number(parent) === busy ? 0 : 1 }
-      : { stdout: `${busy}\n${finished}\n` },
+    option === '--parent' ? { exitCode: exitCodes.get(Number(parent)) ?? 1 } : { stdout: pids.join('\n') },
   );
   const left = await node.slurm.withdraw(host);
   assert.deepEqual(
-    [busy, finished].map(pid => host.processes.has(pid ?? 0)),
-    [true, false],
+    pids.map(pid => host.processes.has(pid)),
+    [true, false, true],
   );
   const updates = host.commands.filter(command => command.includes('state=down'));
   assert.deepEqual(updates, ['scontrol update nodename=atlas state=down reason=ClusterOS: removed']);
@@ -226,15 +226,44 @@ test('a step is killed if it keeps losing many processes for lack of memory, but
   assert.deepEqual([...new Set(killed)], [stepGroup(1)]);
 });
 
-test("the programs of a job that does not end are killed, but only after the lab's KillWait", async () => {
-  const { host, killed, viewAt } = await machineWithJobs();
+/** A machine on which job 1 does not end. `passAt` runs a pass at a time of the monotonic clock, in seconds. */
+async function machineWithStuckJob() {
+  const { host, killed } = await machineWithJobs();
   for (const job of [1, 12]) host.put(`${stepGroup(job)}/cgroup.kill`, '');
   host.programs.set('squeue', () => ({ stdout: '1 eve\n' }));
   host.programs.set('scontrol', () => ({ stdout: 'KillWait                = 120 sec\n' }));
+  host.programs.set('pgrep', () => ({ exitCode: 1 }));
   const [node] = nodesFrom('NodeName=atlas State=IDLE+COMPLETING\n');
   const stuck = new StuckSteps();
-  for (const seconds of [0, 110]) await stuck.end(host, viewAt(seconds), node);
+  return { host, killed, passAt: (seconds: number) => stuck.end(host, node, 1000 * seconds) };
+}
+
+test("the programs of a job that does not end are killed, but only after the lab's KillWait", async () => {
+  const { killed, passAt } = await machineWithStuckJob();
+  for (const seconds of [0, 110]) await passAt(seconds);
   assert.deepEqual(killed, []);
-  await stuck.end(host, viewAt(130), node);
+  await passAt(130);
   assert.deepEqual(killed, [stepGroup(1)]);
+});
+
+test('a step is killed if it has no programs, but not if pgrep times out while it looks for them', async () => {
+  const { host, passAt } = await machineWithStuckJob();
+  const stepd = host.startProcess('slurmstepd', '/run/step');
+  let exitCode = -1;
+  host.programs.set('pgrep', ([option]) => (option === '--parent' ? { exitCode } : { stdout: `${stepd}\n` }));
+  await passAt(0);
+  await assert.rejects(passAt(40), /pgrep failed/);
+  assert.ok(host.processes.has(stepd));
+  exitCode = 1;
+  await passAt(50);
+  assert.ok(!host.processes.has(stepd));
+});
+
+test('the programs of all stuck jobs are killed even if pgrep times out', async () => {
+  const { host, killed, passAt } = await machineWithStuckJob();
+  host.programs.set('squeue', () => ({ stdout: '1 ada\n12 eve\n' }));
+  host.programs.set('pgrep', () => ({ exitCode: -1 }));
+  await passAt(0);
+  await assert.rejects(passAt(130), /pgrep failed/);
+  assert.deepEqual(killed, [stepGroup(1), stepGroup(12)]);
 });

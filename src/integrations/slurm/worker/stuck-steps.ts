@@ -1,8 +1,7 @@
 // Ends job steps that hold a node after their job has ended. slurmstepd opens a job's output before it handles signals, so it waits for ever
 // if that is a named pipe. A fork bomb can outlast it too. The node then stays COMPLETING, and gets no jobs.
 import type { Host } from '../../../host/host.ts';
-import { commandTimeoutMs } from '../../../host/limits.ts';
-import type { ClusterView } from '../../../model/view.ts';
+import { pgrep } from '../../../host/pgrep.ts';
 import { type SlurmNode, scontrol, squeue } from '../commands.ts';
 import { killPrograms } from './job-cgroups.ts';
 
@@ -15,8 +14,11 @@ export class StuckSteps {
   /** When each job was first seen to be completing, by ID. */
   #sinceMs = new Map<string, number>();
 
-  /** @throws Error that names a job which has been completing for too long */
-  async end(host: Host, { wallMs }: ClusterView, node: SlurmNode | undefined): Promise<void> {
+  /**
+   * @param nowMs a monotonic time, because a jump of the wall clock would cut a job's last checkpoint short
+   * @throws Error that names a job which has been completing for too long
+   */
+  async end(host: Host, node: SlurmNode | undefined, nowMs: number): Promise<void> {
     // Ask first, so that the listing is fresh. A requeued job runs again under the same ID.
     const waitMs =
       this.#sinceMs.size > 0 && node?.words.includes('completing')
@@ -28,14 +30,14 @@ export class StuckSteps {
     const jobs = [...listing.matchAll(/^ *(\d+) (\S+)/gm)].map(([, id = '', user]) => ({
       id,
       user,
-      sinceMs: this.#sinceMs.get(id) ?? wallMs,
+      sinceMs: this.#sinceMs.get(id) ?? nowMs,
     }));
     this.#sinceMs = new Map(jobs.map(({ id, sinceMs }) => [id, sinceMs]));
-    for (const { id, sinceMs } of jobs.filter(each => wallMs - each.sinceMs >= graceMs)) {
-      if (wallMs - sinceMs > waitMs) await killPrograms(host, id);
-      await killEmptySteps(host, id);
-    }
-    const late = jobs.find(({ sinceMs }) => wallMs - sinceMs >= reportAfterMs);
+    const stuck = jobs.filter(({ sinceMs }) => nowMs - sinceMs >= graceMs);
+    // Kill the programs of all jobs first, because pgrep can time out beside a fork bomb.
+    for (const { id, sinceMs } of stuck) if (nowMs - sinceMs > waitMs) await killPrograms(host, id);
+    for (const { id } of stuck) await killEmptySteps(host, id);
+    const late = jobs.find(({ sinceMs }) => nowMs - sinceMs >= reportAfterMs);
     if (late)
       throw new Error(
         `job ${late.id} of ${late.user} does not end: look for its processes, or reboot this member`,
@@ -51,9 +53,8 @@ async function killWaitMs(host: Host): Promise<number> {
 
 /** A step that still has programs stays, because SLURM drains the node if they cannot be killed. */
 async function killEmptySteps(host: Host, job: string): Promise<void> {
-  const pids = async (...match: readonly string[]): Promise<readonly string[]> =>
-    (await host.run('pgrep', match, { timeoutMs: commandTimeoutMs })).stdout.match(/\d+/g) ?? [];
-  const steps = await pids('--full', `^slurmstepd: \\[${job}\\.`);
-  if (steps.length === 0 || (await pids('--parent', steps.join())).some(pid => !steps.includes(pid))) return;
-  for (const pid of steps) await host.signal(Number(pid), 'SIGKILL');
+  const steps = await pgrep(host, '--full', `^slurmstepd: \\[${job}\\.`);
+  if (steps.length === 0 || (await pgrep(host, '--parent', steps.join())).some(pid => !steps.includes(pid)))
+    return;
+  for (const pid of steps) await host.signal(pid, 'SIGKILL');
 }
