@@ -10,19 +10,20 @@ import { missingForFleet, Site } from '../../harness/release/site.ts';
 const step = journey(missingForFleet() ?? missingK3sPackage());
 let site: Site;
 let a: Host;
+let b: Host;
 let c: Host;
 after(() => site?.stop());
 
-const untilNodes = (...names: readonly string[]) =>
+const untilNodes = (server: Host, ...names: readonly string[]) =>
   untilOutput(
-    a,
+    server,
     "k3s kubectl get nodes --no-headers | awk '{ print $1, $2 }'",
     new RegExp(`^${names.map(name => `${name} Ready\n`).join('')}$`),
   );
 
 step('a renamed server has its new name in Kubernetes, and the data stays', async () => {
   const lab = await newLab(3);
-  [a, c] = [lab.host('node-a'), lab.host('node-c')];
+  [a, b, c] = [lab.host('node-a'), lab.host('node-b'), lab.host('node-c')];
   site = new Site(a.ip);
   publishK3s(site, lab.hosts);
   await site.serve(a);
@@ -31,15 +32,18 @@ step('a renamed server has its new name in Kubernetes, and the data stays', asyn
   await waitForHealthy(a);
   await asRoot(a, 'k3s kubectl create configmap kept; clusterctl member rename node-b gpu-1 --yes');
   await waitForHealthy(a);
-  await untilNodes('gpu-1', 'node-a', 'node-c');
+  await untilNodes(a, 'gpu-1', 'node-a', 'node-c');
   await asRoot(a, 'k3s kubectl get configmap kept');
 });
 
 step('a server that leaves runs nothing of Kubernetes any more', async () => {
   await asRoot(c, 'clusterctl leave --yes');
-  await untilNodes('gpu-1', 'node-a');
+  await waitForHealthy(a);
+  // Two members keep only one server, and their random IDs decide which.
+  const server = (await attempt(a, 'k3s kubectl get --raw /readyz')).exitCode === 0 ? a : b;
+  await untilNodes(server, 'gpu-1', 'node-a');
   const left =
     "pgrep -l 'k3s|containerd'; ls /etc/systemd/system | grep k3s; which k3s; findmnt | grep -E 'kubelet|k3s'";
   assert.equal((await attempt(c, left)).text, '');
-  await asRoot(a, 'k3s kubectl get configmap kept');
+  await asRoot(server, 'k3s kubectl get configmap kept');
 });
