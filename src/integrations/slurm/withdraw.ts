@@ -62,7 +62,8 @@ async function endSteps(host: Host): Promise<readonly string[]> {
   // The members' firewalls no longer admit this machine, so a step that has ended would try for ever to report its end.
   const left = await steps();
   const options = { timeoutMs: slurmQueryTimeoutMs };
-  const { stdout } = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], options);
+  const { exitCode, stdout } = await host.run('pgrep', ['--uid', '0', '--exact', 'slurmstepd'], options);
+  if (exitCode !== 0 && exitCode !== 1) return left;
   let isBusy = false;
   for (const stepd of stdout.match(/\d+/g) ?? []) {
     const mayHaveTasks = (await host.run('pgrep', ['--parent', stepd], options)).exitCode !== 1;

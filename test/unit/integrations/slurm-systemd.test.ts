@@ -200,6 +200,14 @@ test('a removed member ends only its own job steps, even if it had another name 
   assert.equal(left, 'some job steps are still running: atlas_17.batch');
 });
 
+test('a removed member names its job steps if pgrep cannot list them', async () => {
+  const { node, host } = await machine();
+  host.put(`/proc/${host.pidOf('slurmd')}/cmdline`, 'slurmd\0-D\0-Z\0-N\0atlas\0');
+  host.put('/var/spool/slurmd/atlas_17.batch', '');
+  host.programs.set('pgrep', () => ({ exitCode: -1 }));
+  assert.equal(await node.slurm.withdraw(host), 'some job steps are still running: atlas_17.batch');
+});
+
 const stepGroup = (job: number) =>
   `/sys/fs/cgroup/system.slice/atlas_slurmstepd.scope/job_${job}/step_batch/user`;
 
