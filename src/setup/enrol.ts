@@ -282,7 +282,10 @@ export class Enrolment {
 
   /** @throws BootError with the agent's last words if systemd has given up on it */
   async requireAgent(): Promise<void> {
-    if ((await systemctl(host, 'show', '--value', '--property=ActiveState', agentUnit)).trim() !== 'failed')
+    // A systemd that is too busy to answer is asked again later.
+    if (
+      (await host.run('systemctl', ['is-failed', '--quiet', agentUnit], { timeoutMs: 10_000 })).exitCode !== 0
+    )
       return;
     const { stdout } = await host.run(
       'journalctl',
