@@ -20,6 +20,8 @@ import { type Account, type InputOf, type TaskKind, taskFiles } from '../../../s
 import { labTree } from '../cluster/cluster.ts';
 import { must } from '../command.ts';
 
+let tasksStarted = 0;
+
 const agent = new URL('../../../src/agent/main.ts', import.meta.url).pathname;
 const crash = new URL('../fixtures/crash-at-call.ts', import.meta.url).pathname;
 const password = 'password';
@@ -82,7 +84,8 @@ export class Bench implements Disposable {
       '--kill-child',
       'sh',
       '-c',
-      'mount -t tmpfs none /var/cache; "$@"; true',
+      // restic takes the lock of a killed task for a live one if the next task has the same PIDs.
+      `mount -t tmpfs none /var/cache; echo ${1000 * (1 + (tasksStarted++ % 30))} >/proc/sys/kernel/ns_last_pid; "$@"; true`,
       'sh',
     ];
     const preload = atCall === undefined ? [] : ['--import', crash];

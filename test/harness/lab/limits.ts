@@ -7,8 +7,8 @@ export const mtuBytes = 1280;
 /** MTU in bytes of the Ethernet network on which a tailnet runs. */
 export const groundMtuBytes = 1500;
 
-/** Timeout for booting a host: it takes a second, but far longer while 29 others start their services. */
-export const bootTimeoutMs = 60_000;
+/** Timeout for booting a host: it takes a second, but over a minute with its own kernel while others boot too. */
+export const bootTimeoutMs = 180_000;
 /** Timeout from the start of nsenter until its child process exists. */
 export const launchTimeoutMs = 30_000;
 /** Interval in milliseconds between checks for a new child process. A fork takes about one millisecond. */
