@@ -41,9 +41,9 @@ soak: node_modules/.installed
 	@$(NODE) test/harness/soak/main.ts
 
 # Measure jobs beside plain SLURM, clusters of MEMBERS=3,10,16,30, and failures beside etcd and Serf (docs/performance.md). Takes 50 minutes;
-# ONLY=jobs, sizes or peers runs one part. Needs root, etcd-server and serf.
+# ONLY=jobs, sizes or peers runs one part. Needs root, etcd-server and serf. ONLY=home measures the shared folders beside plain NFS.
 bench: node_modules/.installed
-	@$(NODE) bench/cluster/run.ts
+	@$(NODE) $(if $(filter home,$(ONLY)),bench/home.ts,bench/cluster/run.ts)
 
 # Build the Debian packages in dist/. ARCH=arm64 and VERSION=1.2.3 select the architecture and version; RELEASE=1 makes smaller packages and
 # takes a minute longer.

@@ -1,59 +1,90 @@
-// Compares replicated home folders on three machines with a folder on a local disk: small files, git and one large file. Needs root and
-// mmdebstrap.
-import { clusterctl, done, installAgents, untilHealthy } from '../test/harness/cluster/agent-service.ts';
-import { untilBooted } from '../test/harness/cluster/systemd-cluster.ts';
-import { debianTree } from '../test/harness/lab/debian-tree.ts';
-import { Lab } from '../test/harness/lab/lab.ts';
+// Compares the replicated shared folders with a plain NFS server (sync, ext4, default mount options) on the same three machines, which have
+// their own kernels. Needs root and pip. RUNS sets the number of runs.
+import assert from 'node:assert/strict';
+import { cpSync, globSync } from 'node:fs';
+import { join } from 'node:path';
+import { cacheFolder } from '../test/harness/cache-folder.ts';
+import { atHome } from '../test/harness/cluster/cluster.ts';
+import { copiesOn, formCluster, newStorageMachines } from '../test/harness/cluster/replicated.ts';
+import { must } from '../test/harness/command.ts';
+import { asRoot } from '../test/harness/journey.ts';
+import type { Host } from '../test/harness/lab/host.ts';
 
-const runs = 5;
-const work = {
-  'create 500 files of 1 kB': 'rm -rf files; mkdir files; sync; TIMED tar -C files -xf /opt/files.tar; sync',
-  'git status of 500 files': 'TIMED git -C repository status --short',
-  'write 256 MB': 'rm -f large; sync; TIMED dd if=/dev/zero of=large bs=1M count=256 conv=fsync status=none',
-};
+const runs = Number(process.env.RUNS ?? 3);
+const git = 'git -C repository -c user.name=a -c user.email=a -c gc.auto=0';
+const importNumpy = "OPENBLAS_NUM_THREADS=1 python3 -c 'import numpy'";
+/** What prepares each workload, and what is measured. They build on each other. */
+const workloads = {
+  'unpack numpy': ['', 'python3 -m zipfile --extract /opt/numpy.whl .'],
+  'import numpy again': [`${importNumpy}; ${importNumpy}`, importNumpy],
+  'git commit of 200 files': [
+    `mkdir -p repository/{0..9}; for n in {1..200}; do echo $n >repository/$((n % 10))/$n; done; ${git} init --quiet`,
+    `${git} add .; ${git} commit --quiet --message a`,
+  ],
+  'git status': [`${git} status`, `${git} status`],
+  '2,000 log lines': ['', 'for n in {1..2000}; do echo step $n; done >>log'],
+  'write 1 GB': ['', 'dd if=/dev/zero of=large bs=1MB count=1000 conv=fsync status=none'],
+  'read 1 GB': [
+    'dd if=large iflag=nocache count=0 status=none',
+    'dd if=large of=/dev/null bs=1M status=none',
+  ],
+} as const;
+const folders = { 'plain NFS': '/mnt', replicated: '/cluster/home/ada' };
 
-const lab = await Lab.start({ hosts: 3, tree: debianTree('trixie') });
+function numpyWheel(): string {
+  const folder = join(cacheFolder, 'numpy');
+  const target = ['--python-version=3.13', '--platform=manylinux2014_x86_64', '--only-binary=:all:'];
+  must('python3', ['-m', 'pip', 'download', '--quiet', ...target, `--dest=${folder}`, 'numpy==2.2.6']);
+  return globSync(`${folder}/numpy-2.2.6-*.whl`)[0] ?? assert.fail('pip has downloaded nothing');
+}
+
+async function measure(client: Host, folder: string, [prepare, work]: readonly [string, string]) {
+  const calls = "awk '/^rpc/ { print $2 }' /proc/net/rpc/nfs";
+  const script = `mkdir -p ${folder}; cd ${folder}; { ${prepare || ':'}; } >/dev/null
+${calls}; echo $EPOCHREALTIME; { ${work}; } >/dev/null; echo $EPOCHREALTIME; ${calls}`;
+  const [before = 0, start = 0, end = 0, after = 0] = (await atHome(client, script)).split('\n').map(Number);
+  return { seconds: end - start, requests: after - before };
+}
+
+const median = (values: readonly number[]) => values.toSorted((x, y) => x - y)[values.length >> 1] ?? 0;
+const spread = (values: readonly number[]) =>
+  `${median(values).toPrecision(3)} s (${Math.min(...values).toPrecision(3)} to ${Math.max(...values).toPrecision(3)})`;
+
+const wheel = numpyWheel();
+console.log('Starting three machines, which takes a few minutes.');
+const lab = await newStorageMachines({ hosts: 3 });
 try {
-  for (const each of lab.hosts) await untilBooted(each);
-  await installAgents(lab.hosts);
-  for (const each of lab.hosts) await untilHealthy(each);
-  const machine = lab.host('node-a');
-  const run = (script: string) => done(machine, ['bash', '-ec', script], 600_000);
-  for (const args of [
-    ['home', 'set', 'replicated', '--yes'],
-    ['user', 'add', 'ada'],
-  ])
-    await clusterctl(machine, args);
-  await run(`mkdir /opt/files /var/tmp/ada; cd /opt/files
-for n in {1..500}; do mkdir -p $((n % 50)); head -c 1000 /dev/urandom > $((n % 50))/$n; done
-tar -C /opt/files -cf /opt/files.tar .; chown ada /var/tmp/ada`);
-  const asAda = (folder: string, script: string) =>
-    run(`cd ${folder}; runuser -u ada -- bash -ec '${script}'`);
-  const table: Record<string, Record<string, string>> = {};
-  const folders = { 'local disk': '/var/tmp/ada', 'home folder': '/cluster/home/ada' };
-  for (const folder of Object.values(folders))
-    await asAda(
-      folder,
-      'mkdir repository; tar -C repository -xf /opt/files.tar; cd repository; git init --quiet; git add .',
-    );
-  for (const [what, script] of Object.entries(work)) {
-    const seconds: Record<string, number[]> = {};
-    // Alternate between the folders, so that other load on the computer affects both equally.
-    for (let n = 0; n < runs; n++)
-      for (const [name, folder] of Object.entries(folders)) {
-        const timed = script.replace('TIMED', 'TIMEFORMAT=%R; time');
-        const text = await asAda(folder, `{ ${timed}; } 2>&1 | tail -n 1`);
-        seconds[name] = [...(seconds[name] ?? []), Number(text)].sort((a, b) => a - b);
+  const [a, b, client] = lab.hosts as [Host, Host, Host];
+  await formCluster(lab.hosts);
+  assert.deepEqual(await copiesOn(a), [a.name, b.name]);
+  // The agents take no part in reading and writing. They would move the copy off a machine that has an NFS server of its own.
+  await Promise.all(lab.hosts.map(host => asRoot(host, 'systemctl stop node-agent')));
+  b.writeFile('/etc/exports', `/plain ${client.ip}(rw,sync,no_subtree_check)\n`);
+  b.writeFile('/etc/nfs.conf.d/bench.conf', '[nfsd]\ngrace-time=10\n');
+  await asRoot(b, 'install -d -o ada /plain; systemctl restart nfs-server');
+  await asRoot(client, `mount -t nfs4 ${b.ip}:/plain /mnt; runuser -u ada touch /mnt/first`);
+  cpSync(wheel, client.outside('/opt/numpy.whl'));
+  const results: { what: string; storage: string; seconds: number; requests: number }[] = [];
+  for (let run = 1; run <= runs; run++) {
+    // Alternate, so that other load on the computer affects both equally.
+    for (const [what, scripts] of Object.entries(workloads))
+      for (const [storage, folder] of Object.entries(folders)) {
+        const result = await measure(client, `${folder}/${run}`, scripts);
+        results.push({ what, storage, ...result });
+        console.log(`run ${run} of ${runs}: ${what}, ${storage}: ${result.seconds.toFixed(2)} s`);
       }
-    table[what] = Object.fromEntries(
-      Object.entries(seconds).map(([name, all]) => [
-        name,
-        `${all[Math.floor(runs / 2)]} s (${all[0]} to ${all.at(-1)})`,
-      ]),
-    );
-    console.log(`measured: ${what}`);
+    for (const folder of Object.values(folders)) await atHome(client, `rm ${folder}/${run}/large`);
   }
-  console.table(table);
+  assert.match(await asRoot(a, 'cat /proc/drbd'), /cs:Connected .* ds:UpToDate\/UpToDate/);
+  console.log('\n| workload | plain NFS | replicated | ratio | requests |\n| --- | --- | --- | --- | --- |');
+  for (const [what, all] of Map.groupBy(results, each => each.what)) {
+    const groups = [...Map.groupBy(all, ({ storage }) => storage).values()];
+    const [plain = [], ours = []] = groups.map(group => group.map(({ seconds }) => seconds));
+    const requests = groups.map(group => median(group.map(each => each.requests))).join(' and ');
+    console.log(
+      `| ${what} | ${spread(plain)} | ${spread(ours)} | ${(median(ours) / median(plain)).toFixed(1)} | ${requests} |`,
+    );
+  }
 } finally {
   await lab.stop();
 }

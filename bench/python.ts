@@ -1,4 +1,4 @@
-// Creates an environment with numpy, scipy and pandas on one node, and imports it on another. Compares a project in the replicated home
+// Creates an environment with numpy, scipy and pandas on one node, and imports it on another. Compares a project in the shared home
 // folder with plain uv on local disks. Every run starts with empty caches, and downloads from a server in the lab. Needs root.
 
 import { giveUv, newProject, sciencePackages, startLab } from '../test/harness/cluster/people.ts';

@@ -132,7 +132,7 @@ async function compileK3sFor(area: string): Promise<void> {
 async function prepareArea(area: string): Promise<void> {
   if (area === 'simulation' || missingForSystemd() !== undefined) return;
   if (area === 'install' || area === 'tailnet') await prepareTailnet();
-  if ((area === 'limits' || area === 'harness') && missingForKernel() === undefined)
+  if (['homes', 'home', 'limits', 'harness'].includes(area) && missingForKernel() === undefined)
     await prepare('compile the kernel, unless it is cached', () => buildKernel(console.log));
   if (area === 'kubernetes') await prepare('compile k3s, unless it is cached', () => compileK3sFor(area));
   if (area === 'k3s' && missingForBuild() === '')

@@ -56,13 +56,16 @@ export function configuration(build: ImageBuild): readonly Entry[] {
   ];
 }
 
-/** The agent starts SLURM's daemons. NFS 4 does not need rpcbind. systemd-firstboot would prompt on the console, so first-boot replaces it. */
+/** The agent starts SLURM's daemons, NFS and DRBD. NFS 4 does not need rpcbind. systemd-firstboot would prompt on the console, so first-boot replaces it. */
 export const maskedUnits = [
   'slurmctld.service',
   'slurmd.service',
   'munge.service',
   'slurmdbd.service',
   'mariadb.service',
+  'drbd.service',
+  'nfs-blkmap.service',
+  'nfs-server.service',
   'rpcbind.service',
   'rpcbind.socket',
   'systemd-firstboot.service',

@@ -1,4 +1,5 @@
 // Lists the distribution packages in the image, in addition to the essential ones, grouped by purpose.
+import { storagePackages } from '../../src/model/home.ts';
 import { architectures } from '../package/architectures.ts';
 import { distributions } from './distributions.ts';
 import type { ImageSettings } from './settings.ts';
@@ -60,8 +61,7 @@ export function imagePackages({
     // Accounting, shared home folders, containers and MPI.
     'slurmdbd',
     'mariadb-server',
-    'glusterfs-server',
-    'nfs-common',
+    ...storagePackages,
     ...forApptainer,
     'libpmix-dev',
     'openmpi-bin',

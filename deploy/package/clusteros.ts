@@ -75,7 +75,7 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
       Recommends:
         'munge, clusteros-slurm | slurm-wlm, acl, libpam-systemd, libpmix-dev, logrotate, mtools, rsync, chrony | time-daemon',
       Suggests:
-        'clusteros-apptainer | apptainer, clusteros-machine, glusterfs-server, iw, mariadb-server-core, netplan.io, nfs-common, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant',
+        'clusteros-apptainer | apptainer, clusteros-machine, conntrack, drbd-utils, iw, mariadb-server-core, netplan.io, nfs-kernel-server, openmpi-bin, slurmdbd, tailscale, wireless-regdb, wpasupplicant, xfsprogs',
     },
     summary: 'SLURM and Kubernetes cluster for the machines of a tailnet',
     description: [
@@ -89,10 +89,10 @@ export function clusteros(options: PackageSettings, parts: ProgramParts): Packag
         path: `/usr/lib/systemd/system/${unit}`,
         copy: join(root, 'deploy/systemd', unit),
       })),
-      ...['tailscaled', 'glusterd'].map(unit => ({
-        path: `/usr/lib/systemd/system/${unit}.service.d/60-clusteros-control-plane.conf`,
+      {
+        path: '/usr/lib/systemd/system/tailscaled.service.d/60-clusteros-control-plane.conf',
         copy: join(root, 'deploy/systemd/control-plane.conf'),
-      })),
+      },
       {
         path: '/usr/lib/udev/rules.d/90-clusteros-wifi.rules',
         copy: join(root, 'deploy/udev/90-clusteros-wifi.rules'),

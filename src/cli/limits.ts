@@ -6,7 +6,7 @@ export const timeoutMsDefault = 10_000;
 export const waitTimeoutMsDefault = 5 * 60_000;
 /** Default timeout for commands that change several members. The slowest is `service move`, which allows 5 s to stop the service on the old member and 20 s to start it on the new one. */
 export const moveTimeoutMsDefault = 30_000;
-/** Default timeout for `home set`. Creating a GlusterFS volume takes a dozen commands. In a test with three members on one host, these commands took 20 to 35 s in total. */
+/** Default timeout for commands that wait for the shared folders, which may just be starting or moving. */
 export const homeTimeoutMsDefault = 180_000;
 /** Timeout for fetching member names for shell completion. Kept short because completion blocks the shell. A local agent responds within a few milliseconds. */
 export const completionTimeoutMs = 500;

@@ -4,28 +4,15 @@ import { sharedFolder, storageInUse } from '../model/home.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Shared } from '../model/tasks.ts';
 import type { ClusterView } from '../model/view.ts';
-import { textOrEmpty } from './file-text.ts';
+import { isGenerated, textOrEmpty } from './file-text.ts';
 import type { Host } from './host.ts';
 import { homeAnswerTimeoutMs } from './limits.ts';
-import { isActive } from './systemd.ts';
 
 export const homeUnit = 'cluster.mount';
 
-/** systemd creates this link anew at each start of the unit. */
-const invocationLink = `/run/systemd/units/invocation:${homeUnit}`;
-/** The start of the unit that was last seen to have succeeded. Several roles ask in each pass. */
-const activeAt = new WeakMap<Host, string>();
-
-/** True if /cluster is the shared file system rather than a local disk. An attempt that is still waiting for a server does not count. */
-export async function isMounted(host: Host): Promise<boolean> {
-  const { type = '' } = (await presentMount(host)) ?? {};
-  if (!type.startsWith('fuse.')) return /^nfs4?$/.test(type);
-  const start = await host.versionOf(invocationLink);
-  if (start !== '' && activeAt.get(host) === start) return true;
-  if (!(await isActive(host, homeUnit))) return false;
-  activeAt.set(host, start);
-  return true;
-}
+/** True if /cluster is the shared file system rather than a local disk. */
+export const isMounted = async (host: Host): Promise<boolean> =>
+  (await presentMount(host)) !== undefined && (await isGenerated(host, homeMountUnit));
 
 /**
  * The file system that is mounted at /cluster, if any. Reads only the kernel's mount table, because accessing the folder can hang.
@@ -41,7 +28,6 @@ export type Present = { readonly source: string; readonly type: string };
 
 export interface Space {
   readonly freeBytes: number;
-  /** Includes GlusterFS's reserve, and whatever else is on the disk. */
   readonly usedBytes: number;
 }
 
@@ -60,11 +46,6 @@ export async function spaceInHome(host: Host): Promise<Space> {
 }
 
 export const homeMountUnit = `/etc/systemd/system/${homeUnit}`;
-/** Exists while the agent mounts /cluster. The kernel lists a mount before its client has reached any server. */
-export const mountingFile = '/run/clusteros/mounting-home';
-
-/** Has the PID of the client that serves /cluster, which spares SLURM's Prolog the search. */
-export const clientFile = '/run/clusteros/home-client.pid';
 
 /** Tells a task where the shared folders are. */
 export const sharedIn = (view: ClusterView): Shared => ({

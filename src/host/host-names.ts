@@ -52,7 +52,7 @@ export async function keepHostNames(
         !['dead', 'left'].includes(state) || !peers.some(peer => peer.startsWith(`${name}:`)),
     )
     .map(({ id, name, ip }) => ({ ip, names: id === self.id ? [name, ...alias] : [name] }));
-  // A minimal system may not know this name, and GlusterFS's self-heal daemon then cannot start.
+  // A minimal system may not know this name.
   const hasLocalhost = /^[\d.]+\s[^#\n]*\blocalhost\b/m.test(
     hostsText(await textOrEmpty(host, hostsFile), []),
   );

@@ -147,6 +147,20 @@ export async function runUnconfined(host: Host, command: readonly string[]): Pro
     throw new ServiceError('unexpected', false, `"${command.join(' ')}" failed: ${output}`, true);
 }
 
+/** Writes to a file in /sys, which the agent's sandbox makes read-only. @throws ServiceError */
+export async function setKernelParameter(host: Host, file: string, value: string): Promise<void> {
+  const input = ['StandardInput=data', `StandardInputData=${btoa(value)}`];
+  const output = await failureUnconfined(
+    host,
+    ['tee', file],
+    systemdReloadTimeoutMs / 1000,
+    undefined,
+    input,
+  );
+  if (output !== undefined)
+    throw new ServiceError('unexpected', false, `cannot set ${file}: ${output}`, true);
+}
+
 /** Whether systemd is stopping the unit only to start it again, as `systemctl restart` and package upgrades do. */
 export async function isRestarting(host: Host, unit: string): Promise<boolean> {
   if (!(await hasSystemd(host))) return false;

@@ -14,6 +14,8 @@ import { waitUntil } from './wait-until.ts';
 /** Only root can enter this folder. It has the password of the backups while a task needs it. */
 const tasksFolder = '/run/clusteros-tasks';
 const runtimeMaxS = 7 * 86_400;
+/** Somebody waits for these, so they do not give way to jobs. */
+const brief: readonly TaskKind[] = ['create-folders', 'read-quotas', 'set-quotas'];
 
 /** The agent's own program. In the package, the name of the link selects it. */
 const program = isSea()
@@ -123,9 +125,7 @@ export class Task<Kind extends TaskKind> {
     }
     const properties = [
       'PrivateMounts=yes',
-      'Nice=10',
-      'CPUWeight=20',
-      'IOWeight=20',
+      ...(brief.includes(this.#kind) ? [] : ['Nice=10', 'CPUWeight=20', 'IOWeight=20']),
       'LimitCORE=0',
       'TimeoutStopSec=1',
       `RuntimeMaxSec=${limitS}`,

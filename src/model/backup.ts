@@ -80,7 +80,6 @@ export const runnerAwayMs = 120_000;
 /** The member that makes the backups now; undefined if it is offline. */
 export function runnerIn(view: ClusterView): ViewNode | undefined {
   const { member } = settingsIn(view);
-  // The member with the backup's disk may have no copy. It then reads the mount.
   const able = member === '' ? candidatesIn(view) : view.nodes.filter(({ name }) => name === member);
   return able.find(each => isHere(each) || each.awayMs < runnerAwayMs);
 }

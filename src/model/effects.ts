@@ -9,7 +9,10 @@ export interface Circumstances {
   readonly hasK3s: boolean;
 }
 
-function idleSettings({ users, slurm, access, k3s, packages }: ClusterConfig, has: Circumstances): string[] {
+function idleSettings(
+  { users, projects, home, slurm, access, k3s, packages }: ClusterConfig,
+  has: Circumstances,
+): string[] {
   const isListed = (name: string) => packages.some(each => each.name === name);
   const forAccounting = 'without accounting: see "Turn on accounting" in slurm.md';
   const ofUsers = users.flatMap(({ name, shares, maxJobs, maxCores, maxGpus, groups }) => [
@@ -32,7 +35,13 @@ function idleSettings({ users, slurm, access, k3s, packages }: ClusterConfig, ha
   const ofK3s = Object.entries(has.hasK3s || isListed('clusteros-k3s') ? {} : k3s)
     .filter(([key, value]) => JSON.stringify(value) !== JSON.stringify(Reflect.get(k3sDefaults, key)))
     .map(([key]) => `the Kubernetes setting ${key} has no effect until you run "clusterctl k3s enable"`);
-  return [...ofUsers, ...ofAccess, ...ofK3s];
+  const ofQuotas = (home.storage === 'replicated' ? [] : [...users, ...projects])
+    .filter(({ quota }) => quota !== undefined)
+    .map(
+      ({ name, quota }) =>
+        `the quota ${quota} of ${name} has no effect, because only replicated folders have quotas`,
+    );
+  return [...ofUsers, ...ofQuotas, ...ofAccess, ...ofK3s];
 }
 
 /** Names each setting that a change adds in vain, or deprives of its effect, with the reason and the fix. */

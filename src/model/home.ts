@@ -3,10 +3,9 @@
 import { z } from 'zod';
 import { sharedFolder } from './folders.ts';
 import { remembered } from './remembered.ts';
-import type { Condition, ServiceReport } from './report.ts';
-import { hasCondition } from './report.ts';
+import type { ServiceReport } from './report.ts';
 import { readable, settingsError, withoutUnknown } from './schema.ts';
-import { numberOf } from './tags.ts';
+import { copiesOf } from './state/storage.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export { homesFolder, isShared, projectsFolder, sharedFolder } from './folders.ts';
@@ -21,20 +20,42 @@ export const stagingFolder = `${sharedFolder}/.staging`;
 /** Keeps what a member had in its own /cluster before the shared storage was mounted there. */
 export const formerFolder = `${sharedFolder}.old`;
 
+/** The file by which a member knows that the lab's own file system is mounted. */
+export const sharedMark = '.clusteros-shared';
+/** Has this member's copies of the replicated storage. Only root can enter it. */
+export const copiesFolder = '/srv/clusteros';
+export const storagePackages = ['conntrack', 'drbd-utils', 'nfs-kernel-server', 'xfsprogs'] as const;
+
+/** The address at which each member finds the server of the replicated storage, wherever that is. It never appears on a network. */
+export const serviceIp = '169.254.20.49';
+/**
+ * No user can listen on these ports, and NFS clients choose theirs from 665 upwards. At 2049, a client could reach the machine's own server,
+ * which would tell programs that their files are gone.
+ */
+export const nfsPort = 649;
+/** DRBD's port for each slot. */
+export const replicationPorts = [650, 651] as const;
+
+const ipv4 = z.ipv4();
+export const isIpv4 = (text: string): boolean => ipv4.safeParse(text).success;
+
+/** Whether the storage is a file system that the lab mounts itself. */
+export const isPath = (storage: string): boolean => storage.startsWith('/');
+
 const storage = z
   .string()
   .max(400)
   .regex(
     // The path is written to a systemd unit, so it must not contain white space, or a % that systemd would expand.
-    /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*)$/,
-    'must be none, replicated, or an NFS server such as fs1:/export/lab',
+    /^(none|replicated|[A-Za-z0-9][\w.:-]*:\/[\w./@+-]*|(?!\/cluster(\/|$))(\/[\w@+][\w.@+-]*)+)$/,
+    'must be none, replicated, an NFS server such as fs1:/export/lab, or a folder outside /cluster such as /lustre/lab',
   );
 
 export const homeShape = z.strictObject({
   storage: storage
     .default('none')
     .describe(
-      'Where `/cluster` is stored: `none` (each member has its own, as in a new cluster), `replicated` (on three members) or `SERVER:/PATH` (on an existing NFS server).',
+      'Where `/cluster` is stored: `none` (each member has its own), `replicated` (on two members), `SERVER:/PATH` (on an existing NFS server) or `/PATH` (in a file system that every member has mounted there).',
     ),
   moveFiles: z
     .boolean()
@@ -91,35 +112,39 @@ export const foreignHomeText = (home: string, owner: number): string =>
 /** The user and group `nobody`, to which root squash maps root. It owns the folders of services. */
 export const nobodyId = 65_534;
 
-/** The members that store the home folders, in the order of their assignments. */
-export function storageMembers({ assignments, nodes }: ClusterView): readonly ViewNode[] {
-  return assignments
-    .filter(each => each.service === service && each.role === 'storage')
-    .toSorted((a, b) => a.token - b.token)
-    .flatMap(({ node }) => nodes.find(({ id }) => id === node) ?? []);
-}
+/** The members with a copy of the replicated storage, the older copy first. */
+export const storageMembers = ({ storage, nodes }: ClusterView): readonly ViewNode[] => [
+  ...new Set(
+    copiesOf(storage)
+      .toSorted((a, b) => a.id - b.id)
+      .flatMap(({ node }) => nodes.find(({ id }) => id === node) ?? []),
+  ),
+];
 
-/** A member's own report on its copy of the home folders. */
-export function storageReport({ reports }: ViewNode): ServiceReport | undefined {
-  return reports.find(each => each.service === service && each.role === 'storage');
-}
+/** A member reports one of these two roles. A copy is `absent` on a member that has none. */
+export const serverRole = 'file-server';
+export const copyRole = 'copy';
 
 /** Whether a report for this service is about the storage, and not only about one member's use of it. */
-export const isOfStorage = ({ role }: ServiceReport) => role === 'storage' || role === 'coordinator';
+export const isOfStorage = ({ role }: ServiceReport) => role === serverRole || role === copyRole;
+
+export const storageReport = ({ reports }: ViewNode): ServiceReport | undefined =>
+  reports.find(each => each.service === service && isOfStorage(each));
+
+/** Whether an earlier version has put the files on GlusterFS. Only that storage had roles in the log. */
+export const hadGluster = (view: ClusterView): boolean =>
+  usesReplicas(view) && view.assignments.some(each => each.service === service);
+
+export const glusterText =
+  'the shared folders are on GlusterFS, which this version leaves alone: run "clusterctl backup now", create a new cluster, and run "clusterctl backup restore --all" there';
 
 export const mountReport = ({ reports }: ViewNode): ServiceReport | undefined =>
   reports.find(each => each.service === service && each.role === 'mount');
-
-/** The free space that a member has for a copy, as it was when its agent last looked. */
-export const roomGibOf = (node: ViewNode): number => numberOf(node, 'home-room-gib');
-
-export const copyHas = (node: ViewNode, condition: Condition): boolean =>
-  hasCondition(storageReport(node), condition);
 
 /** The space that the home folders use now, and the space that is left for them, in bytes. The largest folder comes first. */
 export const homeUsage = z.object({
   usedBytes: z.number(),
   freeBytes: z.number(),
-  folders: z.array(z.object({ name: z.string(), bytes: z.number() })),
+  folders: z.array(z.object({ name: z.string(), bytes: z.number(), quotaBytes: z.number() })),
 });
 export type HomeUsage = z.infer<typeof homeUsage>;

@@ -1,7 +1,7 @@
 // An operation is a sequence with an end. The leader records its progress in the log, so that the next leader can continue it.
 import { z } from 'zod';
 import { restoreRequest } from './backup.ts';
-import { count, text, texts } from './state/shapes.ts';
+import { count, text } from './state/shapes.ts';
 
 /** What each kind of operation is asked to do. */
 const specs = {
@@ -24,14 +24,10 @@ const specs = {
     leaves: z.boolean().exactOptional(),
   }),
   rename: z.object({ name: text }),
-  /** Builds the replicated storage again. The node collects the files meanwhile. */
-  'relocate-storage': z.undefined().optional(),
-  /** Moves the node's copy of the home folders to the disk `path`. */
-  'move-disk': z.object({ path: text, force: z.boolean() }),
+  /** Gives the node's disk `path` a file system with this UUID, and moves a copy of the shared folders there. */
+  'move-disk': z.object({ path: text, uuid: text }),
   /** Moves everybody's files from one storage to another. */
   'move-storage': z.object({ from: text, to: text }),
-  /** Repairs these paths, whose copies contradict each other. */
-  repair: z.object({ paths: texts }),
   /** Makes a backup. `creates`: also the repository, if there is none. */
   backup: z.object({ creates: z.boolean() }),
   /** Reads the backups back. `readsAll`: the whole repository, instead of a part. */

@@ -22,20 +22,6 @@ const conditions = [
   'gpus-for-pods',
   /** Somebody sits at the machine. */
   'occupied',
-  /** The member has a copy of the home folders on its disk, even if it cannot serve it at the moment. */
-  'copy',
-  /** A copy is missing some files, or it is unknown whether one does. */
-  'incomplete',
-  /** The copies contradicted each other when they were last compared. */
-  'split-brain',
-  /** The copy has never had all files yet. */
-  'rebuilding',
-  /** The copy has just started, so some members may not have connected to it yet. */
-  'young',
-  /** The copy has a disk of its own. */
-  'own-disk',
-  /** The system disk, which has the copy, is running out of inodes. */
-  'few-inodes',
   /** The member has booted since its reboot began. */
   'rebooted',
   /** The member has had all the time that it gets for a reboot, or for the checks after an upgrade. */
@@ -67,14 +53,20 @@ const status = z
     addresses: list(safeText),
     /** The ID of a member at the same site; absent if the member has the tag, or is the first one there. */
     near: safeText,
-    /** The size of the system disk, if the copy of the home folders is on it. */
-    sharedDiskMib: count,
-    /** The ID by which the replicated storage knows the member. */
-    storageId: safeText,
-    /** The same IDs of all copies, as far as the member knows. */
-    copyIds: list(safeText),
-    /** Their addresses, in the same order. */
-    copyIps: list(safeText),
+    /** Why the member can have no copy of the shared folders. The text continues its name. */
+    obstacle: safeText,
+    /** The disk on which it would keep a copy, as in the log, and the size that the copy can reach there. */
+    disk: safeText,
+    capacityGib: count,
+    /** The space that it has reserved for its copy. */
+    sizeGib: count,
+    /** The IDs of its copies that have no problem, and of the one that it serves. */
+    workingCopies: list(count),
+    servedCopy: count,
+    /** The size to which the server wants the volume to grow. */
+    wantedGib: count,
+    /** The version of the users' settings whose quotas the server of the shared folders has set. */
+    quotaVersion: count,
     /** People from a directory service who have no shared home yet. */
     homesWanted: list(z.object({ name: safeText, uid: count })),
     /** The storage that the member has at /cluster. */

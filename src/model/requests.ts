@@ -7,7 +7,6 @@ import { homeUsage } from './home.ts';
 import { gpuUseShape, jobFactsShape, jobFilterShape, jobId, jobRowShape, loadShape } from './jobs.ts';
 import { jobIdMax } from './limits.ts';
 import { packageName } from './packages.ts';
-import { rawPath } from './tasks.ts';
 import { surveyShape } from './upgrade.ts';
 import { hoursShape, workloadShape } from './workload.ts';
 
@@ -130,20 +129,14 @@ const forStep = versioned.extend({ operation: count });
 /** `uid` is the user who asks; 0 for an administrator. */
 const forUser = versioned.extend({ uid: count });
 const files = {
-  /** A recent answer may come from a cache, and has no free space. */
+  /** A recent answer may come from a cache. */
   'home.usage': request(z.object({ isRecent: z.boolean() }), homeUsage),
-  'home.checkDisk': request(
-    z.object({ path: text }),
-    z.object({ disk: text, hasCopy: z.boolean(), disruption: text }),
-  ),
-  'home.moveDisk': request(z.object({ path: text, force: z.boolean(), operation: count }), none),
-  'home.moveStatus': request(none, taskStatus),
+  'home.checkDisk': request(z.object({ path: text }), z.object({ disk: text })),
+  'home.formatDisk': request(z.object({ path: text, uuid: z.uuid() }), none),
+  /** Says why the member cannot use this folder, in which the asker has created the file `mark`; empty if it can. */
+  'home.checkPath': request(z.object({ path: text.startsWith('/'), mark: text }), text),
   /** Fails unless the member can mount this NFS export, and write to it. */
   'home.tryMount': request(z.object({ storage: text }), none),
-  /** The paths on which programs of the member have got I/O errors. */
-  'home.suspects': request(none, list(rawPath)),
-  'home.findDamage': request(z.object({ suspects: list(rawPath) }), list(rawPath)),
-  'home.takeOut': request(z.object({ operation: count, paths: list(rawPath) }), taskStatus),
   'home.hasFilesToMove': request(none, z.boolean()),
   'backup.save': request(forStep.extend({ creates: z.boolean() }), taskStatus),
   /** With `ifDue`, does nothing if the last check was good and is less than a week old. */

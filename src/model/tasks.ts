@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { renumberingShape } from './accounts.ts';
 import { backupShape, restoreRequest, restoreResult, versionShape } from './backup.ts';
+import { homeUsage } from './home.ts';
 
 const text = z.string();
 const count = z.int().min(0);
@@ -35,8 +36,8 @@ const wantedFolder = z.object({
 });
 export type WantedFolder = z.infer<typeof wantedFolder>;
 
-/** A path below the shared folders. Each character is one byte, because a name need not be UTF-8. */
-export const rawPath = z.string().max(4096);
+/** The server's mount of the replicated volume, and the shared folders in it. */
+const onVolume = { volume: text, top: text };
 
 /** Who asks about backups. `account` is absent for an administrator. `clusters` are the IDs whose backups count as this cluster's. */
 const reader = { repository, account: account.optional(), clusters: list(text) };
@@ -55,10 +56,18 @@ export const tasks = {
   'try-mount': task({ storage: mountable }, z.null()),
   /** Moves all files of a folder or of another file system into the shared folders. Answers with the place that keeps the originals. */
   move: task({ shared, source: z.union([text, mountable]) }, z.object({ conflicts: count, keptIn: text })),
-  /** Answers with those of `suspects`, and of the entries in them, that give I/O errors, and with the files of `stuck` that nobody writes. */
-  'find-damage': task({ shared, suspects: list(rawPath), stuck: list(rawPath) }, list(rawPath)),
-  /** Moves `paths` out of this member's copy into the folder `aside`. */
-  'take-out': task({ copy: text, aside: text, paths: list(rawPath) }, z.null()),
+  /** Limits each folder, and all files of each person. The defaults are for those who are not listed. 0 is no limit. */
+  'set-quotas': task(
+    {
+      ...onVolume,
+      defaultBytes: count,
+      defaultInodes: count,
+      folders: list(wantedFolder.extend({ bytes: count })),
+      people: list(z.object({ id: count, bytes: count })),
+    },
+    z.null(),
+  ),
+  'read-quotas': task({ ...onVolume, folders: list(wantedFolder) }, homeUsage),
   /** `source` is the folder to save, without its entries `skipped`. `omitted` names the files that were left out on purpose. */
   backup: task(
     { repository, cluster: text, creates: z.boolean(), source: shared, skipped: list(text), state: text },

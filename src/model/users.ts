@@ -36,6 +36,13 @@ const sshKey = z
     'must be a public SSH key, such as "ssh-ed25519 AAAA... ada@laptop"',
   );
 const limit = z.int().min(0).max(1_000_000);
+const quota = z
+  .string()
+  .regex(/^[1-9]\d{0,5}[MG]$|^[1-9]\d{0,2}T$/, 'must be a size such as 500M, 100G or 2T')
+  .optional();
+/** The units are powers of 1024. */
+export const quotaBytes = (text: string): number =>
+  Number.parseInt(text, 10) * 1024 ** (2 + 'MGT'.indexOf(text.slice(-1)));
 const user = z
   .strictObject({
     name: name.describe('Login name.'),
@@ -63,6 +70,9 @@ const user = z
       .describe(
         'Whether a member gives this UID to an account of the same name that it had before, and to its files.',
       ),
+    quota: quota.describe(
+      'Most space for the home in replicated folders, such as `100G`. Defaults to 80 % of the storage.',
+    ),
     shares: limit
       .min(1)
       .optional()
@@ -88,6 +98,9 @@ const project = z.strictObject({
     .default([])
     .transform(names => [...new Set(names)])
     .describe("The users who can change the project's files."),
+  quota: quota.describe(
+    'Most space for the project in replicated folders, such as `2T`. Defaults to 80 % of the storage.',
+  ),
 });
 export const usersShape = z.strictObject({
   users: z.array(user).max(usersMax).default([]).describe('Accounts that exist on all members.'),
@@ -257,7 +270,13 @@ function textsOf({ users, groups, projects }: UserSettings): ReadonlyMap<string,
   return new Map([
     ...users.map(each => [`user ${each.name}`, userText(each)] as const),
     ...groups.map(each => [`group ${each.name}`, `GID ${each.gid}`] as const),
-    ...projects.map(each => [`project ${each.name}`, each.members.join(', ') || 'no members'] as const),
+    ...projects.map(
+      each =>
+        [
+          `project ${each.name}`,
+          `${each.members.join(', ') || 'no members'}${each.quota ? `, quota ${each.quota}` : ''}`,
+        ] as const,
+    ),
   ]);
 }
 

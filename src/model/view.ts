@@ -5,6 +5,7 @@ import type { OperationView } from './operations.ts';
 import type { ServiceReport } from './report.ts';
 import type { Assignment, ClusterState, Drain, SavedRecord } from './state/cluster-state.ts';
 import type { CommandOf } from './state/command.ts';
+import type { Storage } from './state/storage.ts';
 import type { Upgrade, UpgradeProgress } from './state/upgrade.ts';
 
 /** A member's state as seen by this agent. */
@@ -75,6 +76,7 @@ export interface ClusterView {
   /** Admitted nodes, sorted by ID. */
   readonly nodes: readonly ViewNode[];
   readonly assignments: readonly Assignment[];
+  readonly storage: Storage;
   /**
    * For each service, the operator's settings and the index of the log entry that set them. Services that use their defaults are omitted.
    */
@@ -154,6 +156,7 @@ export type Decision =
       readonly node: string;
       readonly from: number;
     }
+  | CommandOf<'change-storage'>
   | Omit<CommandOf<'open-operation'>, 'atMs'>
   | { readonly kind: 'steer-upgrade'; readonly id: number; readonly state: Upgrade['state'] }
   | ({ readonly kind: 'advance-upgrade'; readonly id: number; readonly node: string } & Pick<

@@ -1,11 +1,13 @@
-// Moves a member's copy of the home folders to a disk of its own.
+// Puts a copy of the shared folders on a whole disk. Once the log has the disk, the copy moves there like any other (model/placement.ts).
 
-import type { ViewNode } from '../model/view.ts';
-import type { OperationContext, Sequence } from './operation.ts';
-import { progressOf, StepFailure } from './operation.ts';
+import { storageReport } from '../model/home.ts';
+import { isSamePlace, isServed, memberAt, placeOn, wantedPlaces, whyNoCopy } from '../model/placement.ts';
+import { copiesOf } from '../model/state/storage.ts';
+import type { ClusterView, ViewNode } from '../model/view.ts';
+import { type Sequence, StepFailure } from './operation.ts';
 
-function memberOf({ view }: OperationContext, id: string): ViewNode {
-  const member = view().nodes.find(each => each.id === id);
+function memberOf({ nodes }: ClusterView, id: string): ViewNode {
+  const member = nodes.find(each => each.id === id);
   if (!member) throw new StepFailure('node-removed', 'the member was removed');
   return member;
 }
@@ -15,16 +17,32 @@ export const moveDisk: Sequence<'move-disk'> = {
   service: 'home',
   steps: [
     {
-      name: 'start',
-      async run(context, { id, node, spec }) {
-        await context.ask(memberOf(context, node), 'home.moveDisk', { ...spec, operation: id });
+      name: 'format',
+      async run({ view, ask, commit }, { node, spec }) {
+        await ask(memberOf(view(), node), 'home.formatDisk', spec);
+        const change = { kind: 'add-disk', place: { node, disk: spec.uuid } } as const;
+        await commit({ kind: 'change-storage', from: view().storage.version, change });
       },
     },
     {
-      name: 'move',
+      name: 'resync',
       limitMs: Number.POSITIVE_INFINITY,
-      run: async (context, { node }) =>
-        progressOf(await context.poll(memberOf(context, node), 'home.moveStatus', null)),
+      async run(context, { node, spec }) {
+        const view = context.view();
+        const [{ volume }, member, place] = [view.storage, memberOf(view, node), placeOn(view, node)];
+        // The disk is used as soon as the folders are replicated.
+        if (!volume) return undefined;
+        const why = whyNoCopy(view, member);
+        if (why !== '') return `${member.name} ${why}`;
+        if (place.disk !== spec.uuid || !wantedPlaces(view).includes(place))
+          throw new StepFailure('superseded', 'the copies go to disks that were added later');
+        const own = copiesOf(view.storage).filter(each => each.node === node);
+        const isCurrent = volume.server.node === node || volume.isStandbyCurrent;
+        if (own.length === 1 && isSamePlace(place, own[0]) && isCurrent && isServed(view)) return undefined;
+        const server = memberAt(view, volume.server);
+        const report = server && storageReport(server);
+        return report?.reason ? report.detail : 'moving the server of the shared folders';
+      },
     },
   ],
 };

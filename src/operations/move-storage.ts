@@ -2,14 +2,7 @@
 // mount, and an operator can turn back at any point. The members do the work (controllers/homes/mount-role.ts).
 
 import { isHere, keepReason } from '../model/drains.ts';
-import {
-  mountReport,
-  type StorageMove,
-  service,
-  settingsIn,
-  storageInUse,
-  storageMembers,
-} from '../model/home.ts';
+import { mountReport, type StorageMove, service, settingsIn, storageMembers } from '../model/home.ts';
 import { type OperationOf, runningOperations } from '../model/operations.ts';
 import type { RoleStatus } from '../model/report.ts';
 import { isLaptop } from '../model/tags.ts';
@@ -122,9 +115,7 @@ export const moveStorage: Sequence<'move-storage'> = {
 /** Opens the operation for a move in the settings, and keeps new jobs away while the files are not all in one place. Pure. */
 export function decideStorageMove(view: ClusterView): Decision[] {
   const { storage = '', move } = settingsIn(view) ?? {};
-  // Between the two moves of a relocation, the folders are not shared.
-  const isBetween = runningOperations(view, 'relocate-storage').length > 0 && storageInUse(view) === 'none';
-  const reason = isBetween || (move && move.stage !== 'preparing') ? 'the shared folders are moving' : '';
+  const reason = move && move.stage !== 'preparing' ? 'the shared folders are moving' : '';
   const drains = view.nodes.flatMap(node => keepReason(node, service, reason));
   if (!move || runningOperations(view, 'move-storage').length > 0) return drains;
   const { atMs: _now, ...open } = opening(moveStorage, view.self.id, { from: move.from, to: storage }, 0);

@@ -5,9 +5,8 @@ import { type Disruption, isEvacuating, isHere } from '../model/drains.ts';
 import { type OperationOf, rebootsIn, stepOf } from '../model/operations.ts';
 import type { ClusterView, ViewNode } from '../model/view.ts';
 import type { OperationContext, Sequence } from './operation.ts';
-import { kubernetesObstacle, opening, StepFailure } from './operation.ts';
+import { kubernetesObstacle, StepFailure } from './operation.ts';
 import { isBeingUpgraded, rebootTimeoutMs } from './reboot/reboot.ts';
-import { collectorIn, relocateStorage } from './relocate-storage.ts';
 
 /** Time that the leader needs to catch up a learner and make it a voter. */
 const voterReplacedMs = 20_000;
@@ -32,27 +31,13 @@ function serviceObstacle(
   return disruption?.text;
 }
 
-/** Moves the work and the data of a member that leaves. Resolves with what is still there. @throws StepFailure */
-async function handOver(
-  context: OperationContext,
-  operation: OperationOf<'remove'>,
-): Promise<string | undefined> {
-  const { services, commit } = context;
+/** The work that a leaving member still has. @throws StepFailure */
+function workObstacle(context: OperationContext, operation: OperationOf<'remove'>): string | undefined {
   const view = context.view();
   const node = view.nodes.find(({ id }) => id === operation.node);
   if (!node) return undefined;
   if (!isEvacuating(node)) return 'draining the member';
-  const work = kubernetesObstacle(view, node) ?? workLeft(view, services, node)[0]?.text;
-  const relocation = view.operations.findLast(each => each.kind === 'relocate-storage');
-  const step = relocation?.steps.find(({ state }) => state !== 'done')?.detail;
-  if (relocation?.outcome === 'running') return `moving the shared folders: ${step || 'starting'}`;
-  if (work !== undefined || !removalDisruption(view, services, node.id)?.isPermanent) return work;
-  if (relocation && relocation.id > operation.id)
-    throw new StepFailure('needed', `the shared folders have not moved: ${step}`);
-  const collector = collectorIn(view);
-  if (!collector) throw new StepFailure('needed', 'no other member can store the shared folders');
-  await commit(opening(relocateStorage, collector.id, undefined, Math.round(view.wallMs)));
-  return 'moving the shared folders';
+  return kubernetesObstacle(view, node) ?? workLeft(view, context.services, node)[0]?.text;
 }
 
 /** Says why the other voters may not be a majority; undefined if they are, or must do without this one already. */
@@ -75,7 +60,7 @@ export const removeMember: Sequence<'remove'> = {
       name: 'wait',
       limitMs: 24 * 3_600_000,
       run: async (context, operation) =>
-        (operation.spec.leaves ? await handOver(context, operation) : undefined) ??
+        (operation.spec.leaves ? workObstacle(context, operation) : undefined) ??
         serviceObstacle(context, operation),
     },
     {

@@ -1,7 +1,6 @@
 // Restores the users, the settings, the files and the accounting history of a lost cluster in a new one.
 
-import { storageFacts } from '../integrations/gluster/facts.ts';
-import { sharedFolder, storageInUse } from '../model/home.ts';
+import { sharedFolder, storageInUse, storagePackages } from '../model/home.ts';
 import { accountingMemberIn } from '../model/slurm.ts';
 import { backupMember } from './backup-member.ts';
 import type { OperationContext, Sequence } from './operation.ts';
@@ -21,7 +20,7 @@ export const restoreCluster: Sequence<'restore'> = {
       async run({ view, addPackage, pending }, { spec }) {
         const canStore = view().nodes.some(({ capabilities }) => capabilities.includes('home-storage'));
         if (spec.hasHomes && !canStore && storageInUse(view()) === 'none')
-          await addPackage(storageFacts.serverPackage);
+          for (const name of storagePackages) await addPackage(name);
         return pending('packages');
       },
     },

@@ -62,6 +62,8 @@ export interface SettingsValidator {
 export interface ChangeContext {
   /** Whether the settings come from a backup. */
   readonly isRestored: boolean;
+  /** Set if the settings will not be committed. */
+  readonly isDryRun?: boolean;
   /** The storage of the shared folders after the change; absent if it is unknown. */
   readonly storage?: string;
   /** The packages that every member will have after the change. */

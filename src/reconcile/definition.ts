@@ -2,6 +2,7 @@
 
 import type { Host } from '../host/host.ts';
 import type { ServiceRecord } from '../model/state/command.ts';
+import type { StorageChange } from '../model/state/storage.ts';
 import type { ClusterView } from '../model/view.ts';
 import type { Controller, SecretKey } from './controller.ts';
 import type { Copies, FolderRules } from './copies.ts';
@@ -78,6 +79,8 @@ export interface Context {
   readonly stateBackup: () => Promise<string>;
   /** Opens the operation for a backup. Does nothing if the cluster cannot do that now. */
   readonly startBackup: () => Promise<void>;
+  /** Commits a change of the replicated storage if its version is still `from`. Resolves with false if it was refused, or if that is unknown. */
+  readonly changeStorage: (from: number, change: StorageChange) => Promise<boolean>;
   /** Saves records in the cluster state. Resolves with false if they were not saved. */
   readonly record: (records: readonly ServiceRecord[]) => Promise<boolean>;
 }

@@ -3,7 +3,6 @@ import type { ClusterFacts } from '../agent/identity/invitation.ts';
 import { spanText } from '../api/text.ts';
 import type { Problem } from '../boot/exit.ts';
 import { clockEarliestMs } from '../host/limits.ts';
-import { storageFacts } from '../integrations/gluster/facts.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
 import { type Account, idText, planRenumbering } from '../model/accounts.ts';
 import { defaultSettings, overlaps } from '../model/k3s.ts';
@@ -18,7 +17,6 @@ export interface Machine {
   /** Whether SLURM, k3s or the storage that the cluster needs was set up without ClusterOS. */
   readonly hasOwnSlurm: boolean;
   readonly hasOwnK3s: boolean;
-  readonly hasOwnStorage: boolean;
   /** Its people, and the accounts that share a name or an ID with an account of the cluster. */
   readonly accounts: readonly Account[];
   /** The IPv4 ranges to which the machine has a route. */
@@ -44,7 +42,7 @@ export const clockFix = 'run "timedatectl set-ntp true", or set the time with "d
  * @param isFresh whether a member has just sent the facts. Those in an invitation only show that the clock is not behind
  */
 export function findingsOf(machine: Machine, cluster?: ClusterFacts, isFresh = false): readonly Finding[] {
-  const { system, slurm, hasSystemd, hasOwnSlurm, hasOwnK3s, hasOwnStorage, wallMs, freeBytes } = machine;
+  const { system, slurm, hasSystemd, hasOwnSlurm, hasOwnK3s, wallMs, freeBytes } = machine;
   const offsetMs = wallMs - (cluster?.atMs ?? wallMs);
   const found: (Finding | false)[] = [
     system.name !== system.release?.name && {
@@ -53,10 +51,6 @@ export function findingsOf(machine: Machine, cluster?: ClusterFacts, isFresh = f
       isWarning: system.release !== undefined,
     },
     slurm !== '' && slurm < oldestSlurm && { why: `SLURM ${slurm} is too old`, fix: slurmFix },
-    hasOwnStorage && {
-      why: `${storageFacts.unit} already serves volumes on this machine`,
-      fix: 'use another machine, or a cluster without replicated homes (--no-shared-homes)',
-    },
     !hasSystemd && {
       why: 'this machine does not run systemd',
       fix: 'use a real or virtual machine instead of a container',

@@ -5,7 +5,6 @@ import { accountsOn } from '../host/getent.ts';
 import type { Host } from '../host/host.ts';
 import { systemOf } from '../host/os-release.ts';
 import { hasSystemd } from '../host/systemd.ts';
-import { hasOwnStorage } from '../integrations/gluster/backend.ts';
 import { isOthers } from '../integrations/k3s/capabilities.ts';
 import { files } from '../integrations/slurm/names.ts';
 import type { Machine } from './checks.ts';
@@ -15,7 +14,7 @@ export async function inspect(
   host: Host,
   dataDir: string,
   cluster: ClusterFacts | undefined,
-  { slurm, extras }: SoftwarePlan,
+  { slurm }: SoftwarePlan,
 ): Promise<Machine> {
   const wallMs = Date.now();
   const rooms = await Promise.all(['/usr', '/var/lib'].map(folder => host.roomIn(folder)));
@@ -26,7 +25,6 @@ export async function inspect(
     hasOwnSlurm:
       (await textOf(host, files.slurmConf)) !== undefined && !(await isGenerated(host, files.slurmConf)),
     hasOwnK3s: await isOthers(host, `${dataDir}/k3s.json`),
-    hasOwnStorage: extras.storage === 'replicated' && (await hasOwnStorage(host)),
     accounts: await accountsOn(host, cluster?.users.flat().map(String) ?? []),
     networks: networksIn(await textOrEmpty(host, '/proc/net/route')),
     wallMs,

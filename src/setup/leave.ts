@@ -13,8 +13,7 @@ import { agentUnit, systemctl } from '../host/systemd.ts';
 import { aptGet, ask, installedOn, simulate } from '../integrations/apt/apt.ts';
 import { partOf } from '../integrations/apt/guarded.ts';
 import { Installer } from '../integrations/apt/install.ts';
-import { storageFacts } from '../integrations/gluster/facts.ts';
-import { formerFolder, sharedFolder } from '../model/home.ts';
+import { copiesFolder, formerFolder, sharedFolder } from '../model/home.ts';
 import { scratchImage } from '../model/scratch.ts';
 
 const host = realHost();
@@ -75,12 +74,9 @@ async function removePackages(configDir: string, say: (text: string) => void): P
 /** Describes each place on this machine that still has files of the users. */
 async function placesOfFiles(isLast: boolean): Promise<readonly string[]> {
   const has = async (folder: string) => (await host.listFolder(folder)).length > 0;
-  const { copyFolder } = storageFacts;
-  const copies = (await host.listFolder(dirname(copyFolder))).map(name => `${dirname(copyFolder)}/${name}`);
   const places = [
-    (await has(copyFolder)) &&
-      `${copyFolder}: ${isLast ? 'the homes and the projects' : 'a copy of the shared folders, as they were until now'}. Only root can enter it`,
-    ...copies.filter(path => path.startsWith(`${copyFolder}.`)).map(path => `${path}: an older copy`),
+    (await has(copiesFolder)) &&
+      `${copiesFolder}: ${isLast ? 'the homes and the projects' : 'an earlier copy of the shared folders'}. "mount FOLDER/files.img /media" shows them`,
     (await has(sharedFolder)) && `${sharedFolder}: the homes and the projects that only this machine had`,
     (await has(formerFolder)) &&
       `${formerFolder}: the originals of files that have moved into the shared folders`,

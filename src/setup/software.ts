@@ -2,8 +2,9 @@
 import type { Host } from '../host/host.ts';
 import { systemOf } from '../host/os-release.ts';
 import { ask, installedOn, simulate } from '../integrations/apt/apt.ts';
-import { storageFacts } from '../integrations/gluster/facts.ts';
+import { machineObstacle, systemDiskObstacle } from '../integrations/drbd/requirements.ts';
 import { accepts } from '../integrations/slurm/plan/versions.ts';
+import { storagePackages } from '../model/home.ts';
 import { accountingPackages, localNames, mpiPackages } from '../model/releases.ts';
 import { messageOf } from '../model/service-error.ts';
 import type { Finding } from './checks.ts';
@@ -68,6 +69,28 @@ async function removalsFor(host: Host, names: readonly string[]): Promise<readon
   return removed;
 }
 
+function packagesFor(storage: string): readonly string[] {
+  if (storage === 'replicated') return storagePackages;
+  return storage.includes(':') ? ['nfs-common'] : [];
+}
+
+/** What the founder of a cluster with replicated folders must know. */
+async function storageFindings(host: Host, usesTailnet: boolean): Promise<readonly Finding[]> {
+  const obstacle = (await machineObstacle(host)) || (await systemDiskObstacle(host));
+  const warning = (why: string, fix: string) => [{ why, fix, isWarning: true }];
+  if (obstacle !== '')
+    return warning(
+      `the cluster starts without shared homes, because this machine ${obstacle}`,
+      'add a member that can store them, or choose another storage: see "clusterctl home --help"',
+    );
+  return usesTailnet
+    ? []
+    : warning(
+        "without Tailscale, the shared folders cross the network unencrypted, and whoever takes a member's address can change them",
+        'use a network that only the members are on',
+      );
+}
+
 /** @throws ServiceError if apt or dpkg is broken */
 export async function planSoftware(host: Host, wish: SoftwareWish): Promise<SoftwarePlan> {
   const { installer, storage, usesTailnet } = wish;
@@ -80,7 +103,7 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   const hasOurSlurm = slurm.names.includes(ownSlurm) || installed.has(ownSlurm);
   const missing = (names: readonly string[]) =>
     localNames(names, system, hasOurSlurm).filter(name => installed.get(name)?.state !== 'installed');
-  const forHomes = { none: [], replicated: [storageFacts.serverPackage] }[storage] ?? ['nfs-common'];
+  const forHomes = packagesFor(storage);
   const required = [
     ...(installer === 'script'
       ? [...ofRelease, ...missing([...tools, ...((await hasTimeDaemon(host)) ? [] : ['systemd-timesyncd'])])]
@@ -108,6 +131,8 @@ export async function planSoftware(host: Host, wish: SoftwareWish): Promise<Soft
   await add(required);
   const without = (what: string) => `the cluster starts without ${what}`;
   const hasHomes = !isNew || (await add(missing(forHomes), without('shared homes')));
+  if (isNew && hasHomes && storage === 'replicated')
+    findings.push(...(await storageFindings(host, usesTailnet)));
   const forAccounting = isNew ? without('accounting') : 'this machine cannot be the SLURM controller';
   const hasAccounting = wish.hasAccounting && (await add(missing(accountingPackages), forAccounting));
   const hasMpi =

@@ -2,15 +2,16 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { untraceable } from '../host/untraceable.ts';
-import { storageFacts } from '../integrations/gluster/facts.ts';
-import { sharedFolder } from '../model/home.ts';
+import { runFolder } from '../integrations/nfs/server.ts';
+import { copiesFolder, sharedFolder } from '../model/home.ts';
 import type { InputOf } from '../model/tasks.ts';
 import { run, stream, topOf, type Work } from './work.ts';
 
 /** The IDs in these folders are those of the cluster, or of a container. */
 const foreignFolders = [
   `${sharedFolder}*`,
-  `${storageFacts.copyFolder}*`,
+  `${copiesFolder}*`,
+  `${runFolder}*`,
   ...['docker', 'containerd', 'containers', 'incus', 'lxc', 'lxd', 'machines', 'rancher'].map(
     each => `/var/lib/${each}`,
   ),

@@ -15,7 +15,7 @@ import { homesFolder, projectsFolder, sharedFolder } from '../model/home.ts';
 import { messageOf } from '../model/service-error.ts';
 import type { InputOf, OutputOf, WantedFolder } from '../model/tasks.ts';
 import { namesIn } from './folder.ts';
-import { codeOf, discard, run, stagingIn, topOf } from './work.ts';
+import { codeOf, discard, run, stagingFor, topOf } from './work.ts';
 
 export async function createFolders({
   shared,
@@ -49,7 +49,7 @@ function create(top: string, { path, kind, id }: WantedFolder): void {
   const target = top + path.slice(sharedFolder.length);
   ensureParents(top, path);
   if (lstatSync(target, { throwIfNoEntry: false })) return;
-  const work = mkdtempSync(stagingIn(top, 'new-'));
+  const work = mkdtempSync(`${stagingFor(top, path)}/new-`);
   const staged = `${work}/folder`;
   try {
     mkdirSync(staged, { mode: 0o700 });
@@ -66,7 +66,7 @@ function create(top: string, { path, kind, id }: WantedFolder): void {
 
 function prepareHome(folder: string, uid: number, kind: WantedFolder['kind']): void {
   if (kind !== 'service' && existsSync('/etc/skel')) run(['cp', '-RP', '/etc/skel/.', folder]);
-  // rename(2) replaces an empty folder. If a file is created in it meanwhile, the copies of replicated storage never agree again.
+  // rename(2) replaces an empty folder. A member that has just looked the first one up would lose it.
   if (readdirSync(folder).length === 0) writeFileSync(`${folder}/.keep`, '');
   run(['chmod', '-R', 'go=', folder]);
   // The owner's group can traverse the folder, because SLURM uses that group's permissions to read containers.
@@ -78,6 +78,10 @@ function prepareHome(folder: string, uid: number, kind: WantedFolder['kind']): v
 function prepareProject(folder: string, gid: number): void {
   chownSync(folder, 0, gid);
   chmodSync(folder, 0o2770);
+  giveDefaultAcl(folder, gid);
+}
+
+export function giveDefaultAcl(folder: string, gid: number): void {
   const acl = ['user::rwx', 'group::rwx', `group:${gid}:rwx`, 'mask::rwx', 'other::---'];
   // Unlike setfacl, this program is on every member. It ignores a file system without ACLs, such as NFS 4.
   run(

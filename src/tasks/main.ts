@@ -7,10 +7,10 @@ import { backUp } from './backup.ts';
 import { extract, listBackups, listVersions } from './catalogue.ts';
 import { check } from './check.ts';
 import { createFolders } from './create-folders.ts';
-import { findDamage, takeOut } from './damage.ts';
 import { measure } from './measure.ts';
 import { move, tryMount } from './move.ts';
 import { prune } from './prune.ts';
+import { readQuotas, setQuotas } from './quotas.ts';
 import { forgetSecrets } from './restic.ts';
 import { restore } from './restore.ts';
 import type { Work } from './work.ts';
@@ -24,8 +24,8 @@ const runners: {
   'copy-home': copyHome,
   'try-mount': tryMount,
   move,
-  'find-damage': findDamage,
-  'take-out': takeOut,
+  'set-quotas': setQuotas,
+  'read-quotas': readQuotas,
   backup: backUp,
   check,
   prune,

@@ -18,7 +18,7 @@ import { type InputOf, type OutputOf, pendingSuffix, type Shared } from '../mode
 import { ensureParents } from './create-folders.ts';
 import { Folder } from './folder.ts';
 import { Merge, Tally } from './merge.ts';
-import { discard, mountPrivately, stagingIn, stream, topOf, type Work } from './work.ts';
+import { discard, mountPrivately, stagingFor, stream, topOf, type Work } from './work.ts';
 
 const parents = [homesFolder, projectsFolder].map(each => basename(each));
 const volumes = basename(volumesFolder);
@@ -90,7 +90,7 @@ async function moveArea(
   progress: (text: string) => void,
 ): Promise<void> {
   const top = topOf(shared);
-  const staging = stagingIn(top, `move-${hostname()}`);
+  const staging = `${stagingFor(top, `${sharedFolder}/${area}`)}/move-${hostname()}`;
   const parent = dirname(`${sharedFolder}/${area}`);
   discard(staging);
   mkdirSync(staging, { mode: 0o700 });
@@ -134,8 +134,7 @@ async function copy(
   };
   const timer = setInterval(watch, progressPollMs);
   let [problem, lacksAcls] = ['', false];
-  // Without this capability, cp does not see the attributes that replicated storage keeps on its copies.
-  const cp = ['setpriv', '--bounding-set=-sys_admin', 'cp', '--archive', '--sparse=always'] as const;
+  const cp = ['cp', '--archive', '--sparse=always'] as const;
   const exitCode = await stream([...cp, '--target-directory', into, '--', source], {
     signal: full.signal,
     onError(line) {

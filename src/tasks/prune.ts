@@ -1,10 +1,10 @@
 // Deletes this cluster's old backups, and what interrupted restores have left behind.
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { z } from 'zod';
 import type { InputOf } from '../model/tasks.ts';
 import { Pins } from './pins.ts';
 import { isPartial, Restic, type Snapshot, snapshotShape } from './restic.ts';
-import { discard, stagingIn, topOf, type Work } from './work.ts';
+import { discard, stagedAs, topOf, type Work } from './work.ts';
 
 const policy = ['--keep-within=1d', '--keep-daily=7', '--keep-weekly=4', '--keep-monthly=6'];
 const partialLifeMs = 30 * 86_400_000;
@@ -20,11 +20,10 @@ export async function prune(
   work: Work,
 ): Promise<null> {
   const top = topOf(shared);
-  for (const name of readdirSync(stagingIn(top, ''))) {
-    const [, uid] = /^restore-(\d+)-/.exec(name) ?? [];
+  for (const path of stagedAs(top, 'restore-')) {
+    const [, uid] = /\/restore-(\d+)-\w+$/.exec(path) ?? [];
     const isLeft = uid !== undefined && !restoring.includes(Number(uid));
-    if (isLeft && nowMs - lstatSync(stagingIn(top, name)).mtimeMs > stagingAgeMinMs)
-      discard(stagingIn(top, name));
+    if (isLeft && nowMs - lstatSync(path).mtimeMs > stagingAgeMinMs) discard(path);
   }
   const restic = await Restic.open(repository, work);
   let old: readonly Snapshot[] = [];

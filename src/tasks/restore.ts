@@ -1,5 +1,5 @@
 // Restores files: pins one backup, lets restic write what is missing into a new folder with the owner's rights, and moves that into place.
-import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { bytesOf, rawOf } from '../host/raw-paths.ts';
 import type { RestoreResult } from '../model/backup.ts';
@@ -13,7 +13,7 @@ import { type Pin, Pins } from './pins.ts';
 import { coarsened, comparable, isPartial, type Node, Restic, type Snapshot } from './restic.ts';
 import { RestorePlan } from './restore-plan.ts';
 import { unfitIn } from './vet.ts';
-import { codeOf, discard, stagingIn, topOf, type Work } from './work.ts';
+import { codeOf, discard, stagedAs, stagingFor, topOf, type Work } from './work.ts';
 
 type Input = InputOf<'restore'>;
 
@@ -165,9 +165,8 @@ async function restoreArea(run: Run, path: string, { node, parents }: Found): Pr
   const account = input.account ?? ownerOf(run, area, into, plan);
   // A restore that was cut off on another member may still be running, so each has a folder of its own.
   const prefix = `restore-${input.account?.uid ?? 0}-`;
-  for (const name of readdirSync(stagingIn(run.top, '')))
-    if (name.startsWith(prefix)) discard(stagingIn(run.top, name));
-  const staging = mkdtempSync(stagingIn(run.top, prefix));
+  for (const left of stagedAs(run.top, prefix)) discard(left);
+  const staging = mkdtempSync(`${stagingFor(run.top, input.to || path)}/${prefix}`);
   try {
     const areaNode = [...parents, node].find(each => livePath(each.path) === area);
     const files = prepareStaging(staging, account, areaNode);
@@ -277,7 +276,9 @@ async function fetch(
     },
     onError(item, cause) {
       if (/(no space left on device|quota exceeded)$/.test(cause))
-        throw new Error('the shared folders are full: free some space, or restore a smaller part');
+        throw new Error(
+          'the shared folders or the quota are full: free some space, or restore a smaller part',
+        );
       failed.add(from + item);
     },
   });

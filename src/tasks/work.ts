@@ -1,7 +1,8 @@
 // What all tasks share: their folder, the programs that they run, and their view of the shared folders.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { sharedFolder, stagingFolder } from '../model/home.ts';
 import type { Mountable, Shared } from '../model/tasks.ts';
 
@@ -22,6 +23,7 @@ export function run([program, ...args]: Command, input = ''): string {
     input,
     env: baseEnvironment,
     encoding: 'utf8',
+    maxBuffer: 2 ** 28,
   });
   if (status === 0) return stdout;
   throw new Error(error?.message ?? (stderr.trim().split('\n').at(-1) || `${program} failed`));
@@ -76,15 +78,15 @@ export async function stream([program, ...args]: Command, options: StreamOptions
   return child.exitCode ?? -1;
 }
 
-const isMounted = (folder: string, types = /./) =>
+const isMounted = (folder: string) =>
   readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .map(line => line.split(' '))
-    .some(([, place, type = '']) => place === folder && types.test(type));
+    .some(([, place]) => place === folder);
 
 /** Returns the top of the shared folders. @throws Error if the local disk shows through */
 export function topOf({ folder, isMount }: Shared): string {
-  if (isMount && !isMounted(folder, /^(fuse|nfs)/))
+  if (isMount && !isMounted(folder))
     throw new Error(`${folder} is not mounted: run "clusterctl service show home"`);
   return folder;
 }
@@ -94,6 +96,29 @@ export function stagingIn(top: string, name: string): string {
   const folder = top + stagingFolder.slice(sharedFolder.length);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   return `${folder}/${name}`;
+}
+
+const quotaPrefix = 'quota';
+export const stagingNameOf = (path: string) =>
+  quotaPrefix + path.slice(sharedFolder.length).replaceAll('/', ':');
+
+/** Returns the folder for new files that will go to `path`. XFS renames nothing from one quota into another, so each has its own. */
+export function stagingFor(top: string, path: string): string {
+  for (let each = path; each.startsWith(`${sharedFolder}/`); each = dirname(each)) {
+    const folder = stagingIn(top, stagingNameOf(each));
+    if (existsSync(folder)) return folder;
+  }
+  return dirname(stagingIn(top, quotaPrefix));
+}
+
+/** Returns the paths of all that is staged under a name with this prefix. */
+export function stagedAs(top: string, prefix: string): readonly string[] {
+  const entries = (folder: string, start: string) =>
+    readdirSync(folder)
+      .filter(name => name.startsWith(start))
+      .map(name => `${folder}/${name}`);
+  const common = stagingFor(top, sharedFolder);
+  return [common, ...entries(common, quotaPrefix)].flatMap(folder => entries(folder, prefix));
 }
 
 /** Deletes a folder that a task has created. Unlike Node.js, rm(1) copes with any depth and any name. */

@@ -8,7 +8,7 @@ import { secondsSince } from '../harness/cluster/observe.ts';
 import { must } from '../harness/command.ts';
 import { Guide, shellOn } from '../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../harness/journey.ts';
-import { startCleanMachines, succeeds } from '../harness/release/clean-machines.ts';
+import { shareFolders, startCleanMachines, succeeds } from '../harness/release/clean-machines.ts';
 import { missingForFleet } from '../harness/release/site.ts';
 import { ControlServer } from '../harness/tailnet/control-server.ts';
 import { buildTools, missingForTailnet, tailscalePackage, toolsFolder } from '../harness/tailnet/tools.ts';
@@ -34,6 +34,8 @@ step('one line on each machine makes a cluster on a tailnet', async t => {
   const first = await succeeds(a, `${key} TAILSCALE_LOGIN_SERVER=${control.url}; ${initLine}`);
   await succeeds(a, 'srun hostname');
   t.diagnostic(`first job ${secondsSince(first.installedAtMs)} s after the installation`);
+  assert.match(first.text, /without shared homes, because this machine has no kernel of its own/);
+  await shareFolders(a);
   let login: Promise<void> | undefined;
   const followLink = (text: string) => {
     const [, id] = /\/register\/(\S+)/.exec(text) ?? [];

@@ -21,7 +21,7 @@ const guide = new Guide('e2e/5-upgrade.test.ts');
 let lab: Lab;
 let site: Site;
 let login: Host;
-let storage: readonly Host[];
+let rebooting: readonly Host[];
 after(() => site?.stop());
 
 function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersion>[1] = []): void {
@@ -36,13 +36,13 @@ function publishVersion(VERSION: string, edits: Parameters<typeof writeNextVersi
 
 step('a move to another Debian release is refused', async () => {
   lab = await newFullLab(4);
-  [storage, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
+  [rebooting, login] = [lab.hosts.slice(0, 3), lab.host('node-d')];
   await joinCluster(login, lab.host('node-a'));
   site = new Site(login.ip);
   site.publish('debian', [{ name: 'base-files', version: '14' }, { name: 'firmware' }, { name: 'library' }]);
   await site.serve(login);
   for (const host of lab.hosts) site.useAsMirror(host);
-  for (const host of storage) await shell(host, 'apt-get update; apt-get install --yes firmware');
+  for (const host of rebooting) await shell(host, 'apt-get update; apt-get install --yes firmware');
   await waitForHealthy(login);
   assert.match(
     (await attempt(login, 'clusterctl upgrade --yes')).text,
@@ -57,7 +57,7 @@ step('a broken version stops at the canary, which is rolled back', async t => {
   ]);
   const agents = () =>
     Promise.all(
-      storage.map(host => shell(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
+      rebooting.map(host => shell(host, 'systemctl show -P MainPID node-agent; cat /var/log/dpkg.log')),
     );
   const before = await agents();
   const { exitCode, text } = await attempt(lab.host('node-a'), 'clusterctl upgrade --yes');
@@ -97,7 +97,7 @@ step('an upgrade with reboots loses no job and no write, although the leader is 
     await shell(lab.host(leader), 'systemctl kill --signal=KILL --kill-whom=main node-agent');
   };
   let isOver = false;
-  const firmware = restartHalted(lab, storage, onHalt, () => isOver);
+  const firmware = restartHalted(lab, rebooting, onHalt, () => isOver);
   const patiently = (script: string) => login.run(['sh', '-c', script], { timeoutMs: 1_500_000 });
   const said = await guide.follow('Upgrade', patiently).finally(() => {
     isOver = true;
@@ -136,7 +136,7 @@ step('a security update is shown, and the schedule installs it under a running j
   });
   await untilOutput(login, 'clusterctl upgrade status', /Upgrade done: 1 of 1/);
   assert.deepEqual(await versionsOf([login], 'library'), ['2']);
-  assert.deepEqual(await versionsOf(storage, 'firmware'), ['2', '2', '2']);
+  assert.deepEqual(await versionsOf(rebooting, 'firmware'), ['2', '2', '2']);
   assert.equal(await shell(login, 'squeue -h -o %T'), 'RUNNING\n');
   guide.assertFinished();
 });

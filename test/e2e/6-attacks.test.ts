@@ -1,5 +1,5 @@
 // Attacks a cluster as an ordinary user, from the LAN, and from the tailnet. The three members run the built package on Debian 13, with
-// replicated homes and accounting. CLUSTEROS_TEST_PACKAGE names another package to test, such as an older one.
+// shared homes and accounting. CLUSTEROS_TEST_PACKAGE names another package to test, such as an older one.
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -115,26 +115,13 @@ step("no other process has the agent's files, and no process of a user has its e
   assert.equal(await login('eve', host, `kill -KILL ${cleaner}; rm /scratch/eve/file*`), '');
 });
 
-step('a user cannot make GlusterFS write outside the home folders through a link in a copy', async () => {
-  const output = await login(
-    'eve',
-    a,
-    `mkdir -p p/x; cd p/x; copy=/srv/clusteros/home/home/eve/p
-mv $copy/x $copy/y && ln -s /usr/local/sbin $copy/x; echo x > planted`,
-  );
-  assert.equal(await exists(a, '/usr/local/sbin/planted'), false);
-  assert.match(output, /Permission denied/);
-});
-
 step('a user can fill neither the scratch space nor /run', async () => {
   const fill =
     'cd /scratch/eve; for size in 1G 64M; do while fallocate -l $size file$((++n)); do :; done; done';
   assert.match(await login('eve', a, fill), /Disk quota exceeded/);
   const write = `srun --mem=10 -w ${a.name} sh -c 'head -c 50M /dev/zero >$TMPDIR/f && echo $TMPDIR'`;
   assert.match(await login('ada', a, write), /^\/scratch\/ada\/\.tmpdirs\/\d+\n$/);
-  const dump = `touch own; python3 -c "import os; os.setxattr('own', 'user.io-stats-dump', b'dump')"`;
-  assert.equal(await login('eve', a, `rm /scratch/eve/file*; sync -f /scratch/eve; ${dump}`), '');
-  assert.doesNotMatch(await shell(a, 'ls /run/gluster'), /dump/);
+  assert.equal(await login('eve', a, 'rm /scratch/eve/file*; sync -f /scratch/eve'), '');
 });
 
 step(
@@ -230,6 +217,8 @@ step('every listening socket is reachable exactly as docs/security.md says', asy
   target = await controllerOf(lab);
   const member = members.find(each => each !== target) ?? a;
   lanAddresses = await connectByLan(target, outsider);
+  // rpcbind itself would not answer the probe over UDP.
+  await shell(target, 'systemctl stop rpcbind.socket rpcbind');
   // These ports are in use only on a tailnet, or with packages that the hosts do not have.
   const standIns = await target.spawn(sockets('listen', '745', '111', 'udp/111', '5355', 'udp/5355'));
   const job = login('ada', target, `srun --mem=10 --mpi=pmix -w ${target.name} sleep 100`);
@@ -243,7 +232,7 @@ step('every listening socket is reachable exactly as docs/security.md says', asy
   await job;
   standIns.kill('SIGKILL');
   assert.deepEqual(
-    ['22', '745', '6817', '6818', '6819', '7443', '24007'].filter(each => !ports.includes(each)),
+    ['22', '111', '745', '6817', '6818', '6819', '7443'].filter(each => !ports.includes(each)),
     [],
   );
   assert.deepEqual(found, documented);
@@ -381,14 +370,14 @@ step(
     const b = lab.host('node-b');
     await shell(b, 'useradd --uid 1500 --create-home admin');
     for (const each of members) await shell(each, 'systemctl stop node-agent');
-    await shell(a, 'chmod 1777 /cluster/home; chmod 755 /srv/clusteros');
+    await shell(a, 'chmod 1777 /cluster/home');
     const plant =
       'for name in admin bea; do mkdir /cluster/home/$name && echo id > /cluster/home/$name/.profile; done';
     await until(a, { what: 'eve to create the folders' }, async () => (await login('eve', a, plant)) === '');
     for (const each of members) await shell(each, 'systemctl start --no-block node-agent');
     await waitForHealthy(a);
     assert.equal(await shell(b, 'stat --format=%U ~admin ~admin/.profile'), 'admin\nadmin\n');
-    assert.equal(await done(a, ['stat', '--format=%a', '/cluster/home', '/srv/clusteros']), '755\n700\n');
+    assert.equal(await done(a, ['stat', '--format=%a', '/cluster/home']), '755\n');
     const refusal = await a.run(['clusterctl', 'user', 'add', 'bea', '--dry-run']);
     assert.match(refusal.stderr, /\/cluster\/home\/bea belongs to somebody else/);
     await shell(a, 'mv /cluster/home/bea /cluster/home/bea.old');
@@ -418,11 +407,11 @@ step('the table is loaded at boot, before the agent starts', async () => {
   await shell(c, 'systemctl disable node-agent');
   await lab.powerOff(c.name);
   await lab.powerOn(c.name);
-  await until(c, { what: 'sshd and glusterd to start' }, async () => {
+  await until(c, { what: 'sshd and rpcbind to start' }, async () => {
     const ports = (await listeningPorts(c)).map(({ port }) => port);
-    return ports.includes('22') && ports.includes('24007');
+    return ports.includes('22') && ports.includes('111');
   });
-  assert.deepEqual(await openPorts(outsider, c.ip, ['22', '24007']), ['22']);
+  assert.deepEqual(await openPorts(outsider, c.ip, ['22', '111']), ['22']);
   await shell(c, 'systemctl start node-agent');
   await waitForHealthy(c);
 });
@@ -438,7 +427,7 @@ step(
       async () => (await c.run(['systemctl', 'is-active', 'node-agent'])).exitCode !== 0,
     );
     await until(a, { what: 'only SSH to be open to the removed member' }, async () => {
-      return (await openPorts(c, a.ip, ['22', '6818', '24007'])).join() === '22';
+      return (await openPorts(c, a.ip, ['22', '6818', '111'])).join() === '22';
     });
     await done(b, ['dpkg', '--remove', 'clusteros'], 120_000);
     for (const each of [b, c]) {

@@ -55,8 +55,13 @@ export function exampleOf(task: string): string {
  * that do not have their own entry here or in `notRun`.
  */
 export const runBy = {
-  'faults/home/copies.test.ts': ['Repair the shared folders'],
-  'faults/home/storage.test.ts': ['clusterctl user add cem --home /home/cem'],
+  'faults/home/one-machine.test.ts': ['clusterctl home set replicated'],
+  'faults/home/restores.test.ts': ['Back up the home folders', 'Restore files'],
+  'faults/home/copies.test.ts': ['When a copy is lost'],
+  'faults/home/storage.test.ts': [
+    'clusterctl user add cem --home /home/cem',
+    'clusterctl home set /lustre/lab',
+  ],
   'faults/operations/operations.test.ts': [
     'Check the cluster',
     'node-agent doctor',
@@ -84,7 +89,6 @@ export const runBy = {
   ],
   'faults/health/machines.test.ts': ['Add a health check'],
   'faults/health/reboots.test.ts': ['Reboot a machine'],
-  'faults/health/space.test.ts': ['clusterctl home usage', 'clusterctl home use-disk atlas /dev/sdb'],
   'faults/fleet/install.test.ts': [
     'Machines that run Debian or Ubuntu',
     'Without Tailscale',
@@ -94,7 +98,6 @@ export const runBy = {
     'Rename a machine',
     'systemctl restart node-agent',
     'Move to the next release',
-    'Move the copies to other members',
     'Leave the cluster',
   ],
   'faults/fleet/used-machines.test.ts': ['Adopt an existing account'],
@@ -109,7 +112,13 @@ export const runBy = {
     'Add a workstation or a laptop',
     'Get notifications',
   ],
-  'e2e/4-homes.test.ts': ['Share a folder in a project', 'Back up the home folders', 'Restore files'],
+  'e2e/4-homes.test.ts': [
+    'Share a folder in a project',
+    'Limit the space of a user or a project',
+    'clusterctl home use-disk atlas /dev/sdb',
+    'Read the files from one disk',
+    'mount /dev/sdb /mnt',
+  ],
   'faults/home/backup.test.ts': ['Restore a lost cluster'],
   'faults/gpu/drivers.test.ts': ['clusterctl gpu enable'],
   'faults/k3s/shares.test.ts': ['Divide machines between jobs and pods'],
@@ -177,9 +186,11 @@ export const notRun: Readonly<Record<string, string>> = {
   'make image K3S=FILE': 'needs a k3s release; vm/disk/kubernetes.test.ts builds this image without make',
   'k3s certificate rotate-ca': 'the page warns against this command',
   'make release': 'faults/fleet/release.test.ts runs its program without make',
-  'clusterctl package add glusterfs-server': 'the lab hosts have this package already',
+  'clusterctl package add conntrack drbd-utils nfs-kernel-server xfsprogs':
+    'the lab hosts have these packages already',
   'git status': 'names a workload of a benchmark',
-  'npm run bench:home': 'names the benchmark that produced a table',
+  'git commit': 'names a workload of a benchmark',
+  'make bench ONLY=home': 'names the benchmark that produced a table',
 };
 
 /** Returns the file in `test/` that runs the command; undefined if there is no such file. */

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { after, type TestContext } from 'node:test';
 import { done } from './cluster/agent-service.ts';
-import { labTree, user } from './cluster/cluster.ts';
+import { labTree, sharedPath, user } from './cluster/cluster.ts';
 import { installDeb } from './cluster/installed-package.ts';
 import { untilBooted } from './cluster/systemd-cluster.ts';
 import type { Host } from './lab/host.ts';
@@ -68,14 +68,14 @@ export async function newLab(hosts: number, diskGib?: number): Promise<Lab> {
   return started;
 }
 
-/** Like {@link newLab}, with accounting, replicated homes and a user. Her SSH key is /root/key on the first machine. */
+/** Like {@link newLab}, with accounting, shared homes and a user. Her SSH key is /root/key on the first machine. */
 export async function newFullLab(hosts: number, diskGib?: number): Promise<Lab> {
   const started = await newLab(hosts, diskGib);
   await asRoot(
     started.host('node-a'),
     `clusterctl config show -o json | jq '.slurm.accounting.enabled = true' >cluster.json
 clusterctl config apply -f cluster.json --yes --timeout 3m
-clusterctl home set replicated --yes
+clusterctl home set ${sharedPath} --yes
 ssh-keygen -q -t ed25519 -N '' -f key
 clusterctl user add ${user} --ssh-key key.pub
 clusterctl wait --for healthy`,

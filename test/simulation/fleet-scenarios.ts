@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { rebootMember } from '../../src/agent/admin/availability.ts';
 import { removeMember } from '../../src/agent/admin/members.ts';
 import { startUpgrade } from '../../src/agent/admin/upgrade.ts';
-import { storageMembers } from '../../src/model/home.ts';
 import { runningOperations } from '../../src/model/operations.ts';
 import { detectionMs, FleetWorld } from './fleet-world.ts';
 import type { Machine } from './machine.ts';
@@ -27,11 +26,11 @@ class Trial extends FleetWorld {
       const agent = world.leader()?.agent;
       return (
         agent?.configuration.voters.length === 3 &&
-        storageMembers(agent.view()).length === 3 &&
+        agent.view().storage.volume?.isStandbyCurrent === true &&
         world.agreed()
       );
     };
-    await world.runUntil(isFormed, minuteMs, 'three voters and three copies');
+    await world.runUntil(isFormed, minuteMs, 'three voters and two copies');
   }
 
   upgrade(names: readonly string[]): Promise<boolean> {

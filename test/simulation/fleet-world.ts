@@ -6,11 +6,18 @@ import type { AdminContext } from '../../src/agent/admin/handler.ts';
 import { runOperations } from '../../src/agent/admin/operation-runner.ts';
 import { Refusal } from '../../src/agent/admin/refusal.ts';
 import type { Agent } from '../../src/agent/agent.ts';
-import { homeDisruptions, removalDisruption } from '../../src/integrations/gluster/placement.ts';
 import { checksRole, decideHealth } from '../../src/model/checks.ts';
 import { isCurrent, isHere } from '../../src/model/drains.ts';
-import { storageMembers } from '../../src/model/home.ts';
+import {
+  decideStorage,
+  homeDisruptions,
+  homeWork,
+  memberAt,
+  removalDisruption,
+  wantsHandover,
+} from '../../src/model/placement.ts';
 import type { ServiceReport } from '../../src/model/report.ts';
+import { copiesOf, type StorageChange } from '../../src/model/state/storage.ts';
 import type { ClusterView, Decision } from '../../src/model/view.ts';
 import { rebootController } from '../../src/operations/reboot/member.ts';
 import { upgradeController } from '../../src/operations/upgrade/upgrade.ts';
@@ -127,17 +134,14 @@ export class FleetWorld {
           !this.removed.has(each) &&
           timeline.nowMs - (this.#offSinceMs.get(each) ?? timeline.nowMs) < detectionMs,
       );
-    const quorums = {
-      voters: witness?.configuration.voters ?? [],
-      copies: witness ? storageMembers(witness.view()).map(({ id }) => id) : [],
-    };
-    for (const [what, ids] of Object.entries(quorums)) {
-      const left = ids.filter(id => id !== machine.id && isUp(id)).length;
-      if (ids.length >= 3 && ids.includes(machine.id) && left <= ids.length / 2)
-        this.violations.push(
-          `${machine.name} was ${how} at ${Math.round(timeline.nowMs)} ms, which left ${left} of ${ids.length} ${what}`,
-        );
-    }
+    const what = `${machine.name} was ${how} at ${Math.round(timeline.nowMs)} ms`;
+    const voters = witness?.configuration.voters ?? [];
+    const left = voters.filter(id => id !== machine.id && isUp(id)).length;
+    if (voters.length >= 3 && voters.includes(machine.id) && left <= voters.length / 2)
+      this.violations.push(`${what}, which left ${left} of ${voters.length} voters`);
+    // An installation restarts only the agent, and the kernel serves without it.
+    if (how !== 'upgraded' && witness?.view().storage.volume?.server.node === machine.id)
+      this.violations.push(`${what}, while it served the shared folders`);
   }
 
   #adminOf(agent: Agent): AdminContext {
@@ -189,10 +193,14 @@ export class FleetWorld {
         decide: decideHealth,
       },
       {
-        ...reporting('home', 'storage', ({ assignments }) =>
-          assignments.filter(({ node }) => node === machine.id).map(({ token }) => ({ token })),
-        ),
-        decide: decideStorage,
+        ...reporting('home', 'copy', ({ storage }) => {
+          const workingCopies = copiesOf(storage).flatMap(({ id, node }) => (node === machine.id ? id : []));
+          return [
+            { status: { disk: '', capacityGib: 100, workingCopies, servedCopy: storage.volume?.server.id } },
+          ];
+        }),
+        decide: decideHome,
+        workLeft: homeWork,
         disruptions: homeDisruptions,
         removalDisruption,
       },
@@ -225,12 +233,20 @@ export class FleetWorld {
   }
 }
 
-/** Keeps three copies of the shared folders, which are complete at once. */
-function decideStorage(view: ClusterView): Decision[] {
+function decideHome(view: ClusterView): Decision[] {
   if (!view.settings.home)
     return [{ kind: 'configure', service: 'home', settings: { storage: 'replicated' } }];
-  const members = storageMembers(view);
-  const next = view.nodes.find(each => isHere(each) && !members.includes(each));
-  if (members.length >= 3 || !next) return [];
-  return [{ kind: 'assign', service: 'home', role: 'storage', node: next.id }];
+  const change = changeByServer(view);
+  return change ? [{ kind: 'change-storage', from: view.storage.version, change }] : decideStorage(view);
+}
+
+/** What the server of the shared folders would propose, if a resync took no time. */
+function changeByServer(view: ClusterView): StorageChange | undefined {
+  const { volume } = view.storage;
+  const [server, standby] = [memberAt(view, volume?.server), memberAt(view, volume?.standby)];
+  if (!volume || !server || !isHere(server)) return undefined;
+  if (volume.isNew) return { kind: 'formatted' };
+  const isStandbyCurrent = standby !== undefined && isHere(standby);
+  if (isStandbyCurrent !== volume.isStandbyCurrent) return { kind: 'confirm', isStandbyCurrent };
+  return wantsHandover(view) ? { kind: 'hand-over' } : undefined;
 }

@@ -181,6 +181,7 @@ async function planDocument(
   );
   const plan = await planSections(admin, view, wanted, {
     isRestored: options.isRestored === true,
+    isDryRun: options.dryRun,
     storage: after.home.storage,
     packages: packagesForAll(after),
   });
@@ -279,12 +280,17 @@ export function pendingOf(agent: Agent, names: readonly string[]): { section: st
         ? version > 0 && isReachable(state) && agent.isAdmitted(id)
         : id === exclusive?.node;
       if (!mustFollow) return [];
+      if (section === 'users' && services.some(({ status }) => (status?.quotaVersion ?? version) < version))
+        return { name: agent.nameOf(id), detail: 'setting the quotas' };
       // A member sends a report for each of its roles, but only one of these reports contains the applied settings version.
       const reports = services.filter(
         each => each.service === section && (!exclusive || each.token === exclusive.token),
       );
       if (reports.some(each => each.settingsVersion === version)) return [];
-      return { name: agent.nameOf(id), detail: reports.find(each => each.detail !== '')?.detail };
+      const told = reports.filter(each => each.detail !== '');
+      const unfinished =
+        told.find(each => each.state === 'failing') ?? told.find(each => each.state === 'starting');
+      return { name: agent.nameOf(id), detail: (unfinished ?? told[0])?.detail };
     });
     // Thirty members usually wait for the same thing.
     const texts = [...Map.groupBy(waiting, ({ detail }) => detail)].map(([detail, same]) => {

@@ -39,6 +39,8 @@ export const refusalTexts = {
   'ticket-expired': 'the ticket has expired: create a new ticket with "clusterctl invite"',
   'ticket-used': 'another machine has already used the ticket: create a new ticket with "clusterctl invite"',
   'too-many-tickets': 'there are too many valid tickets: wait for some to expire',
+  'storage-changed-meanwhile': 'the copies of the shared folders have changed in the meantime: try again',
+  'unsafe-storage-change': 'the copies of the shared folders are not ready for that',
   removed: 'the node was removed from the cluster, and cannot rejoin with the same ID',
 } as const;
 

@@ -1,17 +1,17 @@
 // Starts the operations with which a member leaves the cluster, or gives up its name.
 import { counted } from '../../model/counted.ts';
 import { isEvacuating, isHere } from '../../model/drains.ts';
+import { storageMembers } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
+import { removalDisruption } from '../../model/placement.ts';
 import { nodeNameFrom } from '../../model/state/command.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
-import { collectorIn } from '../../operations/relocate-storage.ts';
-import { removalDisruption, removeMember } from '../../operations/remove-member.ts';
+import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember as renaming } from '../../operations/rename-member.ts';
 import { onlineMember } from './ask.ts';
 import { openOperation, refusalTexts } from './decide.ts';
 import type { Handler } from './handler.ts';
-import { relocationText } from './homes.ts';
 import { invalid, rejected } from './refusal.ts';
 
 /** The effect on Kubernetes, if there is one. @throws Refusal if no member can take over */
@@ -48,13 +48,15 @@ export const leaveCluster: Handler<'LeaveCluster'> = async (admin, { dryRun }) =
     `wait for the running jobs of ${node.name}, and remove it from the cluster`,
     ...kubernetesEffects(view, node),
   ];
-  const homes = agent.options.controllers.filter(({ name }) => name === 'home');
-  if (removalDisruption(view, homes, node.id)?.isPermanent) {
-    const collector = collectorIn({ ...view, nodes: others });
-    if (!collector)
-      throw rejected('needed', 'no other member can store the shared folders: let the others leave first');
-    effects.push(relocationText(collector));
-  }
+  const disruption = removalDisruption(view, node.id);
+  if (disruption?.isPermanent)
+    throw rejected('needed', 'no other member can store the shared folders: let the others leave first');
+  if (storageMembers(view).includes(node))
+    effects.push(
+      disruption
+        ? 'move its copy of the shared folders to another member'
+        : 'leave the shared folders with one copy',
+    );
   const spec = { name: node.name, waits: true, rotate: [], leaves: true };
   return { effects, operation: dryRun ? 0 : await openOperation(admin, removeMember, node.id, spec) };
 };

@@ -226,7 +226,7 @@ function reportChecks(members: readonly Member__Output[]): Check[] {
 const storesHomes = ({ services }: Member__Output) =>
   services.some(
     ({ service, role, state }) =>
-      service === 'home' && role === 'storage' && !['released', 'absent'].includes(state),
+      service === 'home' && role !== 'mount' && !['released', 'absent'].includes(state),
   );
 
 function serviceChecks(members: readonly Member__Output[]): Check[] {

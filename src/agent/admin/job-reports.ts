@@ -3,6 +3,7 @@ import type { JobOutput } from '../../api/gen/clusteros/v1/JobOutput.ts';
 import { service } from '../../integrations/slurm/names.ts';
 import { explain } from '../../integrations/slurm/reports/explain.ts';
 import { isShared } from '../../model/folders.ts';
+import { storageInUse } from '../../model/home.ts';
 import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../model/jobs.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import type { ViewNode } from '../../model/view.ts';
@@ -43,7 +44,7 @@ const onlineNodes = ({ agent }: AdminContext, names: readonly string[]): ViewNod
 
 async function outputAt(admin: AdminContext, { uid, nodes }: JobFacts, path: string): Promise<JobOutput> {
   // A lost node would keep the caller waiting, and any member can read the shared folders.
-  const isEverywhere = isShared(path) && admin.agent.view().assignments.some(each => each.service === 'home');
+  const isEverywhere = isShared(path) && storageInUse(admin.agent.view()) !== 'none';
   const own = isEverywhere ? [admin.agent.view().self.name] : [];
   const offline = unavailable(
     'nobody-answers',

@@ -8,10 +8,8 @@ import { moveDisk } from '../../operations/move-disk.ts';
 import { moveStorage } from '../../operations/move-storage.ts';
 import type { OperationContext, Sequence } from '../../operations/operation.ts';
 import { StepFailure } from '../../operations/operation.ts';
-import { relocateStorage } from '../../operations/relocate-storage.ts';
 import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember } from '../../operations/rename-member.ts';
-import { repair } from '../../operations/repair.ts';
 import { restoreCluster } from '../../operations/restore-cluster.ts';
 import { restoreFiles } from '../../operations/restore-files.ts';
 import { askMember } from './ask.ts';
@@ -26,10 +24,8 @@ import { inheritBackups, restoreState } from './state-backup.ts';
 const sequences = [
   removeMember,
   renameMember,
-  relocateStorage,
   moveDisk,
   moveStorage,
-  repair,
   backup,
   checkBackup,
   restoreFiles,

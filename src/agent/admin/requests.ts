@@ -24,7 +24,7 @@ import { leaveCluster, renameMember } from './departures.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { healthOf } from './health-checks.ts';
-import { checkDisk, getDiskMove, homeUsageOf, moveDisk, relocateHome, repairHome } from './homes.ts';
+import { checkDisk, homeUsageOf, moveDisk } from './homes.ts';
 import { invite } from './invite.ts';
 import { getJob, getLoad, listJobs } from './job-reports.ts';
 import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
@@ -121,13 +121,10 @@ export const requests: {
   GetPassword: ['administrator', getPassword],
   StartBackup: ['administrator', startBackup],
   CheckBackup: ['administrator', checkBackup],
-  RepairHome: ['administrator', repairHome],
-  RelocateHome: ['administrator', relocateHome],
   GetBackupStatus: ['administrator', getBackupStatus],
   RestoreCluster: ['administrator', restoreCluster],
   CheckDisk: ['administrator', checkDisk],
   MoveDisk: ['administrator', moveDisk],
-  GetDiskMove: ['administrator', getDiskMove],
   CreateKubeconfig: ['administrator', createKubeconfig],
   SaveSnapshot: ['administrator', saveSnapshot],
   ListSnapshots: ['administrator', listSnapshots],

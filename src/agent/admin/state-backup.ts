@@ -3,10 +3,15 @@
 import { z } from 'zod';
 import { snapshotText } from '../../election/snapshot.ts';
 import { checksumOf } from '../../election/snapshot-transfer.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
 import { configVersion, sections } from '../../model/config.ts';
-import { settingsIn as homeSettingsIn, homesFolder, sharedFolder, storageInUse } from '../../model/home.ts';
+import {
+  settingsIn as homeSettingsIn,
+  homesFolder,
+  sharedFolder,
+  storageInUse,
+  storagePackages,
+} from '../../model/home.ts';
 import { nestingMax } from '../../model/limits.ts';
 import { settingsIn as packagesIn } from '../../model/packages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
@@ -158,7 +163,7 @@ interface RestoreOptions {
 async function planRestore(
   admin: AdminContext,
   json: string,
-  { isNewCluster, keepsAfter = Number.POSITIVE_INFINITY }: RestoreOptions,
+  { dryRun, isNewCluster, keepsAfter = Number.POSITIVE_INFINITY }: RestoreOptions,
 ) {
   const { state, options } = admin.agent;
   const kept = backupFrom(json);
@@ -181,9 +186,13 @@ async function planRestore(
   // The restore of a cluster installs the storage first.
   const packages = [
     ...packagesForAll(packagesIn(kept) ?? { packages: [] }),
-    ...(isNewCluster ? [storageFacts.serverPackage] : []),
+    ...(isNewCluster ? storagePackages : []),
   ];
-  const plan = await planSections(admin, admin.agent.view(), wanted, { isRestored: true, packages });
+  const plan = await planSections(admin, admin.agent.view(), wanted, {
+    isRestored: true,
+    isDryRun: dryRun,
+    packages,
+  });
   const users = plan.refusals.find(({ section }) => section === 'users');
   if (isNewCluster && users) throw new Error(users.refused);
   const absent = differing.filter(each => !kept.settings[each] && !isNewCluster && each !== 'members');

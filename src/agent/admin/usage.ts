@@ -15,7 +15,7 @@ export const pastUse: Handler<'GetUsage'> = async (admin, { sinceMs }) => {
   const view = admin.agent.view();
   const [hours = [], homes] = await Promise.all([
     read(askHolder(admin, 'slurm', 'slurm.hours', { seconds }, serviceCallTimeoutMs)),
-    view.assignments.some(({ service }) => service === 'home') ? read(homeUsageOf(admin, true)) : undefined,
+    view.storage.volume ? read(homeUsageOf(admin, true)) : undefined,
   ]);
   const users = settingsIn(view)?.users ?? [];
   const people = [...new Set([...users.map(({ name }) => name), ...hours.map(({ user }) => user)])].map(

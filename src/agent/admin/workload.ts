@@ -8,7 +8,7 @@ import type { NodeUse } from '../../api/gen/clusteros/v1/NodeUse.ts';
 import type { UsageReply } from '../../api/gen/clusteros/v1/UsageReply.ts';
 import type { Workload } from '../../api/gen/clusteros/v1/Workload.ts';
 import { spaceAt } from '../../host/space.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
+import { volumeFolder } from '../../integrations/nfs/server.ts';
 import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
@@ -38,7 +38,7 @@ async function disksOn(host: AdminContext['host']) {
   for (const [name, folder] of Object.entries({
     system: '/',
     scratch: scratchFolder,
-    homes: storageFacts.copyFolder,
+    homes: volumeFolder,
   })) {
     const space = await spaceAt(host, folder, diskAnswerMs).catch(() => undefined);
     const sizeMib = Math.floor((space?.bytes ?? 0) / 2 ** 20);

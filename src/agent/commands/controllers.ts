@@ -11,6 +11,7 @@ import type { Counterparts } from '../../reconcile/counterparts.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { retryWithBackoff } from '../../reconcile/reconciler.ts';
 import { openBackup } from '../admin/backups.ts';
+import { decide } from '../admin/decide.ts';
 import type { AdminContext } from '../admin/handler.ts';
 import { healthOf } from '../admin/health-checks.ts';
 import { catchUp } from '../admin/leader.ts';
@@ -58,6 +59,11 @@ function contextOf(service: string, { values }: Config, parts: AgentParts, clock
     leader: async () => (await admin).agent.leadership.leader,
     health: async () => (await healthOf(localAdmin(await admin))).checks,
     stateBackup: async () => settingsBackup((await admin).agent),
+    changeStorage: async (from, change) =>
+      decide(await admin, { kind: 'change-storage', from, change }).then(
+        () => true,
+        error => (error instanceof Refusal ? false : Promise.reject(error)),
+      ),
     async startBackup() {
       await openBackup(await admin, false).catch(error => {
         if (!(error instanceof Refusal)) throw error;

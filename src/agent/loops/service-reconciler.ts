@@ -307,6 +307,7 @@ export class ServiceReconciler {
       case 'assign':
       case 'revoke':
       case 'move':
+      case 'change-storage':
       case 'steer-upgrade':
         return decision;
       case 'open-operation':

@@ -6,6 +6,7 @@ import type { Tags } from '../../model/members.ts';
 import { tagsIn } from '../../model/members.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { evacuates, reasonsOf } from '../../model/state/drains.ts';
+import { emptyStorage } from '../../model/state/storage.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../model/view.ts';
 import { hostOf } from '../address.ts';
 import { nonceOf } from '../identity/sealing.ts';
@@ -64,6 +65,7 @@ export function clusterViewFrom(
     };
   });
   return {
+    storage: emptyStorage,
     ...state,
     formerClusters: state.recoveries.map(({ formerId }) => formerId),
     self: { id: self.id, name: nameOf(self.id, state, self), ip: hostOf(self.address) },

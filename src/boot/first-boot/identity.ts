@@ -3,7 +3,6 @@
 import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { machineIdentity, readEnrolment, writeEnrolment } from '../../integrations/tailscale/enrolment.ts';
 import { type Act, BootError } from '../exit.ts';
 import { firstBootCommandTimeoutMs, sshKeysTimeoutMs, udevSettleS } from '../limits.ts';
@@ -39,8 +38,6 @@ const nodeFiles: readonly (readonly [string, RegExp])[] = [
   // container images.
   ['/var/lib/rancher/k3s/agent', /^(?!images$|former-)/],
   ['/etc/rancher/node', /^(?!former-)/],
-  // If the original machine stores home folders, these files would give both machines the same GlusterFS identity.
-  [storageFacts.stateFolder, storageFacts.identityPattern],
 ];
 
 /**
@@ -127,14 +124,14 @@ async function configuredValues(host: Host, say: (line: string) => void) {
 
 /** @throws BootError if a running service is using files that are about to be moved */
 async function refuseWhileInUse(host: Host): Promise<void> {
-  for (const unit of ['tailscaled', 'node-agent', 'k3s', storageFacts.unit]) {
+  for (const unit of ['tailscaled', 'node-agent', 'k3s']) {
     const { exitCode: code } = await host.run('systemctl', ['is-active', '--quiet', unit], {
       timeoutMs: firstBootCommandTimeoutMs,
     });
     if (code === 0)
       throw BootError.failed(
         `this disk comes from another machine, and ${unit} is running with the old identity`,
-        `run "systemctl stop node-agent tailscaled k3s ${storageFacts.unit}; first-boot", then restart the machine`,
+        `run "systemctl stop node-agent tailscaled k3s; first-boot", then restart the machine`,
       );
   }
 }

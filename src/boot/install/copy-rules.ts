@@ -1,6 +1,5 @@
 // Defines what the installation copies to the disk: everything except identity files and files that are specific to the USB stick. If two
 // machines had the same identity, the cluster would treat them as one node. Has no side effects.
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 
 /** Identity files, which are excluded so that the installed system becomes a new node. */
 export const identities = [
@@ -19,7 +18,6 @@ export const identities = [
   '/etc/munge/munge.key',
   '/var/lib/rancher/k3s/server',
   '/etc/rancher/node/*',
-  `${storageFacts.stateFolder}/${storageFacts.identityFile}`,
 ];
 
 const others = [
@@ -30,8 +28,6 @@ const others = [
   '/etc/slurm/slurm.conf',
   '/etc/slurm/slurmdbd.conf',
   '/etc/slurm/clusteros-*',
-  ...storageFacts.stateEntries.map(each => `${storageFacts.stateFolder}/${each}`),
-  storageFacts.certificates,
   '/srv/clusteros/*',
   '/etc/systemd/system/cluster.mount',
   '/etc/systemd/system/remote-fs.target.wants/cluster.mount',

@@ -39,7 +39,10 @@ async function printChecks(session: Session, health: Health): Promise<void> {
       shell,
       'Each member has its own home folders. To learn how to share them, run "clusterctl home --help".',
     );
-  if (runs('backup') === 0 && members.some(({ services }) => services.some(({ role }) => role === 'storage')))
+  if (
+    runs('backup') === 0 &&
+    members.some(({ services }) => services.some(({ role }) => role === 'file-server'))
+  )
     note(shell, 'The home folders have no backup. Run "clusterctl backup --help".');
   note(shell, `Reported by ${name} (${address}), version ${version}, up ${spanText(uptimeMs)}.`);
 }

@@ -3,8 +3,9 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { CliError, exitCode, usageError } from '../exit.ts';
 import { readInput } from '../files.ts';
-import { moveTimeoutMsDefault } from '../limits.ts';
+import { homeTimeoutMsDefault, moveTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, type Noun, printList } from '../output.ts';
+import { quotaField, quotaOption } from '../quota.ts';
 import { applyChange, changeConfig, configOf } from '../settings.ts';
 import { note } from '../shell.ts';
 import { countFrom, type Session, type Verb } from '../verb.ts';
@@ -39,7 +40,10 @@ const userNoun: Noun<User> = {
     {
       title: 'LIMITS',
       cell: user =>
-        limitNames.flatMap(key => (key in user ? `${limits[key][0].slice(2)}=${user[key]}` : [])).join(),
+        [
+          ...limitNames.flatMap(key => (key in user ? `${limits[key][0].slice(2)}=${user[key]}` : [])),
+          ...(user.quota ? [`quota=${user.quota}`] : []),
+        ].join(),
     },
   ],
 };
@@ -63,7 +67,7 @@ export function addUser(program: Verb): void {
       'add',
       'Add a user to all members. The user has the same UID everywhere, and logs in with an SSH key. Adopts an existing account.',
       detailFormats,
-      moveTimeoutMsDefault,
+      homeTimeoutMsDefault,
     )
     .argument('<USER>', 'name of the user (lowercase letters, digits, ".", _ and -)')
     .option('--ssh-key <FILE...>', 'SSH public key files, or - for standard input')
@@ -76,16 +80,18 @@ export function addUser(program: Verb): void {
       '--home <FOLDER>',
       'home folder, for a lab that shares /home itself (default: /cluster/home/USER)',
     )
+    .option(...quotaOption)
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(add);
   const change = user
-    .verb('set', "Change a user's groups, share and limits.", detailFormats, moveTimeoutMsDefault)
+    .verb('set', "Change a user's groups, share and limits.", detailFormats, homeTimeoutMsDefault)
     .argument('<USER>', 'name of the user')
     .option('--sudo', 'let the user become root on every member, without a password')
     .option('--no-sudo', 'take that right away')
     .option('--group <GROUP...>', 'groups to add the user to. Missing groups are created')
-    .option('--remove-group <GROUP...>', 'groups to remove the user from');
+    .option('--remove-group <GROUP...>', 'groups to remove the user from')
+    .option(...quotaOption);
   for (const [flag, about] of Object.values(limits))
     change.option(`${flag} <N>`, `${about}; "none" resets it`);
   change.option('--dry-run', 'show what would change, without changing anything', false).run(set);
@@ -123,6 +129,7 @@ interface AddFlags {
   readonly group?: readonly string[];
   readonly uid?: string;
   readonly home?: string;
+  readonly quota?: string;
   readonly dryRun: boolean;
   readonly yes: boolean;
 }
@@ -131,12 +138,14 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
   const { sshKey = [], group: groups = [], uid, home, dryRun, yes } = flags;
   if (uid !== undefined && (!/^\d{1,10}$/.test(uid) || Number(uid) >= 2 ** 32))
     throw usageError(`invalid value "${uid}" for --uid`, 'use a number, such as 2001');
+  const { quota } = quotaField(flags.quota);
   const user = {
     name,
     groups,
     sshKeys: await keysIn(sshKey),
     ...(uid && { uid: Number(uid) }),
     ...(home && { home }),
+    ...(quota !== undefined && { quota }),
   };
   const code = await applyChange(session, { dryRun, yes, expected: name }, options =>
     session.client.addUser({ user, ...options }),
@@ -153,6 +162,7 @@ export async function add(session: Session, flags: AddFlags, name: string): Prom
 
 interface SetFlags extends Partial<Record<Limit, string>> {
   readonly sudo?: boolean;
+  readonly quota?: string;
   readonly group?: readonly string[];
   readonly removeGroup?: readonly string[];
   readonly dryRun: boolean;
@@ -166,11 +176,12 @@ function set(session: Session, flags: SetFlags, name: string): Promise<number> {
     const text = flags[key];
     return text === undefined ? [] : [[key, text === 'none' ? undefined : countFrom(limits[key][0], text)]];
   });
-  if (added.length + removed.length + given.length === 0)
+  if (added.length + removed.length + given.length === 0 && flags.quota === undefined)
     throw usageError('no change was given', 'run "clusterctl user set --help"');
   const edit = ({ groups = [], ...user }: User) => ({
     ...user,
     ...Object.fromEntries(given),
+    ...quotaField(flags.quota),
     groups: [...new Set([...groups, ...added])].filter(each => !removed.includes(each)),
   });
   return changeUser(session, name, edit, dryRun);

@@ -48,7 +48,7 @@ function nightlyGroup(parts: Parts): RoleGroup {
       // A cluster that is being restored has only half of its files.
       const isWanted =
         runner &&
-        !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage', 'repair') &&
+        !isRunning(view, 'backup', 'check-backup', 'restore', 'move-storage') &&
         isDue(settings, times, view.wallMs);
       const hasWrongClock = isWanted && (await parts.trustedMs(host)) === undefined;
       if (isWanted && !hasWrongClock && starts.tryNow(view.wallMs)) await parts.startBackup();

@@ -5,7 +5,6 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { fromPieces } from '../../host/pieces.ts';
 import { Task } from '../../host/tasks.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import {
   accountsInBackup,
   type RecordKey,
@@ -14,16 +13,13 @@ import {
   settingsIn,
   type TaskStatus,
 } from '../../model/backup.ts';
-import { isHere } from '../../model/drains.ts';
 import {
-  copyHas,
   settingsIn as homeSettingsIn,
   probeFolder,
   sharedFolder,
+  sharedMark,
   stagingFolder,
   storageInUse,
-  storageMembers,
-  storageReport,
 } from '../../model/home.ts';
 import { runningOperations } from '../../model/operations.ts';
 import type { RequestOf } from '../../model/requests.ts';
@@ -41,7 +37,7 @@ export type RunnerParts = Pick<Context, 'record' | 'stateBackup' | 'counterparts
 const accountsTimeoutMs = 100_000;
 const sampleFolder = '/var/cache/clusteros-restic/sample';
 const skipped = [
-  storageFacts.metadataPattern,
+  sharedMark,
   ...[probeFolder, stagingFolder].map(each => each.slice(sharedFolder.length + 1)),
   '.moved-*',
   // A file server shows its own snapshots here.
@@ -63,20 +59,12 @@ export async function repositoryOf(host: Host, view: ClusterView): Promise<Repos
   return { address, password, environment: secretOf(view, 'environment'), sshKey: secretOf(view, 'sshKey') };
 }
 
-/** The member's own copy is much faster to read, but only the mount is right while the copies differ. @throws Error */
+/** @throws Error */
 function sourceIn(view: ClusterView): Shared {
   if (storageInUse(view) === 'none') throw new Error(notShared);
   if (homeSettingsIn(view)?.move?.stage === 'copying')
     throw new Error('the files are moving to another storage');
-  if (runningOperations(view, 'repair').length > 0) throw new Error('the shared folders are being repaired');
-  const members = storageInUse(view) === 'replicated' ? storageMembers(view) : [];
-  const own = members.find(({ id }) => id === view.self.id);
-  const isComplete =
-    own !== undefined &&
-    storageReport(own)?.state === 'ready' &&
-    copyHas(own, 'copy') &&
-    members.every(each => isHere(each) && !copyHas(each, 'incomplete') && !copyHas(each, 'rebuilding'));
-  return isComplete ? { folder: storageFacts.copyFolder, isMount: false } : sharedIn(view);
+  return sharedIn(view);
 }
 
 const orFailure = <Status>(status: Promise<Status>) =>

@@ -2,7 +2,6 @@
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import type { Command } from '../../host/systemd.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { files as slurmFiles } from '../../integrations/slurm/names.ts';
 import type { RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
@@ -18,7 +17,6 @@ const logFiles = new Map<string, string>([
   ['slurmd', slurmFiles.workerLog],
   ['slurmctld', slurmFiles.controllerLog],
   ['slurmdbd', slurmFiles.accountingLog],
-  ...Object.entries(storageFacts.logs),
   ['apt', '/var/log/apt/term.log'],
   ['upgrade', upgradeLog],
 ]);
@@ -71,7 +69,8 @@ const bundledCommands: Readonly<Record<string, readonly Command[]>> = {
     ['cat', '/etc/os-release'],
     ['uptime'],
     ['free', '-m'],
-    ['df', '-h', '--local', '-x', `fuse.${storageFacts.fileSystem}`],
+    ['df', '-h', '--local'],
+    ['cat', '/proc/drbd'],
     ['ip', '-brief', 'address'],
     ['ip', 'route'],
     ['systemctl', '--failed'],

@@ -4,11 +4,14 @@ import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { followServer } from '../../integrations/nfs/client.ts';
 import type { Port } from '../../integrations/nftables/ruleset.ts';
 import { type Policy, rulesetText } from '../../integrations/nftables/ruleset.ts';
+import type { StoragePolicy } from '../../integrations/nftables/storage-rules.ts';
 import { removeTable, Table } from '../../integrations/nftables/table.ts';
 import { keepUfw, rulesFor } from '../../integrations/ufw/ufw.ts';
 import { service, settingsFrom, settingsIn, settingsOf } from '../../model/firewall.ts';
+import { isIpv4 } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -88,6 +91,7 @@ class FirewallRole implements RoleGroup {
       settingsVersion: view.settings[service]?.version ?? 0,
     } as const;
     try {
+      if (policy.storage?.serverIp) await followServer(host, own.ip, policy.storage.serverIp);
       const ports = [...ofAgent, ...ofServices]
         .filter(({ from }) => from === 'tailnet')
         .map(({ number }) => number);
@@ -126,8 +130,20 @@ class FirewallRole implements RoleGroup {
       daemonIds: [0, Number(this.#slurmId ?? 0)],
       userIds: userSettingsIn(view)?.users.map(({ uid }) => uid) ?? [],
       hasKubernetes: canRun(own, 'k3s'),
+      ...(view.storage.volume && isIpv4(own.ip) && { storage: storagePolicy(view) }),
     };
   }
+}
+
+function storagePolicy(view: ClusterView): StoragePolicy {
+  const members = view.nodes.filter(({ ip }) => isIpv4(ip));
+  const isOpen = ({ reports }: ViewNode) => reports.some(({ reason }) => reason === 'firewall-off');
+  return {
+    ownIp: view.self.ip,
+    serverIp: members.find(({ id }) => id === view.storage.volume?.server.node)?.ip,
+    members: members.map(({ ip }) => ip),
+    admitted: members.filter(each => !isOpen(each)).map(({ ip }) => ip),
+  };
 }
 
 const ipShape = z.ipv4().or(z.ipv6());

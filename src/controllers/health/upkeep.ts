@@ -1,12 +1,11 @@
 // Keeps a machine fit for jobs: bounds the logs of the cluster's daemons, and stops logind from suspending the machine or breaking jobs.
 import { dirname } from 'node:path';
-import { confMark, isGenerated, keepFiles, sizeOf, textOf } from '../../host/file-text.ts';
+import { confMark, isGenerated, keepFiles, textOf } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { hostsFile, keepHostNames, writeHosts } from '../../host/host-names.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { hasSystemd, isActive, runInUnit, runUnconfined, systemctl } from '../../host/systemd.ts';
 import { waitUntil } from '../../host/wait-until.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { gpusOf } from '../../integrations/gpu/inventory.ts';
 import { service } from '../../model/checks.ts';
 import { isEvacuating } from '../../model/drains.ts';
@@ -46,9 +45,7 @@ export function upkeepGroup(peers: readonly string[], currentView: () => Promise
     name: 'upkeep',
     restMs: () => upkeepRestMs,
     async watch(host) {
-      // Any user can make the client of the shared folders log many megabytes a second.
-      const logSize = Math.floor((await sizeOf(host, storageFacts.logs.home)) / 2 ** 20 / logMibMax);
-      return `${(await currentView()).nodes.map(({ ip }) => ip)} ${logSize} ${await textOf(host, hostsFile)}`;
+      return `${(await currentView()).nodes.map(({ ip }) => ip)} ${await textOf(host, hostsFile)}`;
     },
     async pass(host, view) {
       const report = await maintain(steps, host, view, readyReport(service, 'upkeep'));
@@ -85,7 +82,7 @@ export async function endUpkeep(host: Host): Promise<void> {
   await reloadLogind(host);
 }
 
-const logFolders = ['/var/log/slurm', storageFacts.logFolder, '/var/log/munge'];
+const logFolders = ['/var/log/slurm', '/var/log/munge'];
 const logMibMax = 32;
 const keptBytes = 4 * 2 ** 20;
 

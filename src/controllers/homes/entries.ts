@@ -5,7 +5,6 @@ import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { belongsTo, type Entry, entriesAt } from '../../host/owners.ts';
 import { Task } from '../../host/tasks.ts';
-import { changeTimeoutS, isCoordinator, type ReplicatedStorage } from '../../integrations/gluster/backend.ts';
 import {
   foreignHomeText,
   homesFolder,
@@ -20,12 +19,14 @@ import {
 } from '../../model/home.ts';
 import { service as k3s } from '../../model/k3s.ts';
 import { runningOperations } from '../../model/operations.ts';
+import { isServedHere } from '../../model/placement.ts';
 import { messageOf } from '../../model/service-error.ts';
 import type { WantedFolder } from '../../model/tasks.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView } from '../../model/view.ts';
-import { Waiting } from '../../reconcile/reconciler.ts';
+import { limitsOf, Quotas } from './quotas.ts';
 
+const createTimeoutS = 120;
 const parents = [sharedFolder, homesFolder, projectsFolder];
 
 /** Pure. */
@@ -65,17 +66,13 @@ function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined)
 }
 
 export class Entries {
-  readonly #storage: ReplicatedStorage;
+  readonly #quotas = new Quotas();
   /** The folders that the last attempt was for, and what went wrong. */
   #last = { wanted: '', attempts: new Backoff(5000, 300_000), problems: [] as readonly string[] };
 
-  constructor(storage: ReplicatedStorage) {
-    this.#storage = storage;
-  }
-
   /**
-   * Creates what is missing, unless that is the coordinator's work. /cluster must be ready. Resolves with a message for each problem.
-   * @throws Waiting for the coordinator's turn; ServiceError if the folders do not respond
+   * Creates what is missing, unless that is the server's work. /cluster must be ready. Resolves with a message for each problem.
+   * @throws ServiceError if the folders do not respond
    */
   async keep(host: Host, view: ClusterView, more: readonly WantedFolder[] = []): Promise<readonly string[]> {
     const wanted = [...wantedFolders(view), ...more];
@@ -84,9 +81,14 @@ export class Entries {
     let entries = await look();
     const isHeld = areArriving(view);
     const missing = wanted.filter(({ path, kind }) => !entries.has(path) && !(isHeld && kind !== 'service'));
-    const problems: string[] = [];
+    const isServer = isServedHere(view);
+    // The quotas come first, because a new folder inherits its quota and its ACL from where it is staged.
+    const areOff = isHeld || storageInUse(view) !== 'replicated';
+    const problems = isServer
+      ? [...(await this.#quotas.keep(host, view, limitsOf(view, wanted, areOff)))]
+      : [];
     const isDue = missing.length > 0 || parents.some(path => isOpen(entries.get(path)));
-    if (isDue && (storageInUse(view) !== 'replicated' || isCoordinator(view))) {
+    if (isDue && (storageInUse(view) !== 'replicated' || isServer)) {
       problems.push(...(await this.#create(host, view, missing)));
       entries = await look();
     } else this.#last.wanted = '';
@@ -106,15 +108,10 @@ export class Entries {
       this.#last = { wanted, attempts: new Backoff(5000, 300_000), problems: [] };
     if (this.#last.problems.length > 0 && !this.#last.attempts.tryNow(view.wallMs))
       return this.#last.problems;
-    const create = () =>
-      new Task(host, 'create-folders').answer({ shared: sharedIn(view), folders }, changeTimeoutS);
     try {
-      const isReplicated = storageInUse(view) === 'replicated';
-      this.#last.problems = (
-        await (isReplicated ? this.#storage.change(host, view, create) : create())
-      ).problems;
+      const task = new Task(host, 'create-folders');
+      this.#last.problems = (await task.answer({ shared: sharedIn(view), folders }, createTimeoutS)).problems;
     } catch (error) {
-      if (error instanceof Waiting) throw error;
       this.#last.problems = [`cannot create folders in ${sharedFolder}: ${messageOf(error)}`];
     }
     return this.#last.problems;

@@ -1,9 +1,14 @@
-// The homes controller: gives all members the same /cluster, either stored on an NFS server or replicated across three members.
-import { replicatedStorage } from '../../integrations/gluster/backend.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
+// The homes controller: gives all members the same /cluster, stored on two of them, on an NFS server, or in the lab's own file system.
+
+import type { Host } from '../../host/host.ts';
+import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
+import { removeServiceIp } from '../../integrations/nfs/client.ts';
 import { settingsIn as backupSettingsIn } from '../../model/backup.ts';
 import {
+  glusterText,
   type HomeSettings,
+  hadGluster,
+  isPath,
   isShared,
   noStorage,
   type StorageMove,
@@ -11,34 +16,47 @@ import {
   settingsFrom,
   settingsIn,
   sharedFolder,
+  storagePackages,
 } from '../../model/home.ts';
+import { decideStorage, homeDisruptions, homeWork, removalDisruption } from '../../model/placement.ts';
 import type { Refused } from '../../model/schema.ts';
+import { messageOf } from '../../model/service-error.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
 import type { ClusterView, Decision } from '../../model/view.ts';
 import type { Controller, SettingsValidator } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
+import { CopyRole } from './copy-role.ts';
 import { detachHome } from './mount.ts';
 import { MountRole } from './mount-role.ts';
 import { homeRequests } from './requests.ts';
+import { sharingProblem } from './shared-path.ts';
+import { slotsOf } from './slot.ts';
 
-type Parts = Pick<Context, 'dataDir' | 'retry' | 'catchUp' | 'view' | 'counterparts' | 'record' | 'flag'>;
+type Parts = Pick<Context, 'catchUp' | 'changeStorage' | 'view' | 'counterparts' | 'record' | 'flag'>;
 
 export function homesController(parts: Parts) {
-  const storage = replicatedStorage(parts);
-  const { change: _change, suspects: _suspects, ...roles } = storage;
   return {
-    ...roles,
     name: service,
-    settings: settingsValidator,
-    requests: homeRequests(parts.view, storage),
-    decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...storage.decide(view)],
+    settings: settingsValidator(parts),
+    requests: homeRequests(parts.view),
+    async capabilities(host) {
+      const obstacle = (await softwareObstacle(host).catch(messageOf)) || (await systemDiskObstacle(host));
+      return obstacle === '' ? ['home-storage'] : [];
+    },
+    decide: view => [...(parts.flag('replicated') ? replicatedFromStart(view) : []), ...decideStorage(view)],
+    workLeft: homeWork,
+    disruptions: homeDisruptions,
+    removalDisruption,
     async withdraw(host) {
       // The storage must stop whatever happens to the mount, because the firewall is removed next.
-      await detachHome(host).finally(() => storage.withdraw(host));
+      await detachHome(host).finally(async () => {
+        for (const slot of slotsOf(host)) await slot.close();
+      });
+      await removeServiceIp(host);
       return '';
     },
-    roleGroups: [new MountRole(parts, storage), ...storage.roleGroups],
+    roleGroups: [new MountRole(parts), new CopyRole(parts)],
   } satisfies Controller;
 }
 
@@ -90,35 +108,60 @@ function disruptionsOf(
   return texts.filter(text => typeof text === 'string');
 }
 
-export const settingsValidator: SettingsValidator = {
+/** The members that can store a copy once every member has `packages`. */
+function ableMembers({ nodes, storage }: ClusterView, packages: readonly string[] = []) {
+  const areComing = storagePackages.every(name => packages.includes(name));
+  return nodes.filter(
+    node =>
+      !isLaptop(node) &&
+      (areComing ||
+        node.capabilities.includes('home-storage') ||
+        storage.disks.some(each => each.node === node.id)),
+  );
+}
+
+export const settingsValidator = ({ counterparts }: Pick<Parts, 'counterparts'>): SettingsValidator => ({
   onEveryMember: true,
-  async validate(_host, view, wanted, context) {
+  async validate(host, view, wanted, context) {
     const given = settingsFrom(wanted);
     if ('refused' in given) return given;
     const { storage, moveFiles } = given;
     const before = settingsIn(view) ?? noStorage;
-    const { serverPackage } = storageFacts;
-    const isComing = context?.packages.includes(serverPackage);
-    const able = view.nodes.filter(
-      node => (isComing || node.capabilities.includes('home-storage')) && !isLaptop(node),
-    ).length;
-    if (storage === 'replicated' && able === 0)
-      return {
-        refused: `no member can store the shared folders: run "clusterctl package add ${serverPackage}"`,
-      };
+    const able = ableMembers(view, context?.packages).length;
+    const refused =
+      storage === before.storage
+        ? ''
+        : await refusalOf(host, view, { storage, able, counterparts, isDryRun: context?.isDryRun === true });
+    if (refused !== '') return { refused };
     const move = moveFiles ? moveTo(view, before, storage) : undefined;
     if (move && 'refused' in move) return move;
     const after = { storage, moveFiles, ...(move && { move }) };
     if (before.storage === storage && before.move?.from === move?.from)
       return { settings: after, changes: [] };
     const changes = [`shared folders: ${storage} (was: ${before.storage})`];
-    if (storage === 'replicated' && able < storageFacts.copies)
-      changes.push(
-        `there will be only one copy because ${serverPackage} is installed on only ${able} of the ${storageFacts.copies} members required`,
-      );
+    if (storage === 'replicated' && able === 1)
+      changes.push('there will be only one copy, because only one member can store it');
     if (move) changes.push('the originals of the files are kept: "clusterctl events" will say where');
     for (const { name, home } of userSettingsIn(view)?.users ?? [])
       if (!isShared(home)) changes.push(`the home of ${name} stays in ${home}`);
     return { settings: after, changes, disruptions: disruptionsOf(view, before, after) };
   },
-};
+});
+
+/** Says why the cluster cannot change to `storage`; empty if it can. */
+async function refusalOf(
+  host: Host,
+  view: ClusterView,
+  {
+    storage,
+    able,
+    counterparts,
+    isDryRun,
+  }: Pick<Parts, 'counterparts'> & { storage: string; able: number; isDryRun: boolean },
+): Promise<string> {
+  if (hadGluster(view)) return glusterText;
+  if (isPath(storage)) return await sharingProblem(host, view, counterparts, { path: storage, isDryRun });
+  if (storage !== 'replicated' || able > 0) return '';
+  const why = (await softwareObstacle(host)) || (await systemDiskObstacle(host));
+  return `no member can store the shared folders${why && `: ${view.self.name} ${why}`}`;
+}

@@ -13,7 +13,6 @@ import {
   stagingFolder,
   volumesFolder,
 } from '../../model/home.ts';
-import { runningOperations } from '../../model/operations.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { pendingSuffix } from '../../model/tasks.ts';
 import { settingsIn as userSettingsIn } from '../../model/users.ts';
@@ -37,9 +36,6 @@ export async function localFolders(host: Host, view: ClusterView): Promise<reado
     const entry = entries.get(path);
     return entry && issued[path.startsWith(homesFolder) ? entry.uid : entry.gid] === basename(path);
   };
-  // A relocation has brought everything that the shared folders had, such as the homes of people from a directory service.
-  if (runningOperations(view, 'relocate-storage').some(({ node }) => node === view.self.id))
-    return [...others, ...folders];
   const [foreign] = [...others, ...folders.filter(path => !isIssued(path))];
   if (foreign !== undefined) throw folderInUse(`${foreign} is not from this cluster`, 'move it elsewhere');
   return folders;

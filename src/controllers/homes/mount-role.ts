@@ -1,18 +1,17 @@
 // The role `mount`, which every member has: it keeps /cluster on the right storage, with everybody's folders and files in it.
 import { presentMount, type Space, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
-import { isClient, type ReplicatedStorage } from '../../integrations/gluster/backend.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
+import { volumeFolder } from '../../integrations/nfs/server.ts';
 import {
-  copyHas,
+  glusterText,
   type HomeSettings,
-  isOfStorage,
+  hadGluster,
   service,
   settingsIn,
   sharedFolder,
   storageInUse,
-  storageMembers,
 } from '../../model/home.ts';
+import { isServed, isServedHere } from '../../model/placement.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine, serviceErrorFrom } from '../../model/service-error.ts';
 import { type ClusterView, isOnLoopback } from '../../model/view.ts';
@@ -21,8 +20,9 @@ import type { Context } from '../../reconcile/definition.ts';
 import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
 import { directoryHomes, peopleWithoutHome, visitorsOn } from './directory.ts';
 import { Entries } from './entries.ts';
-import { checkSwitch, MountMemory, mount, unmountHome } from './mount.ts';
+import { abandonFormer, checkSwitch, MountMemory, missingServer, mount, unmountHome } from './mount.ts';
 import { Mover } from './mover.ts';
+import { growthBytes } from './quotas.ts';
 
 /** Interval between passes while all is well, and while there is a warning. */
 const mountRestMs = 60_000;
@@ -33,30 +33,29 @@ const warnPercent = 90;
 export class MountRole implements RoleGroup {
   readonly name = 'mount';
   readonly #memory = new MountMemory();
-  readonly #entries: Entries;
+  readonly #entries = new Entries();
   readonly #mover: Mover;
+  readonly #currentView: Context['view'];
   #hasWarning = false;
   #awaitsHomes = false;
 
-  constructor(parts: Pick<Context, 'counterparts' | 'record'>, storage: ReplicatedStorage) {
-    this.#entries = new Entries(storage);
+  constructor(parts: Pick<Context, 'counterparts' | 'record' | 'view'>) {
+    this.#currentView = parts.view;
     this.#mover = new Mover(parts);
   }
 
-  follows = (report: ServiceReport) => isOfStorage(report) || report.status?.homesWanted !== undefined;
+  follows = (report: ServiceReport) => report.status?.homesWanted !== undefined;
 
   restMs(): number {
     return this.#hasWarning || this.#awaitsHomes ? warningRestMs : mountRestMs;
   }
 
   async watch(host: Host): Promise<string> {
-    const { client } = this.#memory;
-    // The copy's disk tells how full the folders are, and cannot hang as they can.
-    const size = await host.sizeOf(storageFacts.copyFolder);
-    const fill = size
-      ? Math.round((50 * ((await host.roomIn(storageFacts.copyFolder)) ?? 0)) / size.bytes)
-      : 0;
-    return `${fill} ${await visitorsOn(host)} ${(await presentMount(host))?.type} ${client === undefined || (await isClient(host, client))}`;
+    // On the server, the volume tells how full the folders are, and does not hang as they can.
+    const size = await host.sizeOf(volumeFolder);
+    const fill = size ? Math.round((50 * ((await host.roomIn(volumeFolder)) ?? 0)) / size.bytes) : 0;
+    const view = await this.#currentView();
+    return `${fill} ${isServed(view)} ${growthBytes(view)} ${await visitorsOn(host)} ${(await presentMount(host))?.type}`;
   }
 
   async pass(host: Host, view: ClusterView): Promise<readonly ServiceReport[]> {
@@ -78,16 +77,24 @@ export class MountRole implements RoleGroup {
   async #reconcile(
     host: Host,
     view: ClusterView,
-    { storage: wanted, move }: HomeSettings,
+    { storage: wanted, move, moveFiles }: HomeSettings,
   ): Promise<Partial<ServiceReport>> {
     const storage = storageInUse(view) ?? wanted;
     const isLocal = storage === 'none';
     const settingsVersion = view.settings[service]?.version ?? 0;
     if (isLocal && isOnLoopback(view)) return { state: 'released', settingsVersion };
+    if (hadGluster(view))
+      return {
+        state: (await presentMount(host)) ? 'ready' : 'failing',
+        reason: 'old-storage',
+        detail: glusterText,
+        settingsVersion,
+      };
     if (move && move.stage !== 'copying')
       return await this.#beforeSwitch(host, view, wanted, move.stage === 'draining');
+    if (!moveFiles) await abandonFormer(host, storage);
     await (isLocal ? unmountHome(host) : mount(host, view, storage, this.#memory));
-    const space = isLocal ? {} : spaceReport(view, await spaceInHome(host));
+    const space = isLocal ? {} : spaceReport(view, await spaceOf(host, view));
     const moving = await this.#mover.advance(host, view);
     const { movedVersion } = this.#mover;
     const homesWanted = isLocal || move || moving ? [] : await peopleWithoutHome(host, view);
@@ -106,7 +113,7 @@ export class MountRole implements RoleGroup {
     return {
       state: isLocal && !warning ? 'released' : 'ready',
       settingsVersion,
-      status: { storage, ...(homesWanted.length > 0 && { homesWanted }) },
+      status: { storage, ...quotaStatus(view), ...(homesWanted.length > 0 && { homesWanted }) },
       ...space,
       ...warning,
     };
@@ -131,14 +138,25 @@ export class MountRole implements RoleGroup {
   }
 }
 
+const quotaStatus = (view: ClusterView) =>
+  isServedHere(view) && { quotaVersion: view.settings.users?.version ?? 0 };
+
+/** The replicated storage counts what it can still grow by as free. @throws Waiting, ServiceError */
+async function spaceOf(host: Host, view: ClusterView): Promise<Space> {
+  if (storageInUse(view) !== 'replicated') return await spaceInHome(host);
+  // The kernel serves without its agent, so only the folders themselves can tell that they are away.
+  const { freeBytes, usedBytes } = await spaceInHome(host).catch(error => {
+    throw isServed(view) ? error : missingServer(view);
+  });
+  return { freeBytes: freeBytes + growthBytes(view), usedBytes };
+}
+
 /** Describes the free space, rounded so that the report rarely changes. */
 function spaceReport(view: ClusterView, { freeBytes, usedBytes }: Space): { reason: string; detail: string } {
   const gib = (bytes: number) => Number((bytes / 2 ** 30).toPrecision(2));
   const percent = Math.floor((100 * usedBytes) / (usedBytes + freeBytes));
   if (!(percent >= warnPercent))
     return { reason: '', detail: `${gib(freeBytes)} of ${gib(usedBytes + freeBytes)} GiB free` };
-  const hasFewInodes = storageMembers(view).some(each => copyHas(each, 'few-inodes'));
-  const what = hasFewInodes ? 'has too many files' : `is ${percent} % full`;
   const fix = storageInUse(view) === 'replicated' ? ' ("clusterctl home usage" shows who has the most)' : '';
-  return { reason: 'home-full', detail: `${sharedFolder} ${what}: delete files${fix}` };
+  return { reason: 'home-full', detail: `${sharedFolder} is ${percent} % full: delete files${fix}` };
 }

@@ -1,63 +1,84 @@
-// Mounts the shared storage at /cluster on every member. Uses a systemd unit so that it is also mounted at boot.
+// Mounts the shared storage at /cluster on every member, with a systemd unit. The unit's file always describes what is mounted.
 
-import { dirname } from 'node:path';
 import { Backoff } from '../../host/backoff.ts';
 import { confMark, isGenerated, textOf } from '../../host/file-text.ts';
-import type { Present } from '../../host/home-mount.ts';
-import {
-  clientFile,
-  homeMountUnit,
-  homeUnit,
-  isMounted,
-  mountingFile,
-  presentMount,
-} from '../../host/home-mount.ts';
+import { homeMountUnit, homeUnit, isMounted, presentMount, spaceInHome } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
-import { controlPlane, runUnconfined, systemctl } from '../../host/systemd.ts';
-import { clientPid, isClient, prepareMount } from '../../integrations/gluster/backend.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
-import { sharedFolder, volumesFolder } from '../../model/home.ts';
+import { failureUnconfined, runUnconfined, systemctl } from '../../host/systemd.ts';
+import { exportAt, prepareClient, replicatedExport } from '../../integrations/nfs/client.ts';
+import { serverUnit } from '../../integrations/nfs/server.ts';
+import { isHere } from '../../model/drains.ts';
+import {
+  isIpv4,
+  isPath,
+  sharedFolder,
+  sharedMark,
+  storagePackages,
+  volumesFolder,
+} from '../../model/home.ts';
+import { isServed, memberAt, whyNoCopy } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { clearMountPoint, folderInUse, localFolders, whoUses } from './local-files.ts';
-
-const fuseType = `fuse.${storageFacts.fileSystem}`;
+import { pathProblem } from './shared-path.ts';
 
 /** What the passes of the mount remember. */
 export class MountMemory {
-  /** PID of the client of the replicated storage when it was last seen. */
-  client: number | undefined;
   readonly attempts = new Backoff(2000, 30_000);
   /** Why the last attempt to mount failed. */
   failure: unknown;
-  /** Attempts that may still fail without a report. The storage members need some seconds to admit a new member's address. */
+  /** Attempts that may still fail without a report. The server needs some seconds to admit a new member's address. */
   quietAttempts = 0;
+  /** The ID of the copy that was served when the client last asked what its server can do. */
+  probedCopy: number | undefined;
+}
+
+/** @throws ServiceError while the folders are in use */
+async function stopMount(host: Host): Promise<void> {
+  // Stop the unit before disabling it. If stopping fails, the unit stays enabled, in case the operator reverts the settings.
+  await systemctl(host, 'stop', homeUnit);
+  await systemctl(host, 'disable', homeUnit);
+  if (await presentMount(host)) throw new Waiting('mount', `${sharedFolder} is still mounted`);
 }
 
 /** Unmounts the shared folders, if ClusterOS mounted them. @throws ServiceError while they are in use */
 export async function unmountHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, homeMountUnit))) return;
-  // Stop the unit before disabling it. If stopping fails because the folders are in use, the unit stays enabled, in case the operator
-  // reverts the settings.
-  await systemctl(host, 'stop', homeUnit);
-  await systemctl(host, 'disable', homeUnit);
-  if (await presentMount(host)) throw new Waiting('mount', `${sharedFolder} is still mounted`);
+  await stopMount(host);
   await host.removeFile(volumesFolder);
   await host.removeFile(homeMountUnit);
+}
+
+const isSilent = (host: Host) =>
+  spaceInHome(host).then(
+    () => false,
+    () => true,
+  );
+
+/** umount may wait for the server after it has detached the folders, so the caller checks the result. @param isForced fails waiting programs */
+async function detach(host: Host, isForced: boolean): Promise<void> {
+  const options = ['--lazy', '--internal-only', '--no-canonicalize', ...(isForced ? ['--force'] : [])];
+  await failureUnconfined(host, ['umount', ...options, sharedFolder], mountTimeoutMs / 1000);
+}
+
+const describes = (unit: string | undefined, storage: string) =>
+  unit?.includes(`\nWhat=${storage === 'replicated' ? replicatedExport.what : storage}\n`) === true;
+
+/** Lets go of a former storage that does not respond. Its programs would otherwise keep it in use for ever. */
+export async function abandonFormer(host: Host, storage: string): Promise<void> {
+  const isFormer = (await isMounted(host)) && !describes(await textOf(host, homeMountUnit), storage);
+  if (isFormer && (await isSilent(host))) await detach(host, true);
 }
 
 /** Unmounts the shared folders of a machine that is no member any more, even if they are in use, and removes an empty mount point. */
 export async function detachHome(host: Host): Promise<void> {
   if (!(await isGenerated(host, homeMountUnit))) return;
-  if (await presentMount(host))
-    await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', sharedFolder]);
+  // The server no longer answers a removed member.
+  if (await presentMount(host)) await detach(host, await isSilent(host));
   await unmountHome(host);
-  await host.run('pkill', ['--uid', '0', '--full', storageFacts.clientPattern], {
-    timeoutMs: commandTimeoutMs,
-  });
   await host.run('rmdir', [sharedFolder], { timeoutMs: commandTimeoutMs });
 }
 
@@ -68,33 +89,65 @@ export async function mountableOf(
   storage: string,
   isUp: boolean,
 ): Promise<Mountable> {
-  if (storage === 'replicated') {
-    await need(host, `mount.${storageFacts.fileSystem}`, storageFacts.clientPackage);
-    return await prepareMount(host, view, isUp);
+  if (isPath(storage)) {
+    const problem = isUp ? '' : await pathProblem(host, storage, sharedMark);
+    if (problem !== '') throw new ServiceError('home-unavailable', false, problem);
+    return { what: storage, type: 'none', options: ['bind'] };
   }
-  await need(host, 'mount.nfs', 'nfs-common');
-  // Without a version, mount.nfs(8) negotiates the highest that the server has.
-  return { what: storage, type: 'nfs', options: ['hard'] };
+  if (storage !== 'replicated') {
+    await need(host, 'mount.nfs', 'nfs-common');
+    return exportAt(storage);
+  }
+  for (const program of ['mount.nfs', 'conntrack']) await need(host, program, storagePackages.join(' '));
+  if (!isIpv4(view.self.ip))
+    throw new ServiceError(
+      'home-unavailable',
+      true,
+      'replicated folders need an IPv4 address as "bind" in node.yaml',
+    );
+  await prepareClient(host, view.self.id);
+  if (!isUp && !isServed(view)) throw missingServer(view);
+  return replicatedExport;
 }
 
-function unitFor({ what, type, options }: Mountable): string {
+/** Says why nobody serves the replicated storage. */
+export function missingServer(view: ClusterView): Error {
+  const { volume } = view.storage;
+  const server = memberAt(view, volume?.server);
+  if (!volume) {
+    const reasons = view.nodes.map(each => `${each.name} ${whyNoCopy(view, each) || 'can'}`);
+    return new Waiting(
+      'mount',
+      `waiting for a member that can store the shared folders: ${reasons.join('; ')}`,
+    );
+  }
+  if (server && isHere(server))
+    return new Waiting('mount', `waiting for ${server.name} to serve the shared folders`);
+  const fix = volume.isStandbyCurrent
+    ? 'start it, or remove it if it is lost'
+    : 'start it, because it has the only current copy';
+  const text = server
+    ? `programs that use ${sharedFolder} wait for ${server.name}, which is offline: ${fix}`
+    : 'the server of the shared folders was removed: see "When a copy is lost" in docs/files.md';
+  return new ServiceError('home-unavailable', false, text);
+}
+
+/** Only the agent knows who serves the replicated storage, so that one is not mounted at boot. */
+function unitFor(mountable: Mountable): string {
+  const { what, type, options } = mountable;
   return `${confMark}
 [Unit]
 Description=Shared folders of the cluster
-After=${storageFacts.unit}.service tailscaled.service
+After=${serverUnit} tailscaled.service
 StartLimitIntervalSec=0
-
+${isPath(what) ? `AssertPathExists=${what}/${sharedMark}\n` : ''}
 [Mount]
 What=${what}
 Where=${sharedFolder}
 Type=${type}
 Options=${[...options, '_netdev', 'nosuid', 'nodev'].join(',')}
 TimeoutSec=${mountTimeoutMs / 1000}
-${controlPlane.join('\n')}
-
-[Install]
-WantedBy=remote-fs.target
-`;
+${mountable === replicatedExport ? '' : '\n[Install]\nWantedBy=remote-fs.target\n'}`;
 }
 
 /** @throws ServiceError if somebody else has mounted something at /cluster */
@@ -129,34 +182,49 @@ export async function mount(
 ): Promise<void> {
   await refuseForeignMount(host);
   const former = await textOf(host, homeMountUnit);
-  const present = await presentMount(host);
-  const { isLoaded, state } = await unitState(host);
-  const hasClient = present?.type === fuseType;
-  // A client that is only cut off reconnects automatically, whereas a new mount would fail and expose the local disk.
-  const hasDied = hasClient && !(await findClient(host, memory));
-  const isUp = present !== undefined && !hasDied && state !== 'activating';
+  const isSame = describes(former, storage);
+  const isUp = isSame && (await isMounted(host));
   const text = unitFor(await mountableOf(host, view, storage, isUp));
   // With the unit, the next boot would mount the storage over the local files.
   if (former === undefined) await clearMountPoint(host, view);
-  if (former === undefined && storage === 'replicated') memory.quietAttempts = 3;
+  // If the folders are in use, this fails, and the next pass tries again.
+  else if (!isSame) await stopMount(host);
+  if (!isSame && storage === 'replicated') memory.quietAttempts = 3;
   if (former !== text) await host.writeFile(homeMountUnit, text, { mode: 0o644 });
   // Enabling the unit also makes systemd reload the unit file.
-  if (former !== text || !isLoaded) await systemctl(host, 'enable', homeUnit);
-  if (present && isUp) {
-    await host.removeFile(mountingFile);
-    // If the folders are in use, the restart fails and the next pass retries it.
-    if (!isWanted(present, text)) await systemctl(host, 'restart', homeUnit);
+  if (former !== text || !(await isLoaded(host))) await systemctl(host, 'enable', homeUnit);
+  if (!isUp) await startMount(host, view, memory);
+  else if (storage === 'replicated') await probeServer(host, view, memory);
+}
+
+/** A client would keep asking a server with an older kernel for what only the previous one could do, and give programs I/O errors. */
+async function probeServer(host: Host, view: ClusterView, memory: MountMemory): Promise<void> {
+  const { server } = view.storage.volume ?? {};
+  if (server?.id === memory.probedCopy || !view.nodes.some(each => each.id === server?.node && isHere(each)))
     return;
-  }
+  // This waits for the new server, and so is among the first requests that it gets.
+  await runUnconfined(host, ['mount', '--internal-only', '--no-canonicalize', '-o', 'remount', sharedFolder]);
+  memory.probedCopy = server?.id;
+}
+
+async function startMount(host: Host, view: ClusterView, memory: MountMemory): Promise<void> {
   if (!memory.attempts.tryNow(view.wallMs))
     throw memory.failure ?? new Waiting('mount', 'mounting the shared folders again');
   try {
-    // The attempt at boot knows nothing about the members, so it may be waiting for one that is off. Look again, because it may have
-    // begun since this pass did.
-    await startMount(host, hasDied || (former !== text && (await unitState(host)).state === 'activating'));
-    await findClient(host, memory);
+    // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.
+    if (!(await presentMount(host)))
+      await host.writeFile(volumesFolder, 'The shared folders are not mounted.\n', { mode: 0o600 });
+    await systemctl(host, 'start', homeUnit);
+    // systemd also reports success for an attempt that it has ended after the timeout.
+    if (!(await isMounted(host)))
+      throw new ServiceError(
+        'home-unavailable',
+        false,
+        `${sharedFolder} was not mounted: see "journalctl -u ${homeUnit}"`,
+      );
     memory.failure = undefined;
     memory.quietAttempts = 0;
+    memory.probedCopy = view.storage.volume?.server.id;
   } catch (error) {
     memory.quietAttempts -= 1;
     memory.failure =
@@ -165,62 +233,11 @@ export async function mount(
   }
 }
 
-/** Makes SLURM's Prolog wait. */
-async function holdJobs(host: Host): Promise<void> {
-  await host.ensureFolder(dirname(mountingFile), { mode: 0o755 });
-  await host.writeFile(mountingFile, '', { mode: 0o644, isVolatile: true });
-}
-
-async function startMount(host: Host, isInTheWay: boolean): Promise<void> {
-  await holdJobs(host);
-  if (isInTheWay) {
-    // Programs may have their working directory in the dead mount, so only a lazy unmount succeeds.
-    if (await presentMount(host))
-      await runUnconfined(host, ['umount', '--lazy', '--no-canonicalize', sharedFolder]);
-    await systemctl(host, 'stop', homeUnit);
-  }
-  // This placeholder file stops pods from writing to the local disk while the folders are not mounted. Mounting the folders hides the file.
-  if (!(await presentMount(host)))
-    await host.writeFile(volumesFolder, 'The shared folders are not mounted.\n', { mode: 0o600 });
-  await systemctl(host, 'start', homeUnit);
-  // systemd also reports success for an attempt that it has ended after the timeout.
-  if (!(await isMounted(host)))
-    throw new ServiceError(
-      'home-unavailable',
-      false,
-      `${sharedFolder} was not mounted: see "journalctl -u ${homeUnit}"`,
-    );
-  await host.removeFile(mountingFile);
-}
-
-/** Returns whether the client is running, and remembers its PID. */
-async function findClient(host: Host, memory: MountMemory): Promise<boolean> {
-  if (memory.client !== undefined && (await isClient(host, memory.client))) return true;
-  memory.client = await clientPid(host);
-  // The Prolog can do without the file, for example if /run is full.
-  await host.writeFile(clientFile, `${memory.client}\n`, { mode: 0o644, isVolatile: true }).catch(() => {});
-  return memory.client !== undefined;
-}
-
-/** `isLoaded`: the unit is enabled, and systemd has loaded the current unit file. A pass can be interrupted before either step. */
-async function unitState(host: Host): Promise<{ readonly isLoaded: boolean; readonly state: string }> {
-  const properties = '--property=UnitFileState,NeedDaemonReload,ActiveState';
-  const { stdout } = await host.run('systemctl', ['show', properties, homeUnit], {
-    timeoutMs: commandTimeoutMs,
-  });
-  return {
-    isLoaded: /^UnitFileState=enabled$/m.test(stdout) && /^NeedDaemonReload=no$/m.test(stdout),
-    state: /^ActiveState=(.*)$/m.exec(stdout)?.[1] ?? '',
-  };
-}
-
-/**
- * Whether the mounted file system matches the unit file. The address of a storage member does not matter, because the storage notifies
- * its clients when the storage members change.
- */
-function isWanted({ source, type }: Present, text: string): boolean {
-  if (text.includes(`\nType=${storageFacts.fileSystem}\n`)) return type === fuseType;
-  return text.replace(/^What=(.+)\/$/m, 'What=$1').includes(`\nWhat=${source.replace(/(.)\/$/, '$1')}\n`);
+/** Whether the unit is enabled, and systemd has loaded the current unit file. A pass can be interrupted before either step. */
+async function isLoaded(host: Host): Promise<boolean> {
+  const args = ['show', '--property=UnitFileState,NeedDaemonReload', homeUnit];
+  const { stdout } = await host.run('systemctl', args, { timeoutMs: commandTimeoutMs });
+  return /^UnitFileState=(enabled|static)$/m.test(stdout) && /^NeedDaemonReload=no$/m.test(stdout);
 }
 
 /** @throws ServiceError if the program is not installed */

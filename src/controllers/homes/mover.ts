@@ -1,13 +1,11 @@
-// Moves files into the shared folders: those that this member had on its own disk, those that a repair has taken out of its copy, and, if
+// Moves files into the shared folders: those that this member had on its own disk, and, if
 // the leader has chosen this member, those of the previous storage.
 import { Backoff } from '../../host/backoff.ts';
 import { sharedIn } from '../../host/home-mount.ts';
 import type { Host } from '../../host/host.ts';
 import { Task } from '../../host/tasks.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { isHere } from '../../model/drains.ts';
 import { formerFolder, mountReport, service, settingsIn } from '../../model/home.ts';
-import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { type InputOf, pendingSuffix } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -16,12 +14,8 @@ import { mountableOf } from './mount.ts';
 
 /** The folders of this member whose files have yet to move. */
 export async function pendingFolders(host: Host): Promise<readonly string[]> {
-  const listed = [formerFolder, storageFacts.setAsideFolder].map(async folder =>
-    (await host.listFolder(folder))
-      .filter(name => name.endsWith(pendingSuffix))
-      .map(name => `${folder}/${name}`),
-  );
-  return (await Promise.all(listed)).flat();
+  const names = await host.listFolder(formerFolder);
+  return names.filter(name => name.endsWith(pendingSuffix)).map(name => `${formerFolder}/${name}`);
 }
 
 type Progress = Pick<ServiceReport, 'state' | 'reason' | 'detail'>;
@@ -68,9 +62,8 @@ export class Mover {
     return busy('moving files');
   }
 
-  /** Members take turns, because two renames onto one name can leave replicated copies that contradict each other. */
+  /** Members take turns, because two renames onto one name would lose one of the files. */
   async #hasTurn(view: ClusterView, isLocal: boolean): Promise<boolean> {
-    if (runningOperations(view, 'repair').some(each => stepIndexOf(each) === 0)) return false;
     const earlier = view.nodes.filter(
       each => isHere(each) && each.id !== view.self.id && (!isLocal || each.id < view.self.id),
     );

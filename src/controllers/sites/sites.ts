@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
-import { couldBeCloser } from '../../integrations/gluster/backend.ts';
 import { isHere } from '../../model/drains.ts';
 import { sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
@@ -86,7 +85,7 @@ export class Distances implements RoleGroup {
       return [{ ...report, state: 'starting', detail: 'measuring the distance to the other members' }];
     if (!saved || saved.near !== near)
       await host.writeFile(this.#file, JSON.stringify({ near }), { mode: 0o600 });
-    return [{ ...report, detail: slownessText(view, storageMs), status: near ? { near } : {} }];
+    return [{ ...report, detail: slownessText(storageMs), status: near ? { near } : {} }];
   }
 
   /** Returns the ID of a landmark that is near. It stays the same until it is seen to be far. */
@@ -144,10 +143,7 @@ async function farthestCopyMs(view: ClusterView, measure: Measure): Promise<numb
   return mostMs < farMs ? 0 : Math.round(mostMs / 10) * 10;
 }
 
-function slownessText(view: ClusterView, storageMs: number): string {
+function slownessText(storageMs: number): string {
   if (storageMs === 0) return '';
-  const fix = couldBeCloser(view)
-    ? 'run "clusterctl home relocate" to bring the copies together'
-    : 'jobs there should use "clusterctl stage"';
-  return `${sharedFolder} is slow, because it is stored ${storageMs} ms away: ${fix}`;
+  return `${sharedFolder} is slow, because it is stored ${storageMs} ms away: jobs there should use "clusterctl stage"`;
 }

@@ -5,7 +5,6 @@ import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { firstUserId } from '../../host/limits.ts';
 import { belongsTo, entriesAt } from '../../host/owners.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import { foreignHomeText } from '../../model/home.ts';
 import { isSystemId } from '../../model/limits.ts';
 import { isPublicKey } from '../../model/public-key.ts';
@@ -13,15 +12,7 @@ import type { Refused } from '../../model/schema.ts';
 import type { User, UserSettings } from '../../model/users.ts';
 
 /** The accounts of the cluster's daemons. They are listed because this member may not have the packages that another member has. */
-const daemonAccounts: readonly string[] = [
-  'root',
-  'slurm',
-  'munge',
-  'mysql',
-  storageFacts.account,
-  'sshd',
-  'nobody',
-];
+const daemonAccounts: readonly string[] = ['root', 'slurm', 'munge', 'mysql', 'statd', 'sshd', 'nobody'];
 /** Groups that exist to protect secrets, devices or programs of the system (wiki.debian.org/SystemGroups). */
 const closedGroups: readonly string[] = [
   ...daemonAccounts,

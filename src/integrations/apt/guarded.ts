@@ -1,5 +1,4 @@
 // The packages that the cluster itself runs on. Only an upgrade may replace them. Pure.
-import { storageFacts } from '../gluster/facts.ts';
 
 /** Regular expressions that match the start of a package name, in the syntax that JavaScript and Python share. */
 const patterns = {
@@ -11,7 +10,7 @@ const patterns = {
   'a driver':
     '(lib)?nvidia-(?!container|cuda-)|libcuda1$|cuda-drivers|firmware-nvidia|amdgpu-dkms|linux-(objects|signatures)-nvidia|xserver-xorg-video-nvidia|system76-driver-nvidia',
   SLURM: 'clusteros-slurm$|slurm(d|ctld|dbd|-wlm|-client)|libslurm|(lib)?munge[0-9]*$|mariadb-server',
-  'the storage': storageFacts.packagePattern,
+  'the storage': 'drbd-utils|nfs-common|nfs-kernel-server',
   Tailscale: 'tailscale$',
   ClusterOS: 'clusteros(-machine|-k3s)?$',
 } as const;

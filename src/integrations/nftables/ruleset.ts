@@ -2,6 +2,7 @@
 // not override another table, so the rules of ufw, Docker and Tailscale still apply. Pure.
 import { confMark } from '../../host/file-text.ts';
 import { firstUserId } from '../../host/limits.ts';
+import { type StoragePolicy, storageChains } from './storage-rules.ts';
 
 export const table = 'inet clusteros';
 
@@ -23,6 +24,8 @@ export interface Policy {
   /** UIDs of the cluster's users. The LAN cannot reach their programs, whichever port they use. */
   readonly userIds: readonly number[];
   readonly hasKubernetes: boolean;
+  /** Absent unless the cluster has a replicated storage. */
+  readonly storage?: StoragePolicy;
 }
 
 const tailnetRanges = ['100.64.0.0/10', 'fd7a:115c:a1e0::/48'];
@@ -33,9 +36,9 @@ const acceptance = 'tcp flags & (syn | ack) == syn | ack';
 
 /** Returns a script for `nft -f` that replaces the table in one transaction. The same policy always gives the same text. */
 export function rulesetText(policy: Policy): string {
-  const chain = (name: string, hook: string, rules: readonly string[]) => [
+  const chain = (name: string, kind: string, rules: readonly string[]) => [
     `  chain ${name} {`,
-    ...[`type filter hook ${hook}; policy accept;`, ...rules].map(rule => `    ${rule}`),
+    ...[`type ${kind}; policy accept;`, ...rules].map(rule => `    ${rule}`),
     '  }',
   ];
   return [
@@ -43,15 +46,19 @@ export function rulesetText(policy: Policy): string {
     `table ${table}`,
     `delete table ${table}`,
     `table ${table} {`,
-    ...chain('input', 'input priority filter', inputRules(policy)),
+    ...chain('input', 'filter hook input priority filter', inputRules(policy)),
     '  chain rations {',
     ...rationRules(policy).map(rule => `    ${rule}`),
     '  }',
-    ...chain('output', 'output priority filter', outputRules(policy)),
+    ...chain('output', 'filter hook output priority filter', outputRules(policy)),
     // Kubernetes forwards these connections to pods, so they never reach the input chain.
     ...(policy.hasKubernetes
-      ? chain('node_ports', 'prerouting priority dstnat - 1', nodePortRules(policy))
+      ? chain('node_ports', 'filter hook prerouting priority dstnat - 1', nodePortRules(policy))
       : []),
+    ...(policy.storage
+      ? storageChains(policy.storage, policy.hasTailnet ? policy.device : undefined)
+      : []
+    ).flatMap(each => chain(...each)),
     '}\n',
   ].join('\n');
 }
@@ -99,7 +106,7 @@ function outputRules(policy: Policy): readonly string[] {
       toMembers.map(match => `${match} ${ports} ${request} meta skuid >= ${firstUserId} jump rations`),
     ),
     ...insiders(policy, 'out').map(match => `${match} ${acceptance} accept`),
-    // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a brick.
+    // An address in a LAN proves little, because other sites use the same addresses. It is enough for a job, but not for a daemon of root.
     ...addressIn(policy.otherAddresses, 'out').map(match => `${match} ${acceptance} meta skuid != 0 accept`),
     `tcp sport ${dynamicPorts} ${acceptance} drop`,
     ...[...tailnet(policy, 'out'), ...addressIn(policy.otherAddresses, 'out')].map(
@@ -182,7 +189,7 @@ export interface Port {
   readonly isRationed?: true;
 }
 
-/** Linux gives these ports to programs that do not ask for a particular one: srun, job steps and NCCL. GlusterFS bricks use them too. */
+/** Linux gives these ports to programs that do not ask for a particular one: srun, job steps and NCCL. */
 export const dynamicPorts = '32768-60999';
 /** Kubernetes services of the type NodePort. */
 export const nodePorts = '30000-32767';

@@ -5,12 +5,13 @@ import { commandTimeoutMs } from '../../host/limits.ts';
 import { hasSystemd, systemctl } from '../../host/systemd.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { table } from './ruleset.ts';
+import { storageInputChain } from './storage-rules.ts';
 
 const unit = 'clusteros-firewall.service';
 const unitFile = `/etc/systemd/system/${unit}`;
 const rulesFile = '/etc/clusteros/firewall.nft';
 
-/** GlusterFS starts at boot, long before the agent has its tailnet address. nftables.service deletes all tables when it starts. */
+/** Containers and users start at boot, long before the agent has its tailnet address. nftables.service deletes all tables when it starts. */
 const unitText = `${confMark}
 [Unit]
 Description=Firewall of ClusterOS
@@ -34,6 +35,10 @@ WantedBy=sysinit.target
 
 const nft = (host: Host, args: readonly string[], input = '') =>
   host.run('nft', args, { timeoutMs: commandTimeoutMs, input });
+
+/** Whether the kernel has the rules for the replicated storage. */
+export const guardsStorage = async (host: Host): Promise<boolean> =>
+  (await nft(host, ['list', 'chain', table, storageInputChain])).exitCode === 0;
 
 export class Table {
   /** The script that was last loaded, and the table as the kernel listed it afterwards. */

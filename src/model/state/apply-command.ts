@@ -12,6 +12,7 @@ import { addReason, advanceDrain, liftReasons } from './drains.ts';
 import { withAction, withEvents } from './history.ts';
 import { renameNode } from './rename.ts';
 import { earlierOutcome, type Session, withOutcome } from './sessions.ts';
+import { changeStorage, emptyStorage } from './storage.ts';
 import { advanceUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
 
 interface Applied {
@@ -96,6 +97,10 @@ function changeBy(state: ClusterState, command: Command, index: number): Change 
       return openOperation(state, command, index);
     case 'advance-operation':
       return advanceOperation(state, command);
+    case 'change-storage': {
+      const storage = changeStorage(state.storage ?? emptyStorage, command, index);
+      return typeof storage === 'string' ? storage : { storage };
+    }
     case 'run':
       return { runs: [...state.runs, command.run].slice(-runsMax) };
     case 'start-upgrade':

@@ -17,6 +17,7 @@ import {
   text,
   texts,
 } from './shapes.ts';
+import { type Storage, storageShape } from './storage.ts';
 import { type Upgrade, upgradeShape } from './upgrade.ts';
 
 export interface AdmittedNode {
@@ -137,6 +138,8 @@ export interface ClusterState {
    * lets the next holder wait until the previous one has stopped.
    */
   readonly vacant: readonly Assignment[];
+  /** The copies of the replicated shared folders; absent if the cluster has never had any. */
+  readonly storage?: Storage;
   /** The drained nodes, keyed by node ID. */
   readonly drains: Readonly<Record<string, Drain>>;
   /** The sections of the configuration (config.ts). A section without an entry has its defaults. */
@@ -223,6 +226,7 @@ const stateShape = z.object({
   voting: z.object({ wanted: count, overrides: table(z.enum(['always', 'never'])) }),
   assignments: z.array(assignment),
   vacant: z.array(assignment),
+  storage: storageShape.exactOptional(),
   drains: table(drain),
   settings: table(z.object({ version: count, settings })),
   forgotten: table(count),

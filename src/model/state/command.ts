@@ -15,6 +15,7 @@ import {
   text,
   texts,
 } from './shapes.ts';
+import { storageChange } from './storage.ts';
 import { upgradeCommands } from './upgrade.ts';
 
 const voterCount = count.refine(value => [1, 3, 5].includes(value));
@@ -104,6 +105,8 @@ const commands = {
   'forget-service': z.object({ service: text, atMs: count }),
   /** Moves an exclusive role to a node if the current assignment's fencing token is still `from` (0 if the role is not assigned). */
   move: z.object({ service: text, role: text, node: text, from: count }),
+  /** Changes the replicated storage if its version is still `from`. */
+  'change-storage': z.object({ from: count, change: storageChange }),
   run: z.object({ run }),
   ...upgradeCommands,
 
@@ -160,6 +163,7 @@ const operatorCommandKinds = [
   'forget-service',
   'open-operation',
   'save-records',
+  'change-storage',
   'replace-cluster-key',
   'create-ticket',
   'use-ticket',

@@ -14,6 +14,7 @@ export function versionNeeded(command: Command): number {
     case 'advance-upgrade':
     case 'approve':
     case 'assign':
+    case 'change-storage':
     case 'configure':
     case 'create-ticket':
     case 'drain':

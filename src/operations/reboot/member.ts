@@ -3,9 +3,9 @@
 import { textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { hasSystemd, systemctl } from '../../host/systemd.ts';
-import { homeDisruptions } from '../../integrations/gluster/backend.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
+import { homeDisruptions } from '../../model/placement.ts';
 import type { Condition } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
 import { isOnLoopback } from '../../model/view.ts';

@@ -5,7 +5,6 @@ import type { Host } from '../../host/host.ts';
 import { systemOf } from '../../host/os-release.ts';
 import { ask, dpkgMark, refresh, simulate } from '../../integrations/apt/apt.ts';
 import { guardedPatterns, partOf } from '../../integrations/apt/guarded.ts';
-import { storageFacts } from '../../integrations/gluster/facts.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import { messageOf, oneLine } from '../../model/service-error.ts';
 import type { Survey } from '../../model/upgrade.ts';
@@ -22,7 +21,7 @@ const lists = '/var/lib/apt/lists';
 
 export const guardFiles = {
   '/etc/apt/apt.conf.d/52clusteros': `${confMark}\nUnattended-Upgrade::Package-Blacklist { ${guardedPatterns.map(each => `"(${each})";`).join(' ')} };\nUnattended-Upgrade::Automatic-Reboot "false";\n`,
-  '/etc/needrestart/conf.d/clusteros.conf': `${confMark}\n$nrconf{override_rc}{qr(^(clusteros-|node-agent|${storageFacts.unit}|k3s))} = 0;\n`,
+  '/etc/needrestart/conf.d/clusteros.conf': `${confMark}\n$nrconf{override_rc}{qr(^(clusteros-|node-agent|k3s))} = 0;\n`,
 };
 
 export const platformOf = async (host: Host) =>

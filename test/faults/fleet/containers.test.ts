@@ -9,7 +9,7 @@ import { containerHeading, firstJobs } from '../../harness/first-jobs.ts';
 import { cards } from '../../harness/gpu/recorded.ts';
 import { giveCards, libcuda } from '../../harness/gpu/stand-ins.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
-import { startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
+import { shareFolders, startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
 import { missingForFleet } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet() ?? missingForRegistry());
@@ -41,6 +41,7 @@ step('the one line brings Apptainer to both releases', async () => {
   const { a, b, server, initLine } = world;
   await giveCards(a, [cards.t4]);
   await succeeds(b, (await succeeds(a, `${initLine} --no-tailscale`)).stdout);
+  await shareFolders(a);
   await asRoot(b, "ssh-keygen -q -t ed25519 -N '' -f key; clusterctl user add ada --ssh-key key.pub");
   await asRoot(b, 'clusterctl project add vision --member ada');
   await waitForHealthy(a);

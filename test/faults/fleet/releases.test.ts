@@ -9,7 +9,7 @@ import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
+import { shareFolders, startCleanMachines, succeeds } from '../../harness/release/clean-machines.ts';
 import { missingForFleet, upgradePackages } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet());
@@ -36,6 +36,7 @@ step('one line on each machine, and one user add, give a lab', async t => {
   const first = await succeeds(a, `${initLine} --no-tailscale`);
   t.diagnostic(`first machine after ${secondsSince(startMs)} s\n${first.text.replace(/invite1_\S+/, '...')}`);
   assert.match(first.text, /has run its first job.*still needs:.*a backup/s);
+  await shareFolders(a);
   const { stdout: line } = await succeeds(a, 'clusterctl invite');
   const joins = await Promise.all([succeeds(b, first.stdout), succeeds(c, line)]);
   t.diagnostic(`three machines after ${secondsSince(startMs)} s\n${joins[1].text}`);
@@ -120,19 +121,15 @@ step('a member is renamed with its tags, after its job has ended', async () => {
   assert.equal(await asRoot(a, 'sinfo -hN -o %N'), 'gpu-1\nnode-a\nnode-b\n');
 });
 
-step('the only copy moves to a newer GlusterFS, and the older one still mounts it', async () => {
-  const { a, b } = world;
-  assert.match(await asRoot(b, 'clusterctl status'), /only node-a has a copy/);
+step('each release reads a file, and Debian 12 restores it', async () => {
+  const { a } = world;
   await ssh(a, 'echo thesis >thesis.tex');
-  await guide.follow('Move the copies to other members', shellOn(a, '/root'));
-  await waitForHealthy(a);
-  assert.match(await asRoot(b, 'clusterctl status'), /only (node-b|gpu-1) has a copy/);
   assert.equal(await ssh(a, 'srun --mem=10 --nodes 3 cat thesis.tex </dev/null'), 'thesis\n'.repeat(3));
   await asRoot(a, 'clusterctl backup now');
   await ssh(a, 'rm thesis.tex; clusterctl backup restore $PWD/thesis.tex --yes; test -s thesis.tex');
 });
 
-step('Debian 12 moves to 13 while it is drained, and then gets a copy', async t => {
+step('Debian 12 moves to 13 while it is drained', async t => {
   const { a, b, lab, site } = world;
   site.publish('next', upgradePackages(debianTree('trixie'), a));
   const shell = async (line: string) => {
@@ -149,7 +146,7 @@ step('Debian 12 moves to 13 while it is drained, and then gets a copy', async t 
     values: { atlas: a.name, trixie: 'next', 'full-upgrade': 'full-upgrade --yes --no-install-recommends' },
   });
   await untilOutput(b, 'sinfo -h -n node-a -o %f', /os_debian_13/);
-  await untilOutput(a, 'cat /srv/clusteros/home/home/ada/thesis.tex', /thesis/);
+  await untilOutput(a, 'cat /cluster/home/ada/thesis.tex', /thesis/);
   await waitForHealthy(b);
   t.diagnostic(`moved after ${secondsSince(startMs)} s`);
   assert.equal(
@@ -162,7 +159,7 @@ step('a machine leaves, and the cluster goes on', async t => {
   const { b, c } = world;
   const output = await guide.follow('Leave the cluster', shellOn(c, '/root'));
   t.diagnostic(output.split('\n').slice(-8).join('\n'));
-  assert.equal((await attempt(c, "pgrep 'gluster|slurm|munged|node-agent' || id ada")).exitCode, 1);
+  assert.equal((await attempt(c, "pgrep 'slurm|munged|node-agent' || id ada")).exitCode, 1);
   assert.equal(await ssh(b, 'srun --mem=10 --nodes 2 cat thesis.tex </dev/null'), 'thesis\nthesis\n');
   guide.assertFinished();
 });

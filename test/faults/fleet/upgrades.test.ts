@@ -130,13 +130,13 @@ test('the repair on a full disk removes nothing that has worked, or that the clu
   const failing = "[ ! -e /run/full ] || { echo 'No space left on device' >&2; exit 1; }";
   site.publish(
     'debian',
-    ['glusterfs-stand-in', 'viewer', 'newcomer'].map(name => withPostinst(name, failing)),
+    ['drbd-utils-stand-in', 'viewer', 'newcomer'].map(name => withPostinst(name, failing)),
   );
-  await asRoot(a, 'clusterctl package add glusterfs-stand-in viewer --yes');
-  await shell(b, 'touch /run/full; ! apt-get install --reinstall --yes glusterfs-stand-in viewer');
+  await asRoot(a, 'clusterctl package add drbd-utils-stand-in viewer --yes');
+  await shell(b, 'touch /run/full; ! apt-get install --reinstall --yes drbd-utils-stand-in viewer');
   await attempt(a, 'clusterctl package add newcomer --yes');
   await untilStatus(a, /node-b: .*the disk is full/);
-  const states = "dpkg --status glusterfs-stand-in viewer | awk '/^Status/ { print $4 }'";
+  const states = "dpkg --status drbd-utils-stand-in viewer | awk '/^Status/ { print $4 }'";
   assert.equal(await shell(b, states), 'half-configured\nhalf-configured\n');
   await shell(b, 'rm /run/full');
   await waitForHealthy(a);

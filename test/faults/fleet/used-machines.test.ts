@@ -5,7 +5,7 @@ import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe
 import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
+import { shareFolders, startCleanMachines, succeeds, type } from '../../harness/release/clean-machines.ts';
 import { missingForFleet } from '../../harness/release/site.ts';
 
 const step = journey(missingForFleet());
@@ -47,7 +47,7 @@ ss -Hlntu | awk '{ print "port", $1, $5 }'`,
 
 /** The list in docs/machines.md. */
 const leftovers = [
-  /^account (munge|slurm|mysql|gluster|_rpc|systemd-timesync|rdma):/,
+  /^account (munge|slurm|mysql|statd|_rpc|systemd-timesync|rdma):/,
   /^(file|entry) \/etc\/(passwd|group|g?shadow|sub[ug]id)-? /,
   /^(file|entry) \/etc\/(ld\.so\.cache|\.pwd\.lock|ufw\/user6?\.rules)/,
   /^entry \/(cluster\.old|scratch\.img) /,
@@ -84,6 +84,7 @@ echo 'AllowUsers erin carol' >/etc/ssh/sshd_config.d/lab.conf; systemctl reload 
   );
   for (const host of [a, b, c]) before.set(host, await stateOf(host));
   const { text } = await succeeds(a, `export SUDO_UID=1000; ${initLine} --no-tailscale`);
+  await shareFolders(a);
   assert.match(text, /clusterctl user add alice/);
 });
 
@@ -207,15 +208,14 @@ step('a setting that cannot take effect is not reported as in effect', async () 
   assert.match(text, /not all can take effect.*only Tailscale/s);
 });
 
-step('each machine leaves, also the last two with a copy, and is as it was before', async () => {
+step('each machine leaves, and is as it was before', async () => {
   const { a, b, c } = world;
   await login('ada', a, 'echo thesis >thesis.tex');
   for (const host of [c, b]) await asRoot(host, 'clusterctl leave --yes');
   await waitForHealthy(a);
   assert.equal((await login('ada', a, 'cat thesis.tex')).text, 'thesis\n');
-  const [, folder] =
-    /(\S+): the homes and the projects/.exec(await asRoot(a, 'clusterctl leave --yes')) ?? [];
-  assert.equal(await asRoot(a, `cat ${folder}/home/ada/thesis.tex`), 'thesis\n');
+  await asRoot(a, 'clusterctl leave --yes');
+  assert.equal(await asRoot(a, 'cat /lustre/lab/home/ada/thesis.tex'), 'thesis\n');
   await asRoot(c, 'rm /etc/ssh/sshd_config.d/more.conf');
   for (const host of [c, b, a]) await assertAsBefore(host);
 });
@@ -224,8 +224,9 @@ step(
   'a machine whose owner has the UID of a user joins once he has logged out, and a purge cleans up too',
   async () => {
     const { a, b, initLine } = world;
-    await asRoot(a, 'rm -r /srv/clusteros');
+    await asRoot(a, 'rm -r /lustre/lab/*');
     await succeeds(a, `export SUDO_UID=1000; ${initLine} --no-tailscale --no-mpi --no-accounting --yes`);
+    await shareFolders(a);
     assert.match(await asRoot(a, 'getent passwd alice'), /:1000:.*\/cluster\/home\/alice:/);
     await asRoot(b, 'systemd-run --unit session --uid bob sleep infinity');
     const { exitCode, text } = await type(b, `${await invite()} --yes`);
@@ -237,7 +238,7 @@ step(
     assert.equal(await asRoot(b, `stat -c '%u %U' /home/bob/notes; id -un 1000`), '10000 bob\nalice\n');
     await asRoot(a, 'apt-get purge --yes clusteros');
     const left =
-      "pgrep -l 'gluster|slurm|munged'; findmnt /cluster; ls /etc/ssh/sshd_config.d; getent passwd alice | cut -d: -f6";
+      "pgrep -l 'slurm|munged'; findmnt /cluster; ls /etc/ssh/sshd_config.d; getent passwd alice | cut -d: -f6";
     assert.equal((await attempt(a, left)).text, '/home/alice\n');
     guide.assertFinished();
   },

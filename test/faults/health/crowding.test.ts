@@ -1,4 +1,4 @@
-// One user takes all that she can get of what she shares with the cluster. The members have disks of 8 GB, replicated homes and accounting.
+// One user takes all that she can get of what she shares with the cluster. The members have disks of 8 GB, shared homes and accounting.
 
 import assert from 'node:assert/strict';
 import { done } from '../../harness/cluster/agent-service.ts';
@@ -73,24 +73,17 @@ step('a user who fills the system disk, or takes its inodes, is named, and jobs 
   }
 });
 
-step(
-  'a user cannot make GlusterFS create files in /run, and slurmctld keeps its lease when /run is full',
-  async () => {
-    controller = await controllerOf(lab);
-    worker = lab.hosts.find(each => each !== controller) ?? a;
-    const files = () => shell(controller, 'ls /run/gluster');
-    const [before, starts] = [await files(), await controllerStarts(lab)];
-    const dump = "import os; [os.setxattr('own', 'user.io-stats-dump', b'x%d' % n) for n in range(20)]";
-    await done(controller, asEve(`touch own; python3 -c "${dump}"`));
-    assert.equal(await files(), before);
-    await shell(controller, 'mount -o remount,size=64M /run; ! cat /dev/zero >/run/filler');
-    await untilStatus(a, /\/run is full, mostly with \/run\/filler/);
-    await runJobOn(worker);
-    await shell(controller, 'rm /run/filler');
-    await waitForHealthy(a);
-    assert.equal(await controllerStarts(lab), starts);
-  },
-);
+step('slurmctld keeps its lease when /run is full', async () => {
+  controller = await controllerOf(lab);
+  worker = lab.hosts.find(each => each !== controller) ?? a;
+  const starts = await controllerStarts(lab);
+  await shell(controller, 'mount -o remount,size=64M /run; ! cat /dev/zero >/run/filler');
+  await untilStatus(a, /\/run is full, mostly with \/run\/filler/);
+  await runJobOn(worker);
+  await shell(controller, 'rm /run/filler');
+  await waitForHealthy(a);
+  assert.equal(await controllerStarts(lab), starts);
+});
 
 step('a member whose /scratch hangs is drained, and its agent keeps its threads', async () => {
   // No program reads the requests of this file system.

@@ -166,7 +166,6 @@ test('a member cannot be suspended until it is drained, and a second drain says 
   const second = members.find(each => each !== worker && each !== controller) as Host;
   const said = await control(controller, 'member', 'drain', second.name);
   assert.match(said, new RegExp(`no leader: a quorum needs 2 of 3 voters, and ${worker.name} is drained`));
-  assert.match(said, /could not use \/cluster: a quorum needs 2 of 3 storage members/);
   for (const { name } of [worker, second]) await control(controller, 'member', 'resume', name);
   await untilOutput(worker, locks, /ClusterOS/);
   await untilSettled(lab);

@@ -1,4 +1,4 @@
-// Reboots all three storage members at once, while jobs write to the home folders, and kills the leader on the way.
+// Reboots all three members at once, while jobs write to the home folders, and kills the leader on the way.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { untilHealthy } from '../../harness/cluster/agent-service.ts';

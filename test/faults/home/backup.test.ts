@@ -1,4 +1,4 @@
-// Backups with the real restic and GlusterFS, up to the loss of all three disks.
+// Backups with the real restic, up to the loss of all three disks.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -68,7 +68,7 @@ test("a user's links lead neither the backup nor the restore out of her home", a
   const { a, b, login, ssh } = people;
   const saved = await shell(a, 'restic --no-cache -r /mnt/backup/lab -p /root/password ls -l latest');
   assert.match(saved, /shadow -> \/etc\/shadow/);
-  assert.doesNotMatch(saved, /passwd|\.glusterfs|\.staging/);
+  assert.doesNotMatch(saved, /passwd|\.clusteros-shared|\.staging/);
   for (const what of ['../bob', '--user bob', '--all', 'notes --to ../bob'])
     assert.match(
       (await login('ada', b, `clusterctl backup restore ${what}`)).text,
@@ -179,7 +179,6 @@ test('a clock that is 400 days ahead for a minute deletes nothing, and does not 
 test('after the loss of all disks, a new cluster restores the users, the settings, the files and the history', async t => {
   const { a } = people;
   await shell(a, 'clusterctl member share set --login-memory 3G --yes');
-  // While a copy is missing, the backup reads the volume.
   await shell(a, 'clusterctl project add study --member ada bob');
   await ada('echo late | tee late >../../projects/study/late; srun --mem=10 -J history true');
   await untilOutput(a, 'sacct -a -X -n -o jobname,state', /history +COMPLETED/);

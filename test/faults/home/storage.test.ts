@@ -19,16 +19,26 @@ let c: Host;
 let d: Host;
 after(() => lab?.stop());
 
-test('local files move into the shared folders once the jobs have ended, and no version is lost', async () => {
+test('a folder that is not shared, or that users can change, is refused', async () => {
   lab = await newLab(4);
   [a, b, c, d] = lab.hosts as [Host, Host, Host, Host];
+  const set = async (storage: string) => (await attempt(a, `clusterctl home set ${storage} --yes`)).text;
+  assert.match(await set('/srv'), /on node-[bc], \/srv is not the folder that the other members have/);
+  assert.match(await set('/tmp'), /users can change \/tmp/);
+  assert.match(await set('/missing'), /\/missing does not exist/);
+  assert.match(await set('replicated'), /no member can store .*node-a has no kernel of its own/);
+  await asRoot(a, 'clusterctl home set /lustre/lab --dry-run');
+  assert.equal(await shell(a, 'find /srv /lustre/lab -mindepth 1'), '');
+});
+
+test('local files move into the shared folders once the jobs have ended, and no version is lost', async () => {
   await asRoot(a, 'clusterctl user add ada --group vision; clusterctl user add bob');
   await atHome(a, `${fillHome}; echo older >both`);
   await atHome(b, 'echo newer >both; truncate -s 10M sparse');
   const job = 'until [ -e /tmp/go ]; do sleep 1; done; echo late >~/result';
   await atHome(c, `sbatch --mem=10 -w node-c -D /tmp -o /dev/null --wrap '${job}'`);
   await untilOutput(c, 'squeue -h -o %T', /RUNNING/);
-  const moved = asRoot(a, 'clusterctl home set replicated --yes --timeout 8m');
+  const moved = asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   await untilOutput(a, 'clusterctl status', /step 2 of 5 \(drain\): node-c: SLURM/);
   await untilOutput(a, 'sinfo -hN -o %T | grep -c drain', /^3$/m);
   await atHome(a, "sbatch --mem=10 -o /dev/null --wrap 'cat thesis.tex >queued'");
@@ -71,7 +81,7 @@ test("its owner keeps his login, and its accounts move nobody's files", async ()
     `systemctl stop node-agent; sed -i 's/^ada:x:20000/ada:x:20002/; s/^bob:x:20002/bob:x:20000/' /etc/passwd
 mv /cluster/data /srv; systemctl start node-agent`,
   );
-  await untilOutput(d, 'findmnt -n -o fstype /cluster', /fuse/);
+  await untilOutput(d, 'mountpoint /cluster', /is a mountpoint/);
   await untilStatus(a, /^users +failing +node-d: user ada already exists with UID 20002/m);
   assert.equal(
     await shell(d, 'ssh -i /root/key -o StrictHostKeyChecking=no owner@localhost pwd; cat /home/ada/file'),
@@ -83,6 +93,20 @@ mv /cluster/data /srv; systemctl start node-agent`,
   await waitForHealthy(a);
 });
 
+test('a member whose file system is not mounted does not use the folder below it', async () => {
+  await shell(
+    c,
+    'systemctl stop node-agent cluster.mount; mount -t tmpfs -o mode=755 none /lustre/lab; systemctl start node-agent',
+  );
+  await untilStatus(
+    a,
+    /^home +failing +node-c: \/lustre\/lab is not the folder that the other members have/m,
+  );
+  assert.notEqual((await attempt(c, 'systemctl start cluster.mount')).exitCode, 0);
+  await shell(c, 'umount /lustre/lab');
+  await waitForHealthy(a);
+});
+
 test('a lab that shares /home itself keeps its homes there', async () => {
   await guide.follow('clusterctl user add cem --home /home/cem', shellOn(a, '/root'));
   assert.equal(await shell(b, 'runuser -l cem -c pwd'), '/home/cem\n');
@@ -90,13 +114,13 @@ test('a lab that shares /home itself keeps its homes there', async () => {
 
 test('a server that cannot be mounted stops no job, and the operator can turn back', async () => {
   const { text } = await attempt(a, 'clusterctl home set 100.64.0.99:/export --yes --timeout 15s');
-  assert.match(text, /mount.nfs is not installed/);
+  assert.match(text, /prepare/);
   await runJobOn(b);
-  await asRoot(a, 'clusterctl home set replicated --yes');
+  await guide.follow('clusterctl home set /lustre/lab', shellOn(a, '/root'));
   await waitForHealthy(a);
 });
 
-test('the files move out of the replicated storage and back, and wait for a user who is still logged in', async () => {
+test('the files move out of the shared storage and back, and wait for a user who is still logged in', async () => {
   const before = await homeListing(a);
   const login = await b.spawn(asUser('cd; exec sleep 600'));
   const moved = asRoot(a, 'clusterctl home set none --yes --timeout 8m');
@@ -110,7 +134,7 @@ test('the files move out of the replicated storage and back, and wait for a user
     ),
   );
   assert.equal(listings.filter(each => each === before).length, 1);
-  await asRoot(a, 'clusterctl home set replicated --yes --timeout 8m');
+  await asRoot(a, 'clusterctl home set /lustre/lab --yes --timeout 8m');
   assert.equal(await homeListing(c), before);
   await waitForHealthy(a);
   await runJobOn(c);

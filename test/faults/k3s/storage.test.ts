@@ -40,9 +40,8 @@ test('k3s creates the StorageClass home, and deletes it again', async () => {
   await startByHand(server, 'server', { token: 'secret-of-the-lab' });
   await untilNodes(server, 1);
   const machine = new MemoryHost();
-  machine.put('/proc/self/mounts', 'node-a:/home /cluster fuse.glusterfs rw 0 0\n');
-  // The unit cluster.mount is active.
-  machine.programs.set('systemctl', () => ({}));
+  machine.put('/proc/self/mounts', 'node-a:/home /cluster nfs4 rw 0 0\n');
+  machine.put('/etc/systemd/system/cluster.mount', '# Written by ClusterOS. Changes will be lost.');
   machine.programs.set('stat', () => ({ stdout: 'directory nobody\n' }));
   const readManifest = async () => (await server.run(['cat', files.localStorage])).stdout || undefined;
   const what = 'k3s to write the manifest of its own provisioner';

@@ -167,12 +167,9 @@ test('add a user, and share the home folders', async () => {
   const refusal = await clusterctl(a, ['user', 'add', 'ada']);
   assert.match(refusal.stderr, /If this is the earlier user ada, use --uid 20001/);
   await follow('Run jobs', { values: { 'user add ada': 'user add ada --uid 20001' } });
+  assert.equal((await clusterctl(a, ['home', 'set', '/lustre/lab', '--yes'], 600_000)).exitCode, 0);
   await follow('Share the home folders');
-  assert.equal(
-    await done(c, ['stat', '-f', '-c', '%t', '/cluster/home/ada']),
-    '65735546\n',
-    'not a FUSE mount',
-  );
+  await done(c, ['mountpoint', '/cluster']);
   assert.equal(
     await done(c, ['runuser', '-u', 'ada', 'cat', '/cluster/home/ada/notes']),
     'from the local disk\n',

@@ -98,7 +98,7 @@ test('with accounting, sacctmgr can list runaway jobs', async () => {
 });
 
 test('shared home folders can be switched off', async () => {
-  await control(member, 'home', 'set', 'replicated', '--yes');
+  await control(member, 'home', 'set', '/lustre/lab', '--yes');
   await done(member, ['mountpoint', '/cluster']);
   await guide.follow('clusterctl home set none', onMember);
   await until(member, { what: '/cluster to be unmounted', timeoutMs: 60_000 }, async () => {

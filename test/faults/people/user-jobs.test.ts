@@ -46,7 +46,7 @@ test('MPI programs can run on two members, even if both have the same address on
   lab = await startMembers(2, 2);
   for (const each of lab.hosts) await addDecoy(each);
   const a = lab.host('node-a');
-  await control(a, 'home', 'set', 'replicated', '--yes');
+  await control(a, 'home', 'set', '/lustre/lab', '--yes');
   await control(a, 'user', 'add', 'ada');
   a.writeFile('/opt/ring.c', fixture('ring.c'), { mode: 0o644 });
   await asAda('mpicc -o ring /opt/ring.c');

@@ -22,20 +22,14 @@ async function placeOf(options: string) {
 }
 const oneSite = /^(ae|[bcd]+)$/;
 
-step('the members find the two sites, and the copies are at the larger one', async t => {
+step('the members find the two sites', async t => {
   lab = await startCluster({ hasTwoSites: true });
   a = lab.host('node-a');
-  await untilOutput(
-    a,
-    'clusterctl status',
-    /node-a and node-e: \/cluster is slow, because it is stored 40 ms away/,
-  );
+  await untilOutput(a, 'clusterctl status', /site\d has node-a and node-e/);
   const status = await control(a, 'status');
   t.diagnostic(status);
   assert.match(status, /HEALTHY.*site\d has node-a and node-e/s);
   assert.match(status, /site\d has node-b, node-c and node-d/);
-  const copies = await shell(lab.host('node-b'), 'gluster volume info');
-  assert.deepEqual(copies.match(/(?<=Brick\d: 100.64.0.)\d/g)?.sort(), ['2', '3', '4']);
 });
 
 step('a job on several nodes stays within one site', async () => {

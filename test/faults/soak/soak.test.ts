@@ -46,16 +46,7 @@ test('two minutes of faults cost no job', async t => {
 
 test('the daemons run in the slice of the control plane, and jobs do not', async () => {
   const host = await controllerOf(lab);
-  const daemons = [
-    'node-agent',
-    'munged',
-    'slurmctld',
-    'slurmdbd',
-    'mariadbd',
-    'glusterd',
-    'glusterfsd',
-    'glusterfs',
-  ];
+  const daemons = ['node-agent', 'munged', 'slurmctld', 'slurmdbd', 'mariadbd'];
   for (const name of daemons)
     assert.match(
       await shell(host, `cat /proc/$(pidof -s ${name})/cgroup`),

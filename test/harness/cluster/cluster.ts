@@ -1,4 +1,4 @@
-// A cluster as a lab would have it: three machines with systemd, the built package, replicated homes, accounting and an ordinary user.
+// A cluster as a lab would have it: three machines with systemd, the built package, shared homes, accounting and an ordinary user.
 
 import { readFileSync } from 'node:fs';
 import type { MemberRow } from '../agents/agent-host.ts';
@@ -16,6 +16,9 @@ import { installPackage } from './installed-package.ts';
 import { control, untilBooted } from './systemd-cluster.ts';
 
 export const user = 'ada';
+
+/** One folder of this computer, on every host of a lab that has no kernel of its own. */
+export const sharedPath = '/lustre/lab';
 
 export const missingForSoak = () => missingForSystemd() ?? missingForPackage() ?? missingForShim();
 
@@ -55,7 +58,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Lab> {
     for (const host of lab.hosts.slice(0, members))
       await shell(host, 'systemctl enable node-agent; systemctl start --no-block node-agent');
     for (const host of lab.hosts.slice(0, hasTwoSites ? members : 1)) await untilHealthy(host);
-    await control(first, 'home', 'set', 'replicated', '--yes');
+    await control(first, 'home', 'set', sharedPath, '--yes');
     await shell(first, "ssh-keygen -q -t ed25519 -N '' -f /root/key");
     await control(first, 'user', 'add', user, '--ssh-key', '/root/key.pub');
     await untilSettled(lab);

@@ -68,11 +68,11 @@ export async function untilJobWrites(hosts: readonly Host[]): Promise<void> {
   await untilWorks(first, 'the record of the job', ['sh', '-c', isRecorded]);
 }
 
-/** Asks for replicated homes, accounting and a user, as an operator would. */
+/** Asks for shared homes, accounting and a user, as an operator would. */
 export async function addServices(first: Host): Promise<void> {
   // With the exit codes 6 and 7, the command has only stopped waiting. The caller waits for the result.
   for (const line of [
-    'clusterctl home set replicated --yes',
+    'clusterctl home set /lustre/lab --yes',
     configureLine('slurm', '{ accounting: { enabled: true } }'),
     `clusterctl user add ${user} --ssh-key /root/key.pub`,
   ])

@@ -79,7 +79,7 @@ export async function checkLoad(lab: Lab, login: Host): Promise<string> {
   for (const host of lab.hosts.slice(0, 3))
     await untilOutput(
       host,
-      'md5sum </srv/clusteros/home/home/ada/log',
+      'md5sum </cluster/home/ada/log',
       new RegExp(await shell(login, `md5sum <${folder}/written`)),
     );
   return `${acknowledged.length} jobs and ${written.split('\n').length - 1} synced writes`;

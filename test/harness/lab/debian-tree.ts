@@ -13,7 +13,6 @@ const commonPackages = [
   'curl',
   'gcc',
   'git',
-  'glusterfs-server',
   'iproute2',
   'libatomic1',
   'libc6-dev',
@@ -31,6 +30,7 @@ const commonPackages = [
   'slurm-wlm',
   'slurmdbd',
   'systemd',
+  ...'conntrack drbd-utils e2fsprogs nfs-kernel-server xfsprogs'.split(' '),
 ];
 
 /**

@@ -4,7 +4,7 @@
 # usage: systemd-init.sh HOSTNAME FOLDER TREE CHECKOUT GROUP CGROUP-OPTIONS
 set -euo pipefail
 name=$1 folder=$2 tree=$3 checkout=$4 group=$5 cgroup_options=$6
-root=$folder/root
+root=$folder/root shared=$(dirname "$folder")/shared
 
 printf %s "$name" > /proc/sys/kernel/hostname
 if [ -e "$folder/disk.img" ]; then
@@ -26,6 +26,9 @@ if [ -z "${disk:-}" ] && [ ! -e "$root/scratch.img" ]; then
 fi
 mkdir -p "$root/opt/clusteros"
 mount --bind -o ro "$checkout" "$root/opt/clusteros"
+# Stands for a file system that the lab has mounted on every machine.
+install -d -m 755 "$shared"
+mount --mkdir --bind "$shared" "$root/lustre/lab"
 mount -t proc proc "$root/proc"
 mount -t sysfs sysfs "$root/sys"
 mount -t tmpfs -o mode=0755,nosuid,nodev tmpfs "$root/run"
@@ -47,8 +50,8 @@ done
 # udev would let users open it, which containers need.
 mknod -m 666 "$root/dev/fuse" c 10 229
 
-# udev would act on the devices of the whole computer.
-for unit in systemd-udevd{.service,-control.socket,-kernel.socket} systemd-udev-trigger.service; do
+# These would act on the devices and the kernel of the whole computer.
+for unit in systemd-udevd{.service,-control.socket,-kernel.socket} systemd-udev-trigger.service nfs-{server.service,client.target} proc-fs-nfsd.mount; do
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 

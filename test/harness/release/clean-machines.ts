@@ -1,8 +1,9 @@
 // Three machines without any of our dependencies, and a fourth that serves a release.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { storagePackages } from '../../../src/model/home.ts';
 import { accountingPackages, mpiPackages } from '../../../src/model/releases.ts';
-import { shell } from '../cluster/cluster.ts';
+import { sharedPath, shell } from '../cluster/cluster.ts';
 import { untilBooted } from '../cluster/systemd-cluster.ts';
 import { apptainerDependencies } from '../containers/apptainer.ts';
 import { treeWith } from '../lab/debian-tree.ts';
@@ -14,12 +15,11 @@ import { debianPackages, Site } from './site.ts';
 
 /** What the one line may install. The libraries of clusteros-slurm come with Debian's SLURM. */
 const dependencies = [
-  ...'btrfs-progs glusterfs-server iproute2 iptables libatomic1 libpam-systemd logrotate mtools munge nftables'.split(
-    ' ',
-  ),
+  ...'btrfs-progs iproute2 iptables libatomic1 libpam-systemd logrotate mtools munge nftables'.split(' '),
   ...'liblua5.4-0 openssh-server passwd procps rsync slurm-wlm systemd-timesyncd'.split(' '),
   ...accountingPackages,
   ...mpiPackages,
+  ...storagePackages,
   ...apptainerDependencies,
 ];
 
@@ -94,6 +94,9 @@ export async function succeeds(...args: Parameters<typeof type>) {
   assert.equal(result.exitCode, 0, result.text);
   return result;
 }
+
+/** These machines have no kernel of their own, so `init` cannot replicate the folders. */
+export const shareFolders = (host: Host) => succeeds(host, `clusterctl home set ${sharedPath} --yes`);
 
 export async function assertJobOnAll(host: Host): Promise<void> {
   assert.equal((await succeeds(host, 'srun -N3 hostname | sort')).stdout, 'node-a\nnode-b\nnode-c');

@@ -99,7 +99,10 @@ const example = readFileSync(new URL('../../../examples/cluster.yaml', import.me
 const everything = `${example
   .replace(/^# (home|backup):/gm, '$1:')
   .replace('# accounting', 'accounting')
-  .replace('  - htop', '  - slurmdbd\n  - mariadb-server\n  - glusterfs-server\n  - restic')}
+  .replace(
+    '  - htop',
+    '  - slurmdbd\n  - mariadb-server\n  - conntrack\n  - drbd-utils\n  - nfs-kernel-server\n  - xfsprogs\n  - restic',
+  )}
 k3s: { servers: 3, serviceCidr: 10.96.0.0/16, roles: { borea: none } }
 notify: { format: slack }
 firewall: { trustedNetworks: [192.168.1.0/24] }

@@ -63,14 +63,14 @@ function bench(group: Omit<RoleGroup, 'name'>, node = viewNode({ id: 'a' })) {
 test('a pass that throws fails its roles, keeps their conditions, and is retried with backoff', async () => {
   let isBroken = false;
   const { seen, runUntil } = bench({
-    pass: async () => (isBroken ? Promise.reject(new Error('EIO')) : [{ ...ready, conditions: ['copy'] }]),
+    pass: async () => (isBroken ? Promise.reject(new Error('EIO')) : [{ ...ready, conditions: ['idle'] }]),
   });
   await runUntil(1);
   isBroken = true;
   await runUntil(100);
   assert.deepEqual(seen.passesAtS, [0, 10, 14, 22, 38, 68, 98]);
   assert.deepEqual(seen.reports, [
-    { ...ready, conditions: ['copy'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
+    { ...ready, conditions: ['idle'], state: 'failing', reason: 'unexpected', detail: 'EIO' },
   ]);
   isBroken = false;
   await runUntil(130);

@@ -172,10 +172,10 @@ const claim = claimOf(id, {
       ...report,
       keyId: 'k',
       settingsVersion: 1,
-      conditions: ['copy'],
+      conditions: ['idle'],
       status: {
-        sharedDiskMib: 1,
-        storageId: 'a',
+        capacityGib: 1,
+        obstacle: 'a',
         failedChecks: [{ name: 'a', effect: 'drain' }],
       },
     },

@@ -211,12 +211,12 @@ test('top does not pass control characters from other members to the terminal', 
 });
 
 test('status says when only one member has a copy, whichever of its reports comes first', async () => {
-  const [mount, storage] = [report('home', 'mount'), report('home', 'storage')];
+  const [mount, storage] = [report('home', 'mount'), report('home', 'copy')];
   const status = async (ofAtlas: (typeof mount)[], ofBorea: (typeof mount)[]) => {
     const listMembers = { members: [runs('atlas', ...ofAtlas), runs('borea', ...ofBorea)] };
     return (await clusterctlWith({ ...healthy(), listMembers }, 'status')).stdout;
   };
-  const released = report('home', 'storage', 'released');
+  const released = report('home', 'copy', 'released');
   assert.match(await status([released, mount], [mount, storage]), /only borea has a copy/);
   assert.doesNotMatch(await status([storage, mount], [mount, storage]), /has a copy/);
 });

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { wantedFolders } from '../../../src/controllers/homes/entries.ts';
 import { settingsValidator } from '../../../src/controllers/homes/homes.ts';
 import { mountableOf } from '../../../src/controllers/homes/mount.ts';
+import { replicatedExport } from '../../../src/integrations/nfs/client.ts';
 import { storageInUse } from '../../../src/model/home.ts';
 import { settingsFrom, withProjectGroups } from '../../../src/model/users.ts';
 import { decideStorageMove } from '../../../src/operations/move-storage.ts';
@@ -44,15 +45,22 @@ test('a project gives its members a group, and cannot be a system group or have 
   assert.match(refusal({ name: 'p', members: ['eve'] }), /eve is not a user/);
 });
 
-test('the version of NFS is negotiated', async () => {
+test('a NAS gets the options of the replicated storage, but its version is negotiated', async () => {
   const host = new MemoryHost();
   host.programs.set('mount.nfs', () => ({}));
-  assert.deepEqual((await mountableOf(host, viewWith({}), 'nas:/lab', false)).options, ['hard']);
+  assert.deepEqual(
+    (await mountableOf(host, viewWith({}), 'nas:/lab', false)).options,
+    replicatedExport.options.filter(each => !/^(vers|port)=/.test(each)),
+  );
 });
 
 test('a change of the storage starts a move, which the operator can redirect, turn back or abandon', async () => {
   const moveAfter = async (before: object, wanted: object, users?: object) => {
-    const result = await settingsValidator.validate(new MemoryHost(), viewWith(before, users), wanted);
+    const result = await settingsValidator({ counterparts: { ask: async () => undefined } }).validate(
+      new MemoryHost(),
+      viewWith(before, users),
+      wanted,
+    );
     return 'refused' in result
       ? result.refused
       : Object.values(result.settings.move ?? {})

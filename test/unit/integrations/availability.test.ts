@@ -1,8 +1,6 @@
 // Drains and reboots, from the leader's decisions to the cluster state. test/faults/health runs them on real machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { reservePercent } from '../../../src/integrations/gluster/space.ts';
-import type { ServiceReport } from '../../../src/model/report.ts';
 import { rebootTimeoutMs } from '../../../src/operations/reboot/reboot.ts';
 import { Cluster } from './deciding-cluster.ts';
 
@@ -72,7 +70,7 @@ test('a check that fails on every member drains nobody, unless no job could run'
 });
 
 test('stopping a member breaks a quorum if another one is off or drained for maintenance, and always if it is the only one', () => {
-  const cluster = new Cluster();
+  const cluster = new Cluster().store('a', 'b');
   assert.deepEqual(cluster.harms('a'), []);
   cluster.report('b', 'checks', failing('drain', 'disks'));
   assert.deepEqual(cluster.harms('a'), [], 'a member that fails a check still votes');
@@ -81,14 +79,14 @@ test('stopping a member breaks a quorum if another one is off or drained for mai
     cluster.harms('a').map(({ isPermanent }) => isPermanent),
     [false, false],
   );
-  assert.deepEqual(new Cluster(['a']).harms('a'), [
+  assert.deepEqual(new Cluster(['a']).store('a').harms('a'), [
     { text: 'the cluster would have no leader: a is the only voter', isPermanent: true },
-    { text: 'programs could not use /cluster: a is the only storage member', isPermanent: true },
+    { text: 'programs could not use /cluster: a has the only copy', isPermanent: true },
   ]);
 });
 
-test('members reboot one at a time, and the next one waits until the copies have healed', () => {
-  const cluster = new Cluster();
+test('members reboot one at a time, and the next one waits until the copies are equal', () => {
+  const cluster = new Cluster().store('b', 'a');
   cluster.reboot('a', 'b');
   assert.deepEqual(
     [cluster.reboots(), cluster.owners('a'), cluster.owners('b')],
@@ -101,12 +99,12 @@ test('members reboot one at a time, and the next one waits until the copies have
   assert.deepEqual(cluster.reboots(), ['reboot', 'wait']);
   cluster.change('a', { state: 'left' });
   cluster.report('a', 'checks', { state: 'starting' });
-  cluster.report('a', 'storage', { conditions: ['incomplete'] });
+  cluster.confirm(false);
   cluster.back('a');
   assert.deepEqual(cluster.reboots(), ['check', 'wait']);
   cluster.report('a', 'checks');
   assert.deepEqual([cluster.reboots(), cluster.owners('a')], [['done', 'wait'], []]);
-  cluster.report('a', 'storage');
+  cluster.confirm(true);
   assert.deepEqual(cluster.reboots(), ['done', 'drain']);
   cluster.apply({ kind: 'resume', node: 'b', atMs: 2 });
   assert.deepEqual([cluster.reboots(), cluster.state.drains], [['done', 'cancelled'], {}]);
@@ -118,30 +116,9 @@ test("a member that does not come back, or not healthy, fails its reboot and tho
     cluster.drain('a');
     cluster.reboot('a', 'b');
     cluster.report('a', 'worker', { state: 'drained' });
-    cluster.report('a', 'storage', { state: 'failing' });
+    cluster.report('a', 'copy', { state: 'failing' });
     if (reason === 'not-back') cluster.change('a', { state: 'left', awayMs: rebootTimeoutMs });
     else cluster.back('a', 'overdue');
     assert.deepEqual([cluster.reboots(), cluster.owners('a')], [[reason, 'earlier-failed'], ['operator']]);
   }
-});
-
-test('the reserve suits the smallest system disk, and stops all writes when its inodes run out', () => {
-  const reserveWith = (...reports: readonly Partial<ServiceReport>[]) => {
-    const cluster = new Cluster();
-    for (const [at, id] of ['a', 'b', 'c'].entries())
-      cluster.report(id, 'storage', reports[at] ?? { conditions: ['own-disk'] });
-    return reservePercent(cluster.view);
-  };
-  const disk = (gib: number) => ({ status: { sharedDiskMib: gib * 1024 } });
-  assert.deepEqual(
-    [
-      reserveWith(),
-      reserveWith(disk(500)),
-      reserveWith(disk(500), disk(32)),
-      reserveWith(disk(3)),
-      reserveWith({}),
-    ],
-    [1, 10, 18, 50, 10],
-  );
-  assert.equal(reserveWith({ ...disk(500), conditions: ['few-inodes'] }), 99);
 });

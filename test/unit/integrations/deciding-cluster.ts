@@ -1,11 +1,11 @@
 // Applies the leader's decisions about drains, reboots and upgrades to a real cluster state.
 import assert from 'node:assert/strict';
 import { payloadFrom } from '../../../src/election/entry.ts';
-import { homeDisruptions } from '../../../src/integrations/gluster/placement.ts';
 import { slurmDrains, slurmWork } from '../../../src/integrations/slurm/plan/availability.ts';
 import { decidePhases, disruptions } from '../../../src/model/availability.ts';
 import { decideHealth } from '../../../src/model/checks.ts';
 import { stepOf } from '../../../src/model/operations.ts';
+import { homeDisruptions } from '../../../src/model/placement.ts';
 import type { Condition, ServiceReport } from '../../../src/model/report.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
@@ -14,7 +14,7 @@ import { evacuates, reasonsOf } from '../../../src/model/state/drains.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
 import { decideReboots, rebootOperation } from '../../../src/operations/reboot/reboot.ts';
 import { decideUpgrade } from '../../../src/operations/upgrade/rollout.ts';
-import { clusterView, viewNode } from './views.ts';
+import { clusterView, storageOn, viewNode } from './views.ts';
 
 export const services = [
   { name: 'slurm', workLeft: slurmWork },
@@ -22,13 +22,13 @@ export const services = [
 ];
 const roles = {
   worker: 'slurm',
-  storage: 'home',
+  copy: 'home',
   checks: 'health',
   reboot: 'health',
   step: 'upgrade',
 } as const;
 
-/** A cluster of voters that run jobs and store the home folders. Their reports change only when a test says so. */
+/** A cluster of voters that run jobs. Their reports change only when a test says so. */
 export class Cluster {
   state: ClusterState;
   readonly nodes = new Map<string, ViewNode>();
@@ -36,14 +36,12 @@ export class Cluster {
   #index = 100;
 
   constructor(ids = ['a', 'b', 'c']) {
-    const assignments = ids.flatMap(node =>
-      (['worker', 'storage'] as const).map(role => ({ service: roles[role], role, node, token: 0 })),
-    );
+    const assignments = ids.map(node => ({ service: 'slurm', role: 'worker', node, token: 0 }));
     const nodes = Object.fromEntries(ids.map(id => [id, { id, name: id, admittedAt: 1 }]));
     const settings = { home: { version: 1, settings: { storage: 'replicated' } } };
     this.state = { ...emptyState, nodes, assignments, settings };
     for (const id of ids) this.nodes.set(id, viewNode({ id }));
-    for (const id of ids) for (const role of ['worker', 'storage', 'checks'] as const) this.report(id, role);
+    for (const id of ids) for (const role of ['worker', 'copy', 'checks'] as const) this.report(id, role);
   }
 
   get view() {
@@ -53,7 +51,7 @@ export class Cluster {
         ? { ...node, drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true as const } }
         : node;
     });
-    const { clusterVersion, assignments, operations, settings, upgrade } = this.state;
+    const { clusterVersion, assignments, operations, settings, upgrade, storage } = this.state;
     return clusterView({
       self: { id: 'a', name: 'a', ip: '' },
       nodes,
@@ -62,6 +60,7 @@ export class Cluster {
       operations,
       settings,
       wallMs: this.wallMs,
+      ...(storage && { storage }),
       ...(upgrade && { upgrade }),
     });
   }
@@ -110,6 +109,19 @@ export class Cluster {
     const others = this.node(id).reports.filter(each => each.role !== role);
     this.change(id, {
       reports: [...others, { ...base, ...(drainId !== undefined && { drainId }), ...change }],
+    });
+  }
+
+  store(server: string, standby?: string): this {
+    this.state = { ...this.state, storage: storageOn(server, standby) };
+    return this;
+  }
+
+  confirm(isStandbyCurrent: boolean): void {
+    this.apply({
+      kind: 'change-storage',
+      from: this.view.storage.version,
+      change: { kind: 'confirm', isStandbyCurrent },
     });
   }
 

@@ -2,11 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Distances, sitesController } from '../../../src/controllers/sites/sites.ts';
-import { couldBeCloser, decideHome } from '../../../src/integrations/gluster/placement.ts';
+import { decideStorage, wantedPlaces } from '../../../src/model/placement.ts';
 import { measuresCapability, sitesOf } from '../../../src/model/sites.ts';
-import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
+import { emptyStorage } from '../../../src/model/state/storage.ts';
+import type { ViewNode } from '../../../src/model/view.ts';
+import { readyReport } from '../../../src/reconcile/reconciler.ts';
 import { MemoryHost } from './memory-host.ts';
-import { clusterView, viewNode } from './views.ts';
+import { clusterView, storageOn, viewNode } from './views.ts';
+
+const offer = { ...readyReport('home', 'copy'), status: { disk: '', capacityGib: 100 } };
 
 /** Members a, b, c and so on, in the order of their admission. `places` has a letter for each, and different ones are 40 ms apart. */
 function cluster(places: string, storage = 'replicated') {
@@ -23,7 +27,7 @@ function cluster(places: string, storage = 'replicated') {
     });
     return { host, node, group: new Distances('/near.json') };
   });
-  const state = { wallMs: 0, assignments: [] as ClusterView['assignments'] };
+  const state = { wallMs: 0, storage: emptyStorage };
   const settings = { home: { version: 1, settings: { storage, moveFiles: true } } };
   const view = (self = machines[0]?.node as ViewNode) =>
     clusterView({ ...state, self, settings, nodes: machines.map(({ node }) => node) });
@@ -32,32 +36,28 @@ function cluster(places: string, storage = 'replicated') {
   const pass = async (times: number, stepMs = 2000) => {
     for (let count = 0; count < times; count++, state.wallMs += stepMs)
       for (const { host, node, group } of machines)
-        if (node.state === 'alive') change(node.id, { reports: await group.pass(host, view(node)) });
+        if (node.state === 'alive')
+          change(node.id, { reports: [...(await group.pass(host, view(node))), offer] });
   };
   const sites = () => machines.map(({ node }) => sitesOf(view()).get(node.id)).join('');
   const copies = () =>
-    decideHome(view())
-      .flatMap(each => (each.kind === 'assign' ? each.node : []))
+    wantedPlaces(view())
+      .map(({ node }) => node)
       .sort()
       .join('');
-  const store = (ids: string) => {
-    state.assignments = [...ids].map((node, at) => ({
-      service: 'home',
-      role: 'storage',
-      node,
-      token: at + 1,
-    }));
+  const store = ([server = '', standby]: string) => {
+    state.storage = storageOn(server, standby);
   };
   return { machine, change, pass, sites, copies, store, view };
 }
 
 test('members without tags find their sites, and no copy is placed before they have', async () => {
-  const { pass, sites, copies } = cluster('xyyxzy');
+  const { pass, sites, copies, view } = cluster('xyyxzy');
   await pass(1);
-  assert.equal(copies(), '');
+  assert.deepEqual(decideStorage(view()), []);
   await pass(3);
   assert.equal(sites(), '122132');
-  assert.equal(copies(), 'bcf');
+  assert.equal(copies(), 'bc');
 });
 
 test('a relay at the start, a long queue, a firewall and a restart during an outage change no site', async () => {
@@ -123,24 +123,22 @@ test('the copies go to wired members, but never to another site for that', async
     change(id, { capabilities: [...machine(id).node.capabilities, 'link=wireless'] });
   await pass(4);
   unplug('a');
-  assert.equal(copies(), 'bcd');
+  assert.equal(copies(), 'bc');
   unplug('b');
-  assert.equal(copies(), 'efg');
-  store('cd');
-  assert.equal(copies(), 'a');
+  unplug('c');
+  store('d');
+  assert.equal(copies(), 'ad');
+  store('de');
+  assert.equal(copies(), 'ad', 'copies at two sites come together');
 });
 
 test('a member says when the shared folders are far away, and what helps', async () => {
-  const { machine, pass, store, view } = cluster('xxxyy');
+  const { machine, pass, store } = cluster('xxxyy');
   const details = () => [...'abcde'].map(id => machine(id).node.reports[0]?.detail.replace(/.*stored /, ''));
-  store('abc');
+  store('ab');
   await pass(4);
   const far = '40 ms away: jobs there should use "clusterctl stage"';
   assert.deepEqual(details(), ['', '', '', far, far]);
-  store('abd');
-  await pass(4);
-  assert.ok(couldBeCloser(view()));
-  assert.match(details()[0] ?? '', /^40 ms away: run "clusterctl home relocate"/);
 
   const nfs = cluster('xy', '10.0.0.0:/export');
   await nfs.pass(4);

@@ -233,7 +233,7 @@ test('the plan refuses what cannot be undone, and reboots only for the packages 
     assert.deepEqual(planOf(`${name} [1] (2`).rebooting, []);
   for (const name of [
     'linux-image-amd64',
-    'glusterfs-client',
+    'nfs-common',
     'slurmd',
     'nvidia-kernel-dkms',
     'grub-efi-amd64',

@@ -181,7 +181,8 @@ test('a new user can log in only once a storage member has created the home fold
   const shared = [complete({ users: [ada] }), { storage: 'replicated' }] as const;
   const waiting = await pass(host, ...shared);
   assert.deepEqual([waiting.state, waiting.step], ['starting', 'home']);
-  host.put('/proc/self/mounts', '100.64.0.1:/home /cluster fuse.glusterfs rw 0 0\n');
+  host.put('/proc/self/mounts', '100.64.0.1:/home /cluster nfs4 rw 0 0\n');
+  host.put('/etc/systemd/system/cluster.mount', '# Written by ClusterOS. Changes will be lost.');
   host.programs.set('systemctl', () => ({}));
   assert.equal((await pass(host, ...shared)).state, 'starting');
   assert.ok(!host.files.has('/etc/ssh/clusteros/ada'));

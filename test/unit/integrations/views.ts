@@ -1,6 +1,7 @@
 // Builds cluster views for tests.
 
 import type { Drain } from '../../../src/model/state/cluster-state.ts';
+import { emptyStorage, type Storage } from '../../../src/model/state/storage.ts';
 import type { ClusterView, RoleLeaseView, ViewNode } from '../../../src/model/view.ts';
 
 /** This node may act in its exclusive roles, and the previous holder has certainly stopped. */
@@ -39,6 +40,7 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     clusterName: 'lab',
     clusterVersion: 1,
     assignments: [],
+    storage: emptyStorage,
     operations: [],
     runs: [],
     serviceRecords: [],
@@ -52,6 +54,21 @@ export function clusterView(change: Partial<ClusterView> & Pick<ClusterView, 'se
     ...change,
   };
 }
+
+/** A volume of 4 GiB with the current copies 1 and 2 on the system disks of these members. */
+export const storageOn = (server: string, standby?: string): Storage => ({
+  version: 3,
+  disks: [],
+  volume: {
+    name: 'c-0',
+    sizeGib: 4,
+    isNew: false,
+    server: { node: server, disk: '', id: 1, slot: 0 },
+    ...(standby && { standby: { node: standby, disk: '', id: 2, slot: 1 } }),
+    isStandbyCurrent: standby !== undefined,
+    replaced: [],
+  },
+});
 
 /** An operator's drain, as the state has it. */
 export const operatorDrain = (reason: string, requeueAtMs = 0): Drain => ({

@@ -148,22 +148,6 @@ test('controllers learn of each other only through the model', () => {
   assert.deepEqual(direct, []);
 });
 
-test('only src/integrations/gluster knows that the homes use GlusterFS', () => {
-  const isInside = (file: string) => file.startsWith('src/integrations/gluster/');
-  assert.deepEqual(
-    edges.filter(([from, to]) => !isInside(from) && isInside(to) && !/\/(facts|backend)\.ts$/.test(to)),
-    [],
-    'import facts.ts or backend.ts',
-  );
-  const others = [...sources, ...globSync('src/**/*.sh', { cwd: root })].filter(file => !isInside(file));
-  const statementsOf = (file: string) =>
-    read(file).replace(/\/\*\*[\s\S]*?\*\/|^\s*(\/\/|# ).*|(from |import\()'[^']*'/gm, '');
-  assert.deepEqual(
-    others.filter(file => /gluster/i.test(statementsOf(file))),
-    [],
-  );
-});
-
 test('the agent loads the tasks only in their own process', () => {
   assert.deepEqual(
     edges.filter(([from, to]) => to.startsWith('src/tasks/') && !from.startsWith('src/tasks/')),

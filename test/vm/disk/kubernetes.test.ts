@@ -262,7 +262,7 @@ step('pods on both machines share a volume in the home folders', async () => {
   // The agents on emulated machines need minutes to apply the settings.
   await server.must('clusterctl home set replicated --yes --timeout 10m', { timeoutMs: kubernetesTimeoutMs });
   for (const machine of machines)
-    await until(machine, 'the shared home folders', 'grep -q " /cluster fuse.glusterfs " /proc/self/mounts');
+    await until(machine, 'the shared home folders', 'grep -q " /cluster nfs4 " /proc/self/mounts');
   await until(server, 'the StorageClass home', 'kubectl get storageclass home');
   // On a busy emulated machine, the API server takes too long to validate the objects.
   await server.must('kubectl apply --validate=false -f -', { input: JSON.stringify(sharedVolume()) });

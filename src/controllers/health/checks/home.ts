@@ -14,8 +14,7 @@ export const homeCheck: HealthCheck = {
       ?.reports.find(each => each.service === service && each.role === 'mount');
     // Without a unit, either the home folders are local, or the member cannot mount them at all.
     if (!(await isGenerated(host, homeMountUnit)) && mount?.state !== 'failing') return '';
-    const [, mode] =
-      /^\S+ \/cluster (?:fuse\.\w+|nfs4?) (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
+    const [, mode] = /^\S+ \/cluster \S+ (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
     if (mode !== 'rw')
       return `/cluster is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
     // The folder belongs to nobody, so do not follow a link in it.

@@ -1,6 +1,6 @@
 // Generates the files that SLURM needs on each machine to enforce job resource limits, and to run MPI programs and containers in jobs.
 import { confMark } from '../../../host/file-text.ts';
-import { clientFile, homeMountUnit, mountingFile } from '../../../host/home-mount.ts';
+import { homeMountUnit } from '../../../host/home-mount.ts';
 import { readScript, withVariables } from '../../../host/scripts.ts';
 import { untraceable } from '../../../host/untraceable.ts';
 import { jobProgram } from '../../../model/containers.ts';
@@ -15,7 +15,6 @@ import {
   uvScriptFile,
 } from '../../../model/scratch.ts';
 import { verifiedFolder } from '../../../model/users.ts';
-import { storageFacts } from '../../gluster/facts.ts';
 import { epilogsKept } from '../limits.ts';
 import { files, folders } from '../names.ts';
 import type { GeneratedFile } from './generated-files.ts';
@@ -57,11 +56,7 @@ const prolog = withVariables(
     gpu_jobs: folders.gpuJobs,
     mount_unit: homeMountUnit,
     generated: confMark,
-    mounting_file: mountingFile,
-    file_system: storageFacts.fileSystem,
-    client_pattern: storageFacts.clientPattern,
     verified: verifiedFolder,
-    client_file: clientFile,
   },
   confMark,
 );

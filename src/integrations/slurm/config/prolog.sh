@@ -1,7 +1,7 @@
 #!/bin/sh
 # SLURM's Prolog. It holds a job back while the agent mounts the shared folders again. If that takes too long, SLURM requeues the job
 # and drains the node. The script never touches /cluster or /scratch, where it could hang, and ends before BatchStartTimeout.
-: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${mounting_file:?}" "${file_system:?}" "${client_pattern:?}" "${verified:?}" "${client_file:?}"
+: "${gpu_jobs:?}" "${mount_unit:?}" "${generated:?}" "${verified:?}"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 # A local account may be another person than the one who has this UID on the member that has submitted the job.
 if [ "${SLURM_JOB_UID:-0}" -ge 100 ] && [ ! -e "$verified/$SLURM_JOB_UID" ] && grep -q "^[^:]*:[^:]*:$SLURM_JOB_UID:" /etc/passwd; then
@@ -16,16 +16,11 @@ fi
 # shellcheck disable=SC2174
 [ -z "$SLURM_JOB_GPUS" ] || { mkdir -p -m 700 "$gpu_jobs" && echo "$SLURM_JOB_GPUS" >"$gpu_jobs/$SLURM_JOB_ID"; }
 [ -e "$mount_unit" ] || exit 0
-# Every job pays for each program that is started here. In the usual case, the client that the agent has last seen still runs.
-{ read -r pid <"$client_file" && read -r name <"/proc/$pid/comm"; } 2>/dev/null && [ "$name" = "$file_system" ] && [ -O "/proc/$pid" ] &&
-  [ ! -e "$mounting_file" ] && grep -q " /cluster fuse.$file_system " /proc/mounts && exit 0
+# Every job pays for each program that is started here, so the usual case comes first.
+grep -q '^[^ ]* /cluster ' /proc/mounts && exit 0
 grep -qs "^$generated" "$mount_unit" || exit 0
 for _ in $(seq 40); do
-  if grep -q "^Type=$file_system" "$mount_unit"; then
-    [ ! -e "$mounting_file" ] && grep -q " /cluster fuse.$file_system " /proc/mounts && pgrep --uid 0 --full "$client_pattern" >/dev/null && exit 0
-  else
-    grep -Eq ' /cluster nfs4? ' /proc/mounts && exit 0
-  fi
   sleep 1
+  grep -q '^[^ ]* /cluster ' /proc/mounts && exit 0
 done
 exit 1

@@ -133,6 +133,7 @@ test('a problem with the home folders is reported in one line, because other mem
   const { host } = machine;
   host.put(files.localStorage, 'image: "provisioner"\nimage: "busybox"\n');
   host.put('/proc/self/mounts', 'nas:/home /cluster nfs4 rw 0 0\n');
+  host.put('/etc/systemd/system/cluster.mount', '# Written by ClusterOS. Changes will be lost.');
   host.programs.set('mkdir', () => ({}));
   host.programs.set('stat', () => ({ exitCode: 1, stderr: 'stat: /home: stale\nstat: no answer\n' }));
   bench.change = { ...bench.change, settings: { home: { version: 1, settings: { storage: 'nas:/home' } } } };

@@ -3,12 +3,8 @@
 
 export interface CheckDiskResponse {
   'disk'?: (string);
-  'hasCopy'?: (boolean);
-  'disruption'?: (string);
 }
 
 export interface CheckDiskResponse__Output {
   'disk': (string);
-  'hasCopy': (boolean);
-  'disruption': (string);
 }

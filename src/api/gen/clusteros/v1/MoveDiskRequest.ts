@@ -4,11 +4,9 @@
 export interface MoveDiskRequest {
   'member'?: (string);
   'path'?: (string);
-  'force'?: (boolean);
 }
 
 export interface MoveDiskRequest__Output {
   'member': (string);
   'path': (string);
-  'force': (boolean);
 }

@@ -12,6 +12,7 @@ export interface User {
   'maxJobs'?: (number);
   'maxCores'?: (number);
   'maxGpus'?: (number);
+  'quota'?: (string);
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";
@@ -19,6 +20,7 @@ export interface User {
   '_maxJobs'?: "maxJobs";
   '_maxCores'?: "maxCores";
   '_maxGpus'?: "maxGpus";
+  '_quota'?: "quota";
 }
 
 export interface User__Output {
@@ -32,6 +34,7 @@ export interface User__Output {
   'maxJobs'?: (number);
   'maxCores'?: (number);
   'maxGpus'?: (number);
+  'quota'?: (string);
   '_uid'?: "uid";
   '_home'?: "home";
   '_shell'?: "shell";
@@ -39,4 +42,5 @@ export interface User__Output {
   '_maxJobs'?: "maxJobs";
   '_maxCores'?: "maxCores";
   '_maxGpus'?: "maxGpus";
+  '_quota'?: "quota";
 }

@@ -1,0 +1,240 @@
+// The pass for the replicated storage, on every member: keeps the copies that the log gives it, and says whether it could take one.
+import { Backoff } from '../../host/backoff.ts';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { mountDisk, mountedDisks, unmountDisk } from '../../integrations/drbd/disk.ts';
+import { Image, imageFolder, imagesOn, spareGib } from '../../integrations/drbd/image.ts';
+import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
+import {
+  hasOwnExports,
+  isServing,
+  prepareServer,
+  runFolder,
+  stopIdleServer,
+  volumeFolder,
+} from '../../integrations/nfs/server.ts';
+import { isHere } from '../../model/drains.ts';
+import {
+  copyRole,
+  hadGluster,
+  isIpv4,
+  isOfStorage,
+  serverRole,
+  service,
+  usesReplicas,
+} from '../../model/home.ts';
+import {
+  capacityGib,
+  memberAt,
+  placeOn,
+  wantedSizeGib,
+  wantsHandover,
+  whyNoCopy,
+} from '../../model/placement.ts';
+import type { RoleStatus, ServiceReport } from '../../model/report.ts';
+import { messageOf, oneLine, type ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
+import { isGivenUp } from '../../model/state/storage.ts';
+import { isLaptop } from '../../model/tags.ts';
+import { type ClusterView, isOnLoopback } from '../../model/view.ts';
+import type { RoleGroup } from '../../reconcile/controller.ts';
+import type { Context } from '../../reconcile/definition.ts';
+import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
+import { CopyKeeper, grow, ownCopies, type Subject } from './copy-keeper.ts';
+import { slotsOf } from './slot.ts';
+
+type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'record'>;
+
+const restMs = 60_000;
+/** Two copies on one member need about a dozen. */
+const stepsMax = 30;
+/** Has the cluster and the version of the storage on which this machine has last acted since it booted. */
+const versionFile = `${runFolder}/version`;
+
+export class CopyRole implements RoleGroup {
+  readonly name = copyRole;
+  readonly #parts: Parts;
+  readonly #keeper: CopyKeeper;
+  /** The last failure of each copy, by its ID. */
+  readonly #failures = new Map<number, { error: ServiceError; attempts: Backoff; isDue: boolean }>();
+  #software = { obstacle: '', inputs: '' };
+  #hasCopy = false;
+  #isRestless = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#keeper = new CopyKeeper(parts);
+  }
+
+  follows = (report: ServiceReport) => this.#hasCopy && isOfStorage(report);
+  restMs = () => restMs;
+  isRestless = () => this.#isRestless;
+
+  async watch(host: Host): Promise<string> {
+    const view = await this.#parts.view();
+    if (!view.storage.volume) return '';
+    const states = await Promise.all(slotsOf(host).map(({ device }) => device.state()));
+    const wishes = this.#hasCopy && [await wantedGib(host, view), wantsHandover(view)];
+    return JSON.stringify([states, wishes, await isServing(host), await hasOwnExports(host)]);
+  }
+
+  async pass(host: Host, first: ClusterView): Promise<readonly ServiceReport[]> {
+    if (isOnLoopback(first) || hadGluster(first) || (!usesReplicas(first) && first.storage.version === 0))
+      return [];
+    await host.ensureFolder(runFolder, { mode: 0o700 });
+    for (const failure of this.#failures.values()) failure.isDue = failure.attempts.tryNow(first.wallMs);
+    let view = first;
+    let waiting: Waiting | undefined;
+    try {
+      for (let count = 0; count < stepsMax && (await this.#step(host, view)); count++)
+        view = await this.#parts.view();
+    } catch (error) {
+      if (!(error instanceof Waiting)) throw error;
+      waiting = error;
+    }
+    const copies = ownCopies(host, view);
+    this.#hasCopy = copies.length > 0;
+    const states = await Promise.all(copies.map(({ slot }) => slot.device.state()));
+    this.#isRestless =
+      Boolean(view.storage.volume?.standby) && states.some(each => each?.connection === 'StandAlone');
+    if (!waiting) await tidyUp(host, view, copies);
+    if (!usesReplicas(view) && !this.#hasCopy) return [];
+    const report = await this.#report(host, view, copies);
+    return [
+      {
+        ...report,
+        ...(waiting && { state: 'starting' }),
+        detail: oneLine(waiting?.message ?? report.detail),
+      },
+    ];
+  }
+
+  /** Resolves with false if nothing is left to do now. @throws Waiting */
+  async #step(host: Host, view: ClusterView): Promise<boolean> {
+    await refuseOldView(host, view);
+    const copies = ownCopies(host, view);
+    for (const slot of slotsOf(host)) {
+      const folder = (await slot.note())?.folder;
+      if (folder === undefined || copies.some(({ image }) => image.folder === folder)) continue;
+      await slot.close();
+      if (view.storage.volume) continue;
+      const message = `${view.self.name} keeps its copy of the former shared folders in ${folder}, which can be deleted.`;
+      await this.#parts.record([{ key: `kept ${folder}`, event: 'home.moved', message, fields: {} }]);
+    }
+    for (const subject of copies) if (await this.#stepOf(subject)) return true;
+    return false;
+  }
+
+  async #stepOf(subject: Subject): Promise<boolean> {
+    const { copy, slot } = subject;
+    const failure = this.#failures.get(copy.id);
+    // All programs wait for a suspended device.
+    if (failure?.isDue === false && !(await slot.device.state())?.isSuspended) return false;
+    try {
+      if ((await this.#keeper.step(subject)) || (await grow(subject))) return true;
+      this.#failures.delete(copy.id);
+    } catch (error) {
+      if (error instanceof Waiting) throw error;
+      this.#failures.set(copy.id, {
+        attempts: new Backoff(2000, 30_000),
+        ...failure,
+        isDue: false,
+        error: serviceErrorFrom(error),
+      });
+    }
+    return false;
+  }
+
+  async #report(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<ServiceReport> {
+    const errorOf = ({ copy }: Subject) => this.#failures.get(copy.id)?.error;
+    const server = copies.find(({ isServer }) => isServer);
+    const error = copies.map(errorOf).find(Boolean);
+    // A copy that cannot grow still works.
+    const lacksRoom = (each: Subject) => errorOf(each)?.reason === 'copy-no-room';
+    const working = copies.filter(each => !errorOf(each) || (each.isServer && lacksRoom(each)));
+    const status: RoleStatus = {
+      ...(await this.#offer(host, view, copies)),
+      ...(error && copies.some(each => !each.isServer && lacksRoom(each)) && { obstacle: error.message }),
+      workingCopies: working.map(({ copy }) => copy.id),
+      ...(server &&
+        (await isServing(host)) && { servedCopy: server.copy.id, wantedGib: await wantedGib(host, view) }),
+    };
+    const report = { ...readyReport(service, server ? serverRole : copyRole), status };
+    if (error) {
+      const state = copies.some(lacksRoom) ? 'ready' : 'failing';
+      return { ...report, state, reason: error.reason, detail: error.message };
+    }
+    if (server) return { ...report, ...(await serverText(server)) };
+    if (copies.length === 0) return { ...report, state: 'absent', detail: status.obstacle ?? '' };
+    return {
+      ...report,
+      detail: view.storage.volume?.isStandbyCurrent ? 'has the second copy' : 'is catching up',
+    };
+  }
+
+  /** What the leader must know in order to place a copy here, or to let it grow. */
+  async #offer(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<RoleStatus> {
+    const { disk } = placeOn(view, view.self.id);
+    const sizeGib = (await copies.at(-1)?.image.sizeGib()) ?? 0;
+    // Looking for modules starts a unit, so do it only when the answer may have changed, and every ten minutes.
+    const inputs = `${await host.versionOf('/var/lib/dpkg/status')} ${await hasOwnExports(host)} ${Math.floor(view.wallMs / 600_000)}`;
+    if (inputs !== this.#software.inputs) this.#software = { obstacle: await softwareObstacle(host), inputs };
+    const obstacle =
+      this.#software.obstacle ||
+      (isIpv4(view.self.ip) ? '' : 'has no IPv4 address in the cluster') ||
+      (await mountDisk(host, disk).then(() => (disk === '' ? systemDiskObstacle(host) : ''), messageOf));
+    if (obstacle) return { obstacle: oneLine(obstacle), sizeGib };
+    const ownGib = (await copies.find(({ copy }) => copy.disk === disk)?.image.sizeGib()) ?? 0;
+    const spare = await spareGib(host, disk);
+    // Rounded down to two digits, so that the report rarely changes.
+    const unit = 10 ** Math.max(0, String(spare).length - 2);
+    return { disk, sizeGib, capacityGib: ownGib + spare - (spare % unit) };
+  }
+}
+
+/** An agent that has just started may not have applied all entries on which the last one has acted. @throws Waiting */
+async function refuseOldView(host: Host, { clusterId, storage }: ClusterView): Promise<void> {
+  const [saved, present] = [await textOrEmpty(host, versionFile), `${clusterId} ${storage.version}`];
+  if (saved.startsWith(`${clusterId} `) && Number(saved.split(' ')[1]) > storage.version)
+    throw new Waiting('copy', 'waiting for the latest state of the cluster');
+  if (saved !== present) await host.writeFile(versionFile, present, { mode: 0o600, isVolatile: true });
+}
+
+async function wantedGib(host: Host, view: ClusterView): Promise<number> {
+  const { sizeGib = 0 } = view.storage.volume ?? {};
+  const [size, freeBytes] = [await host.sizeOf(volumeFolder), await host.roomIn(volumeFolder)];
+  if (!size || freeBytes === undefined) return sizeGib;
+  return wantedSizeGib(sizeGib, (size.bytes - freeBytes) / 2 ** 30, capacityGib(view));
+}
+
+/** Warns while the files have only one current copy, unless the cluster has only one machine that stays. */
+async function serverText({
+  view,
+  volume,
+  slot,
+}: Subject): Promise<Pick<ServiceReport, 'reason' | 'detail'>> {
+  const standby = memberAt(view, volume.standby);
+  const others = view.nodes.filter(each => each.id !== view.self.id && !isLaptop(each));
+  if (volume.isStandbyCurrent || (!standby && others.length === 0))
+    return { reason: '', detail: `serves ${volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB` };
+  const { syncedPercent } = (await slot.device.state()) ?? {};
+  const progress = syncedPercent === undefined ? 'is not connected yet' : `has copied ${syncedPercent} %`;
+  const why = standby
+    ? `${standby.name} ${isHere(standby) ? progress : 'is offline: start it, or remove it'}`
+    : others.map(each => `${each.name} ${whyNoCopy(view, each) || 'is about to get one'}`).join('; ');
+  return { reason: 'one-copy', detail: `the shared folders have only one current copy: ${why}` };
+}
+
+/** Deletes the copies that the log has given up, and releases the disks that it no longer names. */
+async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<void> {
+  const { storage } = view;
+  if (!storage.volume) return;
+  const { name, replaced } = storage.volume;
+  await stopIdleServer(host);
+  if (copies[0]) await prepareServer(host, copies[0].slot.device.path, name);
+  const needed = [placeOn(view, view.self.id), ...replaced, ...copies.map(({ copy }) => copy)];
+  for (const disk of ['', ...(await mountedDisks(host))]) {
+    for (const id of await imagesOn(host, disk, name))
+      if (isGivenUp(storage, id)) await new Image(host, imageFolder(disk, name, id)).delete();
+    if (disk !== '' && !needed.some(each => each.disk === disk)) await unmountDisk(host, disk);
+  }
+}

@@ -1,0 +1,57 @@
+// Checks a file system that the lab has mounted on every member (`home set /PATH`). A mark in it proves that it is shared, and later that
+// it is mounted. Only programs with a timeout touch it, because it may hang.
+import { randomUUID } from 'node:crypto';
+import type { Host } from '../../host/host.ts';
+import { homeAnswerTimeoutMs } from '../../host/limits.ts';
+import { entriesAt } from '../../host/owners.ts';
+import { isHere } from '../../model/drains.ts';
+import { sharedMark } from '../../model/home.ts';
+import { messageOf } from '../../model/service-error.ts';
+import type { ClusterView } from '../../model/view.ts';
+import type { Counterparts } from '../../reconcile/counterparts.ts';
+
+const options = { timeoutMs: homeAnswerTimeoutMs };
+
+/** Says why this member must not use `path`; empty if it may. @param mark a file that root must have created in it */
+export async function pathProblem(host: Host, path: string, mark?: string): Promise<string> {
+  const folders = path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/') || '/');
+  const entries = await entriesAt(host, [...folders, ...(mark ? [`${path}/${mark}`] : [])]);
+  for (const folder of folders) {
+    const entry = entries.get(folder);
+    if (!entry) return `${folder} does not exist: mount the file system`;
+    if (entry.isLink) return `${folder} is a symbolic link: use the path that it leads to`;
+    if (entry.uid !== 0 || (entry.mode & 0o022) !== 0)
+      return `users can change ${folder}: give it to root, with mode 755`;
+  }
+  return mark && entries.get(`${path}/${mark}`)?.uid !== 0
+    ? `${path} is not the folder that the other members have: mount the shared file system there`
+    : '';
+}
+
+/** Says why the members that are online do not share `path`; empty if they do. @param isDryRun whether to leave no mark */
+export async function sharingProblem(
+  host: Host,
+  { nodes, self }: ClusterView,
+  counterparts: Counterparts,
+  { path, isDryRun }: { readonly path: string; readonly isDryRun: boolean },
+): Promise<string> {
+  const own = await pathProblem(host, path).catch(messageOf);
+  if (own !== '') return `on ${self.name}, ${own}`;
+  const touch = async (name: string) => {
+    const args = ['if=/dev/null', `of=${path}/${name}`, 'conv=fsync', 'oflag=nofollow', 'status=none'];
+    const { exitCode, stderr } = await host.run('dd', args, options);
+    return exitCode === 0 ? '' : `root cannot write to ${path} (${stderr.trim().replace(/.*: /, '')})`;
+  };
+  const mark = `${sharedMark}-${randomUUID()}`;
+  try {
+    const failure = await touch(mark);
+    if (failure !== '') return failure;
+    const answers = nodes.filter(isHere).map(async node => {
+      const problem = await counterparts.ask(node, 'home.checkPath', { path, mark }, 2 * homeAnswerTimeoutMs);
+      return problem === '' ? '' : `on ${node.name}, ${problem ?? `${path} does not respond`}`;
+    });
+    return (await Promise.all(answers)).find(Boolean) ?? (isDryRun ? '' : await touch(sharedMark));
+  } finally {
+    await host.run('rm', ['-f', `${path}/${mark}`], options);
+  }
+}

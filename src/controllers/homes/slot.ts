@@ -1,0 +1,73 @@
+// One of a member's two DRBD devices, with the copy that is attached to it. What it was last given is noted in /run, like the device itself.
+import { z } from 'zod';
+import { textOf } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { Device, type Link } from '../../integrations/drbd/drbd.ts';
+import { Image } from '../../integrations/drbd/image.ts';
+import { loadModules } from '../../integrations/drbd/requirements.ts';
+import { runFolder, stopServer } from '../../integrations/nfs/server.ts';
+import type { Copy } from '../../model/state/storage.ts';
+
+const text = z.string();
+const note = z.object({ folder: text, link: z.object({ ownIp: text, peerIp: text, pair: text }).optional() });
+type Note = z.infer<typeof note>;
+
+export const slotsOf = (host: Host) => [new Slot(host, 0), new Slot(host, 1)] as const;
+
+/** All changes throw a ServiceError if they fail. */
+export class Slot {
+  readonly #host: Host;
+  readonly #file: string;
+  readonly number: Copy['slot'];
+  readonly device: Device;
+
+  constructor(host: Host, number: Copy['slot']) {
+    this.#host = host;
+    this.#file = `${runFolder}/slot-${number}.json`;
+    this.number = number;
+    this.device = new Device(host, number);
+  }
+
+  /** Undefined if the slot is free. */
+  async note(): Promise<Note | undefined> {
+    const saved = await textOf(this.#host, this.#file);
+    return saved === undefined ? undefined : note.parse(JSON.parse(saved));
+  }
+
+  async attach(image: Image): Promise<void> {
+    await this.#save({ folder: image.folder });
+    await loadModules(this.#host);
+    await this.device.attach(...(await image.open()));
+  }
+
+  async connect({ folder }: Image, link: Link): Promise<void> {
+    await this.#save({ folder, link });
+    await this.device.connect(link);
+  }
+
+  async disconnect(): Promise<void> {
+    await this.device.disconnect((await this.note())?.link);
+  }
+
+  /** Stops serving the copy, and frees the slot. The files stay. */
+  async close(): Promise<void> {
+    const [saved, state] = [await this.note(), await this.device.state()];
+    if (!saved) return;
+    if (state?.isSuspended) {
+      await this.disconnect();
+      await this.device.abandon();
+    }
+    if (state?.isPrimary) {
+      await stopServer(this.#host);
+      await this.device.demote();
+    }
+    await this.disconnect();
+    if (state) await this.device.remove();
+    await new Image(this.#host, saved.folder).close();
+    await this.#host.removeFile(this.#file);
+  }
+
+  #save(saved: Note): Promise<void> {
+    return this.#host.writeFile(this.#file, JSON.stringify(saved), { mode: 0o600, isVolatile: true });
+  }
+}

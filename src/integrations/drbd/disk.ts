@@ -1,0 +1,90 @@
+// A whole disk for a copy of the shared folders (`clusterctl home use-disk`). The log has its UUID, so /etc/fstab stays as it is.
+import { z } from 'zod';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { failureUnconfined, runUnconfined } from '../../host/systemd.ts';
+import { copiesFolder } from '../../model/home.ts';
+import { ServiceError } from '../../model/service-error.ts';
+
+const options = { timeoutMs: commandTimeoutMs };
+const prefix = 'disk-';
+const mountTimeoutS = 60;
+
+/** The folder for the copies on the disk with this UUID; an empty one stands for the system disk. */
+export const folderOn = (disk: string) => (disk === '' ? copiesFolder : `${copiesFolder}/${prefix}${disk}`);
+
+/** The UUIDs of the disks that are mounted. */
+export async function mountedDisks(host: Host): Promise<readonly string[]> {
+  const mounts = await textOrEmpty(host, '/proc/self/mounts');
+  const known = (await host.listFolder(copiesFolder)).filter(name => name.startsWith(prefix));
+  return known.filter(name => mounts.includes(`/${name} ext4 `)).map(name => name.slice(prefix.length));
+}
+
+/** @throws ServiceError if the disk is missing */
+export async function mountDisk(host: Host, disk: string): Promise<void> {
+  await host.ensureFolder(copiesFolder, { mode: 0o700 });
+  if (disk === '' || (await mountedDisks(host)).includes(disk)) return;
+  await host.ensureFolder(folderOn(disk), { mode: 0o700 });
+  const command = ['mount', '-t', 'ext4', '-o', 'noatime,nosuid,nodev', `UUID=${disk}`, folderOn(disk)];
+  const failure = await failureUnconfined(host, command, mountTimeoutS);
+  if (failure === undefined) return;
+  const why = failure.split('\n')[0]?.replace(/.*: /, '');
+  throw new ServiceError(
+    'copy-offline',
+    false,
+    `cannot mount its disk (${why}): connect it, or run "clusterctl home use-disk" with another`,
+  );
+}
+
+/** @throws ServiceError */
+export async function unmountDisk(host: Host, disk: string): Promise<void> {
+  await runUnconfined(host, ['umount', '--lazy', folderOn(disk)]);
+  await runUnconfined(host, ['rmdir', folderOn(disk)]);
+}
+
+const device = z.object({
+  path: z.string(),
+  type: z.string(),
+  size: z.number(),
+  ro: z.boolean(),
+  model: z.string().nullable(),
+  mountpoint: z.string().nullable(),
+  children: z.array(z.unknown()).default([]),
+});
+
+const refusal = (detail: string) => new ServiceError('bad-disk', true, detail);
+
+/** Returns a description of the disk. @throws ServiceError unless the disk is empty, unused and large enough */
+export async function checkDisk(host: Host, path: string, neededBytes: number): Promise<string> {
+  if (!/^\/dev\/[\w/:.+-]+$/.test(path)) throw refusal(`invalid disk "${path}": use a path such as /dev/sdb`);
+  const columns = '--output=PATH,TYPE,SIZE,RO,MODEL,MOUNTPOINT';
+  const listed = await host.run('lsblk', ['--json', '--bytes', '--tree', columns, path], options);
+  if (listed.exitCode !== 0)
+    throw refusal(`${path} is not a disk: run "lsblk" on that member to list the disks`);
+  const [disk] = z.object({ blockdevices: z.tuple([device]) }).parse(JSON.parse(listed.stdout)).blockdevices;
+  if (disk.mountpoint !== null || disk.ro) throw refusal(`${path} is ${disk.ro ? 'read-only' : 'in use'}`);
+  // Exit code 2: no signature was found (blkid(8)).
+  const probed = await host.run('blkid', ['--probe', '--output=export', path], options);
+  const signature = /^(?:PT)?TYPE=(.*)$/m.exec(probed.stdout)?.[1];
+  if (![0, 2].includes(probed.exitCode)) throw refusal(`cannot read ${path}: ${probed.stderr}`);
+  if (disk.children.length > 0 || signature !== undefined)
+    throw refusal(
+      `${path} is not empty (${signature ?? 'it has partitions'}): if you no longer need its data, erase it with "wipefs --all ${path}"`,
+    );
+  const gib = (bytes: number) => `${Number((bytes / 2 ** 30).toPrecision(3))} GiB`;
+  if (disk.size * 0.9 < neededBytes)
+    throw refusal(
+      `${path} has ${gib(disk.size)}, which is too small for the ${gib(neededBytes)} of the shared folders`,
+    );
+  return [disk.path, gib(disk.size), disk.model?.trim()].filter(Boolean).join(', ');
+}
+
+/** Gives an empty disk a file system with this UUID, unless it has that already. @throws ServiceError */
+export async function formatDisk(host: Host, path: string, uuid: string, neededBytes: number): Promise<void> {
+  const { stdout } = await host.run('blkid', ['--probe', '--output=export', '--', path], options);
+  if (stdout.split('\n').includes(`UUID=${uuid}`)) return;
+  await checkDisk(host, path, neededBytes);
+  const layout = ['-m', '0', '-T', 'largefile4', '-E', 'nodiscard'];
+  await runUnconfined(host, ['mkfs.ext4', '-q', ...layout, '-L', 'clusteros-home', '-U', uuid, path]);
+}

@@ -1,0 +1,166 @@
+// Observes and changes a device of the kernel's DRBD 8.4 (drbdsetup(8)). There is no drbd.conf, so nothing starts at boot without the log.
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
+import { runUnconfined, setKernelParameter } from '../../host/systemd.ts';
+import { replicationPorts } from '../../model/home.ts';
+import type { Copy } from '../../model/state/storage.ts';
+
+type Slot = Copy['slot'];
+
+/** The states have DRBD's own names (DRBD 8.4 User's Guide, "Checking DRBD status"). */
+export interface DeviceState {
+  readonly connection: string;
+  readonly isPrimary: boolean;
+  readonly disk: string;
+  readonly peerDisk: string;
+  /** A primary that has lost its peer holds all writes back. */
+  readonly isSuspended: boolean;
+  /** Set during a resync. */
+  readonly syncedPercent?: number;
+}
+
+/** Far from the numbers that people choose. */
+export const minorOf = (slot: Slot) => 140 + slot;
+export const deviceOf = (slot: Slot) => `/dev/drbd${minorOf(slot)}`;
+const resourceOf = (slot: Slot) => `clusteros-${slot}`;
+
+/** Parses /proc/drbd. Returns undefined if the device does not exist. */
+export function stateIn(text: string, slot: Slot): DeviceState | undefined {
+  const own = text.split(/^(?= *\d+: cs:)/m).find(each => each.trimStart().startsWith(`${minorOf(slot)}:`));
+  if (own === undefined) return undefined;
+  // Without a disk and a connection, the line is only "cs:Unconfigured".
+  const [, connection = 'StandAlone', role, disk = 'Diskless', peerDisk = 'DUnknown', flag] =
+    /cs:(\w+) ro:(\w+)\/\w+ ds:(\w+)\/(\w+) . ([rs])/.exec(own) ?? [];
+  const [, percent] = /sync'ed: *(\d+)/.exec(own) ?? [];
+  const state = { connection, isPrimary: role === 'Primary', disk, peerDisk, isSuspended: flag === 's' };
+  return percent === undefined ? state : { ...state, syncedPercent: Number(percent) };
+}
+
+export const isInSync = (state: DeviceState | undefined): boolean =>
+  state?.connection === 'Connected' && state.disk === 'UpToDate' && state.peerDisk === 'UpToDate';
+
+const diskOptions = [
+  '--on-io-error=detach',
+  // A write to an extent that is not in the activity log costs a flush. This is the most that the log holds: 25 GiB.
+  '--al-extents=6433',
+  // A resync does not send blocks of zeros, so the free part of a young volume costs no traffic.
+  '--rs-discard-granularity=262144',
+  // A resync takes what the link gives.
+  '--c-fill-target=8M',
+  '--c-max-rate=2G',
+  '--resync-rate=50M',
+];
+
+const netOptions = [
+  // A write is confirmed when both disks have it.
+  '--protocol=C',
+  // WiFi and full load delay an answer by seconds. The two timeouts are in tenths of a second.
+  '--ping-int=10',
+  '--ping-timeout=50',
+  '--timeout=90',
+  '--connect-int=3',
+  '--max-buffers=8000',
+  // Only the copy that the log names is ever primary, so it wins.
+  '--after-sb-1pri=discard-secondary',
+  '--always-asbp=yes',
+  '--cram-hmac-alg=sha256',
+];
+
+/** The two ends of a connection. `pair` names both copies, so that DRBD refuses any other. It is no secret: the firewall keeps strangers out. */
+export interface Link {
+  readonly ownIp: string;
+  readonly peerIp: string;
+  readonly pair: string;
+}
+
+/** All changes throw a ServiceError if they fail. */
+export class Device {
+  readonly #host: Host;
+  readonly #slot: Slot;
+  readonly path: string;
+
+  constructor(host: Host, slot: Slot) {
+    this.#host = host;
+    this.#slot = slot;
+    this.path = deviceOf(slot);
+  }
+
+  async state(): Promise<DeviceState | undefined> {
+    return stateIn(await textOrEmpty(this.#host, '/proc/drbd'), this.#slot);
+  }
+
+  /** @param data the block device with the file system @param metadata the block device for DRBD's own records */
+  async attach(data: string, metadata: string): Promise<void> {
+    const minor = String(minorOf(this.#slot));
+    // The kernel would ask drbdadm what to do. A helper that does nothing leaves the writes suspended until the agent has asked the log.
+    await setKernelParameter(this.#host, '/sys/module/drbd/parameters/usermode_helper', '/bin/true');
+    await this.#setup('new-resource', resourceOf(this.#slot));
+    await this.#setup('new-minor', resourceOf(this.#slot), minor, '0');
+    await runUnconfined(this.#host, ['drbdmeta', minor, 'v08', metadata, 'flex-external', 'apply-al']);
+    await this.#setup('attach', minor, data, metadata, 'flexible', ...diskOptions);
+  }
+
+  async connect(link: Link): Promise<void> {
+    // The server slows a resync down while programs use the folders. The standby would take its own zeroing for such a use.
+    const rate = `--c-min-rate=${(await this.state())?.isPrimary ? '4M' : 0}`;
+    // From now on, losing the peer suspends all writes.
+    await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith', rate);
+    const options = [...netOptions, `--shared-secret=${link.pair}`];
+    await this.#setup('connect', resourceOf(this.#slot), ...this.#ends(link), ...options);
+  }
+
+  /** Without --force, the peers would agree that the primary goes on alone, and the log would not know. */
+  async disconnect(link: Link | undefined): Promise<void> {
+    const { connection = 'StandAlone' } = (await this.state()) ?? {};
+    if (link && connection !== 'StandAlone') await this.#setup('disconnect', ...this.#ends(link), '--force');
+  }
+
+  promote(): Promise<void> {
+    return this.#setup('primary', this.path);
+  }
+
+  /**
+   * Call this while disconnected. --force would also do, but makes DRBD forget which changes the peer lacks.
+   * @param isNew set for a copy that has never been primary, and so counts as inconsistent
+   */
+  async promoteAlone(isNew: boolean): Promise<void> {
+    await this.#setup('disk-options', this.path, '--fencing=dont-care');
+    await this.#setup('primary', this.path, ...(isNew ? ['--force'] : []));
+  }
+
+  demote(): Promise<void> {
+    return this.#setup('secondary', this.path);
+  }
+
+  /** Confirms the writes that were held back. */
+  resume(): Promise<void> {
+    return this.#setup('resume-io', this.path);
+  }
+
+  /** Fails the writes that were held back. */
+  async abandon(): Promise<void> {
+    await this.#setup('detach', this.path, '--force');
+    await this.resume();
+  }
+
+  /** The new part is zeros on both copies, so it needs no resync. */
+  resize(isAlone: boolean): Promise<void> {
+    return this.#setup('resize', this.path, isAlone ? '--assume-peer-has-space' : '--assume-clean');
+  }
+
+  remove(): Promise<void> {
+    return this.#setup('down', resourceOf(this.#slot));
+  }
+
+  #ends({ ownIp, peerIp }: Link): readonly string[] {
+    return [
+      `ipv4:${ownIp}:${replicationPorts[this.#slot]}`,
+      `ipv4:${peerIp}:${replicationPorts[1 - this.#slot]}`,
+    ];
+  }
+
+  async #setup(...args: readonly string[]): Promise<void> {
+    await runChecked(this.#host, 'drbdsetup', ...args);
+  }
+}

@@ -1,0 +1,160 @@
+// A copy on its disk: a folder with an XFS image and DRBD's metadata. All their space is reserved, so no write ever finds the disk full.
+import { basename, dirname } from 'node:path';
+import { textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { runChecked } from '../../host/run-checked.ts';
+import { runUnconfined } from '../../host/systemd.ts';
+import { copiesFolder } from '../../model/home.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import { folderOn } from './disk.ts';
+import { minorOf } from './drbd.ts';
+
+const gib = 2 ** 30;
+const options = { timeoutMs: commandTimeoutMs };
+/** DRBD's bitmap has one bit for 4 KiB. */
+const bytesPerMetadataByte = 32_768;
+/**
+ * The oldest kernel that a member can have must be able to mount the file system. The first of these that mkfs.xfs accepts ensures that.
+ * Debian 12's file has a mistake, and Ubuntu 22.04 has neither the file nor any newer feature.
+ */
+const featureSets = [
+  ['-c', 'options=/usr/share/xfsprogs/mkfs/lts_5.15.conf'],
+  ['-m', 'bigtime=1', '-i', 'nrext64=0'],
+  ['-m', 'bigtime=1'],
+];
+
+/** The size of a block device in whole GiB; 0 if there is none. */
+export async function gibOf(host: Host, device: string | undefined): Promise<number> {
+  const sectors = device ? await textOrEmpty(host, `/sys/block/${basename(device)}/size`) : 0;
+  return Math.floor((512 * Number(sectors)) / gib);
+}
+
+/** How many more GiB a copy may take on a disk. The system keeps a tenth of its own, at least 4 GiB, and at most half. */
+export async function spareGib(host: Host, disk: string): Promise<number> {
+  const folder = (await host.sizeOf(folderOn(disk))) ? folderOn(disk) : dirname(copiesFolder);
+  const { bytes = 0 } = (await host.sizeOf(folder)) ?? {};
+  const reserve = disk === '' ? Math.min(bytes / 2, Math.max(bytes / 10, 4 * gib)) : bytes / 100;
+  return Math.max(0, Math.floor((((await host.roomIn(folder)) ?? 0) - reserve) / gib));
+}
+
+/** The IDs of a volume's copies on a disk. */
+export async function imagesOn(host: Host, disk: string, volume: string): Promise<readonly number[]> {
+  const names = await host.listFolder(folderOn(disk));
+  return names
+    .flatMap(name => new RegExp(`^home-${volume}-(\\d+)(\\.new)?$`).exec(name)?.[1] ?? [])
+    .map(Number);
+}
+
+export const imageFolder = (disk: string, volume: string, id: number) =>
+  `${folderOn(disk)}/home-${volume}-${id}`;
+
+/** All changes throw a ServiceError if they fail. */
+export class Image {
+  readonly #host: Host;
+  readonly folder: string;
+  readonly data: string;
+  readonly #metadata: string;
+
+  constructor(host: Host, folder: string) {
+    this.#host = host;
+    this.folder = folder;
+    this.data = `${folder}/files.img`;
+    this.#metadata = `${folder}/drbd.img`;
+  }
+
+  async exists(): Promise<boolean> {
+    return (await this.#host.listFolder(dirname(this.folder))).includes(basename(this.folder));
+  }
+
+  /** The folder gets its name when it is complete. @param isFirst whether it gets an empty file system, instead of a resync */
+  async create(sizeGib: number, isFirst: boolean): Promise<void> {
+    const [host, draft] = [this.#host, new Image(this.#host, `${this.folder}.new`)];
+    await draft.delete();
+    await host.ensureFolder(draft.folder, { mode: 0o700 });
+    // On btrfs, overwriting needs new space unless copy-on-write is off. The other file systems refuse this, and need nothing.
+    await host.run('chattr', ['+C', draft.folder], options);
+    // The metadata cannot grow, so allow for a disk that does.
+    const { bytes = 0 } = (await host.sizeOf(draft.folder)) ?? {};
+    const metadataMib = 4 + Math.ceil((8 * bytes) / bytesPerMetadataByte / 2 ** 20);
+    await this.#run('fallocate', `--length=${metadataMib}MiB`, draft.#metadata);
+    await this.#run('fallocate', `--length=${sizeGib}GiB`, draft.data);
+    // drbdmeta refuses the number of a device that is in use, and does not save it.
+    const unusedMinor = String(minorOf(1) + 1);
+    // Until it has seen a peer, DRBD would split every write into pages.
+    const creation = ['create-md', '--peer-max-bio-size=1M'];
+    await this.#run('drbdmeta', '--force', unusedMinor, 'v08', draft.#metadata, 'flex-external', ...creation);
+    if (isFirst) await draft.#format();
+    await this.#run('sync', draft.data, draft.#metadata, draft.folder);
+    await host.rename(draft.folder, this.folder);
+    await this.#run('sync', dirname(this.folder), dirname(dirname(this.folder)));
+  }
+
+  async #format(): Promise<void> {
+    // Growing adds allocation groups of the first size, so begin with few and large ones.
+    const layout = ['-d', 'agcount=2', '-l', 'size=64m', '-s', 'size=4096', '-i', 'maxpct=0'];
+    for (const features of featureSets) {
+      const args = ['-q', '-K', ...features, ...layout, this.data];
+      const isRefused = (await this.#host.run('mkfs.xfs', ['-N', ...args], options)).exitCode > 0;
+      if (!isRefused || features === featureSets.at(-1)) return void (await this.#run('mkfs.xfs', ...args));
+    }
+  }
+
+  /** The space that the image has on its disk, in whole GiB. A resync and fstrim(8) punch holes into it. */
+  async reservedGib(): Promise<number> {
+    const stdout = await this.#run('stat', '--format=%b %B', this.data);
+    const [blocks = 0, blockBytes = 0] = stdout.split(' ').map(Number);
+    return Math.floor((blocks * blockBytes) / gib);
+  }
+
+  /** Fills the holes, and extends the image. */
+  async reserve(sizeGib: number): Promise<void> {
+    // A call that fails halfway must not leave an odd size.
+    await this.#run('fallocate', '--keep-size', `--length=${sizeGib}GiB`, this.data);
+    await this.#run('truncate', `--size=>${sizeGib}GiB`, this.data);
+    await this.#run('sync', this.data);
+    const loop = await this.#loopOf(this.data);
+    if (loop) await runUnconfined(this.#host, ['losetup', '--set-capacity', loop]);
+  }
+
+  /** The size that DRBD sees; 0 while the image is not open. */
+  async sizeGib(): Promise<number> {
+    return await gibOf(this.#host, await this.#loopOf(this.data));
+  }
+
+  /** Resolves with the loop devices of the data and of the metadata. */
+  async open(): Promise<readonly [string, string]> {
+    const loopFor = async (file: string) => {
+      // Without direct I/O, writing dirty pages back would need more of them.
+      if (!(await this.#loopOf(file)))
+        await runUnconfined(this.#host, ['losetup', '--find', '--direct-io=on', '--sector-size=512', file]);
+      const loop = await this.#loopOf(file);
+      if (!loop) throw new ServiceError('copy-offline', false, `${file} has got no loop device`);
+      return loop;
+    };
+    return [await loopFor(this.data), await loopFor(this.#metadata)];
+  }
+
+  async close(): Promise<void> {
+    for (const file of [this.data, this.#metadata]) {
+      const loop = await this.#loopOf(file);
+      if (loop) await runUnconfined(this.#host, ['losetup', '--detach', loop]);
+    }
+  }
+
+  /** Also deletes an unfinished folder. */
+  async delete(): Promise<void> {
+    await this.#run('rm', '-rf', '--one-file-system', this.folder, `${this.folder}.new`);
+  }
+
+  /** Somebody who reads the files has a read-only device of her own. */
+  async #loopOf(file: string): Promise<string | undefined> {
+    const args = ['--noheadings', '--raw', '--output=NAME,RO', '--associated', file];
+    const stdout = await this.#run('losetup', ...args);
+    return /^(\S+) 0$/m.exec(stdout)?.[1];
+  }
+
+  #run(program: string, ...args: readonly string[]): Promise<string> {
+    return runChecked(this.#host, program, ...args);
+  }
+}

@@ -1,0 +1,58 @@
+// What a machine needs in order to store and serve a copy of the shared folders. Each text continues the name of the machine.
+import { dirname } from 'node:path';
+import { textOf, textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { commandTimeoutMs } from '../../host/limits.ts';
+import { failureUnconfined, hasSystemd, runUnconfined } from '../../host/systemd.ts';
+import { copiesFolder, storagePackages } from '../../model/home.ts';
+import { hasOwnExports } from '../nfs/server.ts';
+
+const programs = ['conntrack', 'drbdsetup', 'mkfs.xfs', 'rpc.nfsd'];
+
+async function unloadedModules(host: Host): Promise<readonly string[]> {
+  const types = (await textOrEmpty(host, '/proc/filesystems')).split(/\s+/);
+  const hasDrbd = (await textOf(host, '/proc/drbd')) !== undefined;
+  return [...(hasDrbd ? [] : ['drbd']), ...['nfsd', 'xfs'].filter(each => !types.includes(each))];
+}
+
+/** @throws ServiceError */
+export async function loadModules(host: Host): Promise<void> {
+  const names = await unloadedModules(host);
+  if (names.length > 0) await runUnconfined(host, ['modprobe', '--all', ...names]);
+}
+
+/** Says what no package of ours can change; empty if there is nothing. Needs root. */
+export async function machineObstacle(host: Host): Promise<string> {
+  if (!(await hasSystemd(host)) || (await textOf(host, '/run/systemd/container')) !== undefined)
+    return 'has no kernel of its own';
+  if (await hasOwnExports(host)) return 'has an NFS server of its own';
+  const hasResources = (await host.listFolder('/etc/drbd.d')).some(name => name.endsWith('.res'));
+  if (hasResources || /^version: (?!8\.4\.)/.test(await textOrEmpty(host, '/proc/drbd')))
+    return 'has a DRBD of its own';
+  const names = await unloadedModules(host);
+  // The agent's sandbox hides the modules.
+  const probe = ['modprobe', '--dry-run', '--all', ...names];
+  if (names.length > 0 && (await failureUnconfined(host, probe, 30)) !== undefined)
+    return `cannot load the kernel modules ${names.join(', ')}: install the distribution's full kernel`;
+  return '';
+}
+
+/** Says why the machine can have no copy on any disk; empty if it can. */
+export async function softwareObstacle(host: Host): Promise<string> {
+  const found = await Promise.all(programs.map(each => host.which(each)));
+  return found.includes(undefined)
+    ? `lacks programs: run "clusterctl package add ${storagePackages.join(' ')}"`
+    : await machineObstacle(host);
+}
+
+/** Says why the system disk can have no copy; empty if it can. ZFS, for one, only pretends to reserve space. */
+export async function systemDiskObstacle(host: Host): Promise<string> {
+  const folder = (await host.sizeOf(copiesFolder)) ? copiesFolder : dirname(copiesFolder);
+  const { stdout } = await host.run('stat', ['--file-system', '--format=%T', folder], {
+    timeoutMs: commandTimeoutMs,
+  });
+  const type = stdout.trim();
+  return ['', 'ext2/ext3', 'xfs', 'btrfs'].includes(type)
+    ? ''
+    : `cannot reserve space on ${type}: run "clusterctl home use-disk"`;
+}

@@ -1,0 +1,173 @@
+// Mounts the volume, and exports it with the kernel's NFS server. The units are in /run, so a machine never serves at boot by itself.
+import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { readScript, withVariables } from '../../host/scripts.ts';
+import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
+import { nfsPort, serviceIp } from '../../model/home.ts';
+import { ServiceError } from '../../model/service-error.ts';
+
+/** Only root can enter this folder. */
+export const runFolder = '/run/clusteros-home';
+/** Exists only while this member serves. */
+export const volumeFolder = `${runFolder}/volume`;
+/** What the members see at /cluster. */
+export const exportedFolder = `${volumeFolder}/files`;
+const exportsFile = `${runFolder}/exports`;
+const scriptFile = `${runFolder}/start-nfsd.sh`;
+
+export const volumeUnit = 'clusteros-home-volume.service';
+export const serverUnit = 'clusteros-home-nfsd.service';
+const clientsUnit = 'clusteros-home-nfsdcld.service';
+const exportsUnit = 'clusteros-home-mountd.service';
+const groupsUnit = 'clusteros-home-groups';
+const units = [volumeUnit, clientsUnit, exportsUnit, `${groupsUnit}.path`, serverUnit];
+/** The kernel has only one server, and the package starts it even without exports. */
+const distributionUnits = ['nfs-server.service', 'nfs-mountd.service', 'nfsdcld.service'];
+
+const script = readScript(new URL('./start-nfsd.sh', import.meta.url));
+const onVolume = `Requires=${volumeUnit}\nAfter=${volumeUnit}`;
+const ownSettings = 'InaccessiblePaths=-/etc/nfs.conf -/etc/nfs.conf.d';
+
+function unitTexts(device: string): Readonly<Record<string, string>> {
+  const texts = {
+    [volumeUnit]: `Description=Volume of the shared folders
+Requires=proc-fs-nfsd.mount rpc_pipefs.target
+After=proc-fs-nfsd.mount rpc_pipefs.target network.target tailscaled.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=mkdir --parents ${volumeFolder} ${runFolder}/state
+ExecStart=mount -t xfs -o noatime,nosuid,nodev,nosymfollow,usrquota,prjquota,logbsize=256k ${device} ${volumeFolder}
+ExecStart=mkdir --parents ${exportedFolder} ${volumeFolder}/clients
+ExecStopPost=-umount --lazy ${volumeFolder}
+# This also takes the mount out of the namespaces of users, who could otherwise keep the server from moving (mount_namespaces(7)).
+ExecStopPost=rmdir ${volumeFolder}`,
+    [clientsUnit]: `Description=Clients that may reclaim locks in the shared folders
+${onVolume}
+
+[Service]
+Type=forking
+ExecStart=nfsdcld --storagedir ${volumeFolder}/clients
+LogRateLimitBurst=20
+${controlPlane.join('\n')}`,
+    [exportsUnit]: `Description=Export of the shared folders
+${onVolume}
+
+[Service]
+Type=forking
+# Somebody's "exportfs -r" must not end this export.
+BindPaths=${runFolder}/state:/var/lib/nfs ${exportsFile}:/etc/exports
+TemporaryFileSystem=/etc/exports.d
+${ownSettings}
+ExecStartPre=exportfs -r
+# A request has room for only 16 groups, so the server looks them up itself.
+ExecStart=rpc.mountd --no-nfs-version 3 --no-udp --no-tcp --manage-gids
+ExecReload=exportfs -r
+${controlPlane.join('\n')}`,
+    [`${groupsUnit}.path`]: `Description=Changes of the groups, for the shared folders
+DefaultDependencies=no
+PartOf=${volumeUnit}
+
+[Path]
+PathChanged=/etc/group`,
+    [`${groupsUnit}.service`]: `Description=Make the server of the shared folders look the groups up again
+StartLimitIntervalSec=0
+
+[Service]
+Type=oneshot
+ExecStart=exportfs -f`,
+    [serverUnit]: `Description=Server of the shared folders
+${onVolume} ${clientsUnit} ${exportsUnit}
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+${ownSettings}
+ExecStart=unshare --uts sh ${scriptFile}
+ExecStopPost=rpc.nfsd 0
+ExecStopPost=exportfs -f
+ExecStopPost=sysctl --quiet fs.leases-enable=1`,
+    ...Object.fromEntries(
+      distributionUnits.map(unit => [`${unit}.d/clusteros.conf`, `ConditionPathExists=!${volumeFolder}`]),
+    ),
+  };
+  return Object.fromEntries(
+    Object.entries(texts).map(([name, text]) => [
+      `/run/systemd/system/${name}`,
+      `${confMark}\n[Unit]\n${text}\n`,
+    ]),
+  );
+}
+
+/** Whether the machine's owner exports something. */
+export async function hasOwnExports(host: Host): Promise<boolean> {
+  const more = (await host.listFolder('/etc/exports.d')).filter(name => name.endsWith('.exports'));
+  const files = ['/etc/exports', '/var/lib/nfs/etab', ...more.map(name => `/etc/exports.d/${name}`)];
+  return (await Promise.all(files.map(each => textOrEmpty(host, each)))).some(text =>
+    /^\s*[^#\s]/m.test(text),
+  );
+}
+
+/** Starts no program. systemd has a link for each unit that runs. */
+async function runningAmong(host: Host, names: readonly string[]): Promise<readonly string[]> {
+  const links = await host.listFolder('/run/systemd/units');
+  return names.filter(name => links.includes(`invocation:${name}`));
+}
+
+const hasThreads = async (host: Host) => /^th [1-9]/m.test(await textOrEmpty(host, '/proc/net/rpc/nfsd'));
+
+/** Whether all parts of the server run. Starts no program, and never waits for the volume. */
+export async function isServing(host: Host): Promise<boolean> {
+  const services = units.filter(name => name.endsWith('.service'));
+  return (await runningAmong(host, services)).length === services.length && (await hasThreads(host));
+}
+
+/** Stops the distribution's server if it has nothing to serve. @throws ServiceError */
+export async function stopIdleServer(host: Host): Promise<void> {
+  const running = await runningAmong(host, distributionUnits);
+  if (running.length === 0 || (await hasOwnExports(host))) return;
+  // nfsdcld goes first, because it can fill the journal in a busy loop once the server has stopped.
+  for (const unit of running.toReversed()) await systemctl(host, 'stop', unit);
+}
+
+/** Exports the folders to these IPv4 addresses. `secure` admits only the ports that a user cannot bind. @throws ServiceError */
+export async function keepExports(host: Host, addresses: readonly string[]): Promise<void> {
+  const options = 'rw,sync,secure,no_wdelay,fsid=0,no_subtree_check,no_root_squash';
+  // While somebody has flushed the firewall, the server's own requests arrive untranslated, and must not fail.
+  const text = [serviceIp, ...addresses].map(ip => `${exportedFolder} ${ip}(${options})\n`).join('');
+  if (!(await keepFiles(host, { [exportsFile]: text }))) return;
+  if ((await runningAmong(host, [exportsUnit])).length === 0) return;
+  await systemctl(host, 'reload', exportsUnit).catch(async error => {
+    // Without the file, the next pass tries again.
+    await host.removeFile(exportsFile);
+    throw error;
+  });
+}
+
+/** Loads the units. A standby does that too, which shortens the pause when it takes over. @throws ServiceError */
+export async function prepareServer(host: Host, device: string, volume: string): Promise<void> {
+  await keepFiles(host, {
+    [scriptFile]: withVariables(script, { port: nfsPort, name: `clusteros-${volume}` }),
+  });
+  await keepUnits(host, unitTexts(device));
+}
+
+/** Starts the parts that do not run. @throws ServiceError */
+export async function startServer(host: Host): Promise<void> {
+  await stopIdleServer(host);
+  if ((await runningAmong(host, distributionUnits)).length > 0)
+    throw new ServiceError(
+      'unit-failed',
+      false,
+      'another NFS server is running: run "systemctl stop nfs-server nfsdcld"',
+    );
+  if (!(await hasThreads(host)) && (await runningAmong(host, [serverUnit])).length > 0)
+    await systemctl(host, 'stop', serverUnit, clientsUnit);
+  await systemctl(host, 'start', ...units);
+}
+
+/** Stops the server, and unmounts the volume. Clients wait. @throws ServiceError */
+export async function stopServer(host: Host): Promise<void> {
+  if (await textOf(host, `/run/systemd/system/${volumeUnit}`)) await systemctl(host, 'stop', ...units);
+}

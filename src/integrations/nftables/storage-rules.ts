@@ -1,0 +1,60 @@
+// The rules for the replicated shared folders. NFS believes the UID in a request, and DRBD believes everything, so only the kernel of a member
+// may reach them. The receiver checks the sender's address and that its port is privileged, and the sender lets nobody else use those. Pure.
+import { nfsPort, replicationPorts, serviceIp } from '../../model/home.ts';
+
+export interface StoragePolicy {
+  readonly ownIp: string;
+  /** Undefined while the server's address is unknown. */
+  readonly serverIp: string | undefined;
+  /** The IPv4 addresses of the members. */
+  readonly members: readonly string[];
+  /** Those of them that may connect, because their own firewall works. */
+  readonly admitted: readonly string[];
+}
+
+export const storageInputChain = 'storage_input';
+
+type Chain = readonly [name: string, kind: string, rules: readonly string[]];
+
+const setOf = (values: readonly (string | number)[]) => `{ ${[...new Set(values)].sort().join(', ')} }`;
+
+/** @param tunnel the interface of the tailnet, if there is one */
+export function storageChains(
+  { ownIp, serverIp, members, admitted }: StoragePolicy,
+  tunnel: string | undefined,
+): readonly Chain[] {
+  const ports = setOf([nfsPort, ...replicationPorts]);
+  const toMember = `ip daddr ${setOf([ownIp, ...members])}`;
+  const toStorage = `${toMember} tcp dport ${ports}`;
+  const toCopy = `${toMember} tcp dport ${setOf(replicationPorts)}`;
+  const devices = tunnel && `{ "lo", "${tunnel}" }`;
+  const input = [
+    `${devices ? `iifname ${devices} ` : ''}ip saddr ${setOf([ownIp, ...admitted])} tcp sport < 1024 tcp dport ${ports} accept`,
+    `tcp dport ${ports} drop`,
+  ];
+  const output = [
+    `${toStorage} meta skuid != 0 reject with tcp reset`,
+    // DRBD's own sockets have no owner. A program of root, such as tailscaled, may connect on behalf of a user.
+    `${toCopy} meta skuid 0 reject with tcp reset`,
+  ];
+  const sources = [
+    `ip saddr ${serviceIp} ${toStorage} tcp sport < 1024 snat ip to ${ownIp}`,
+    // DRBD does not choose a privileged port itself.
+    `${toCopy} snat ip to ${ownIp}:665-1023`,
+  ];
+  const server = serverIp ? [`ip daddr ${serviceIp} tcp dport ${nfsPort} dnat ip to ${serverIp}`] : [];
+  return [
+    [storageInputChain, 'filter hook input priority filter', input],
+    ['storage_output', 'filter hook output priority filter', output],
+    // Masquerading would give a container or a pod this member's address, and keep its port.
+    ['storage_forward', 'filter hook forward priority filter', [`${toStorage} drop`]],
+    // While tailscaled is down, the default route would take the files into the LAN.
+    [
+      'storage_tunnel',
+      'filter hook postrouting priority filter',
+      devices ? [`${toStorage} oifname != ${devices} drop`] : [],
+    ],
+    ['storage_server', 'nat hook output priority -101', server],
+    ['storage_source', 'nat hook postrouting priority 99', sources],
+  ];
+}

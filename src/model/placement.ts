@@ -1,0 +1,218 @@
+// Decides which members store the replicated shared folders, which of them serves, and how large the volume is. Pure.
+//
+// Every move is made of two changes. The leader replaces the standby, which DRBD then resyncs. The server hands over to a current standby.
+
+import { type Disruption, isEvacuating, isHere, type Work } from './drains.ts';
+import { hadGluster, mountReport, service, storageReport, usesReplicas } from './home.ts';
+import { runningOperations } from './operations.ts';
+import { isMeasuring, sitesOf } from './sites.ts';
+import { type Copy, copiesOf, type Place, type StorageChange, type Volume } from './state/storage.ts';
+import { isLaptop } from './tags.ts';
+import type { ClusterView, Decision, ViewNode } from './view.ts';
+
+export const memberAt = ({ nodes }: ClusterView, place: Place | undefined) =>
+  nodes.find(({ id }) => id === place?.node);
+
+export const isSamePlace = (a: Place, b: Place | undefined) => a.node === b?.node && a.disk === b.disk;
+
+/** Where a new copy on the member `node` would be. */
+export const placeOn = ({ storage }: ClusterView, node: string): Place =>
+  storage.disks.find(each => each.node === node) ?? { node, disk: '' };
+
+const statusOf = (node: ViewNode | undefined) => (node && storageReport(node)?.status) ?? {};
+
+/** Whether the member is online, and has seen this copy working. */
+function isWorking(view: ClusterView, copy: Copy | undefined): boolean {
+  const node = memberAt(view, copy);
+  return node !== undefined && isHere(node) && statusOf(node).workingCopies?.includes(copy?.id ?? 0) === true;
+}
+
+export function isServed(view: ClusterView): boolean {
+  const { server } = view.storage.volume ?? {};
+  return isWorking(view, server) && statusOf(memberAt(view, server)).servedCopy === server?.id;
+}
+
+export const isServedHere = (view: ClusterView): boolean =>
+  view.storage.volume?.server.node === view.self.id && isServed(view);
+
+/** The size up to which the volume can grow on both of its disks. */
+export function capacityGib(view: ClusterView): number {
+  const known = copiesOf(view.storage).flatMap(each => statusOf(memberAt(view, each)).capacityGib ?? []);
+  return Math.max(view.storage.volume?.sizeGib ?? 0, known.length > 0 ? Math.min(...known) : 0);
+}
+
+/** Growing takes about ten seconds, and the free space must last that long. Large disks tend to be fast ones. */
+const headroomGib = (usedGib: number, capacity: number) =>
+  Math.max(2, Math.min(16, capacity / 16), usedGib / 10);
+
+/** The size that a volume of `sizeGib` should have. It grows by whole GiB, and in large steps. */
+export function wantedSizeGib(sizeGib: number, usedGib: number, capacity: number): number {
+  const headroom = headroomGib(usedGib, capacity);
+  if (sizeGib - usedGib >= headroom) return sizeGib;
+  return Math.max(sizeGib, Math.min(capacity, Math.ceil(usedGib + 2 * headroom)));
+}
+
+const holdsCopy = (view: ClusterView, { id }: ViewNode) =>
+  copiesOf(view.storage).some(each => isSamePlace(each, placeOn(view, id)));
+
+/** Says why a member should have no copy; empty if it may. The text continues its name. */
+export function whyNoCopy(view: ClusterView, node: ViewNode): string {
+  const { obstacle, capacityGib: room, disk } = statusOf(node);
+  const neededGib = view.storage.volume?.sizeGib ?? 1;
+  if (runningOperations(view, 'remove').some(each => each.node === node.id)) return 'is leaving';
+  if (isLaptop(node)) return 'is a laptop';
+  if (obstacle) return obstacle;
+  if (holdsCopy(view, node)) return '';
+  if (!isHere(node)) return 'is offline';
+  if (isEvacuating(node)) return 'is drained';
+  if (room === undefined || disk !== placeOn(view, node.id).disk)
+    return 'has not reported its free space yet';
+  return room < neededGib ? `has room for only ${room} of ${neededGib} GiB` : '';
+}
+
+type Merits = readonly (number | boolean)[];
+
+/** Positive if `a` is better. The first difference decides. */
+const compare = (a: Merits, b: Merits) =>
+  a.map((each, at) => Number(each) - Number(b[at])).find(Boolean) ?? 0;
+
+/** The best two places. A copy moves only to a disk that somebody has given, or to the site of the other one, for which each write waits. */
+export function wantedPlaces(view: ClusterView): readonly Place[] {
+  const sites = sitesOf(view);
+  const able = view.nodes.filter(
+    node => whyNoCopy(view, node) === '' && (holdsCopy(view, node) || !isMeasuring([node])),
+  );
+  const neighbours = (node: ViewNode, among: readonly ViewNode[]) =>
+    among.filter(each => each !== node && sites.get(each.id) === sites.get(node.id)).length;
+  const best = (among: readonly ViewNode[], partners: readonly ViewNode[]) => {
+    const merits = (node: ViewNode) => [
+      view.storage.disks.findIndex(each => each.node === node.id),
+      neighbours(node, partners) > 0,
+      holdsCopy(view, node),
+      node.id === view.storage.volume?.server.node,
+      neighbours(node, view.nodes),
+      !node.capabilities.includes('link=wireless'),
+      statusOf(node).capacityGib ?? 0,
+    ];
+    return among.toSorted((a, b) => compare(merits(b), merits(a))).slice(0, 1);
+  };
+  const first = best(able, able);
+  const second = best(
+    able.filter(each => !first.includes(each)),
+    first,
+  );
+  return [...first, ...second].map(({ id }) => placeOn(view, id));
+}
+
+/** Whether the standby can take over now, and would be the better server. */
+export function wantsHandover(view: ClusterView): boolean {
+  const { server, standby, isStandbyCurrent } = view.storage.volume ?? {};
+  if (!server || !standby || !isStandbyCurrent || !isWorking(view, standby)) return false;
+  if (statusOf(memberAt(view, standby)).obstacle) return false;
+  const wanted = wantedPlaces(view);
+  const merits = (copy: Copy) => [
+    view.nodes.some(each => each.id === copy.node && !isEvacuating(each)),
+    wanted.some(each => isSamePlace(each, copy)),
+    // A server needs the log to go on without its standby, so the standby should not be the only voter.
+    view.nodes.every(each => (each.standing === 'voter') === (each.id === copy.node)),
+  ];
+  return compare(merits(standby), merits(server)) > 0;
+}
+
+export function decideStorage(view: ClusterView): Decision[] {
+  const { volume, version } = view.storage;
+  const change = volume ? nextChange(view, volume) : creation(view);
+  return change ? [{ kind: 'change-storage', from: version, change }] : [];
+}
+
+function creation(view: ClusterView): StorageChange | undefined {
+  if (!usesReplicas(view) || hadGluster(view) || isMeasuring(view.nodes)) return undefined;
+  const places = wantedPlaces(view);
+  const [place] = places;
+  const room = Math.min(...places.map(each => statusOf(memberAt(view, each)).capacityGib ?? 0));
+  const name = `${view.clusterId.slice(0, 8)}-${view.storage.version}`;
+  return place && { kind: 'create', place, name, sizeGib: wantedSizeGib(0, 0, room) };
+}
+
+function nextChange(view: ClusterView, volume: Volume): StorageChange | undefined {
+  const { server, standby, sizeGib } = volume;
+  if (!usesReplicas(view)) {
+    const hasSwitched = (node: ViewNode) =>
+      mountReport(node)?.settingsVersion === view.settings[service]?.version;
+    return view.nodes.filter(isHere).every(hasSwitched) ? { kind: 'discard' } : undefined;
+  }
+  const holder = memberAt(view, server);
+  if (volume.isNew && (!holder || whyNoCopy(view, holder) !== '')) return { kind: 'discard' };
+  // A removed server that still runs cannot record the loss of its standby any more, and so confirms nothing.
+  if (!holder) return volume.isStandbyCurrent && memberAt(view, standby) ? { kind: 'hand-over' } : undefined;
+  if (standby && !memberAt(view, standby)) return { kind: 'drop-standby' };
+  // While the server is in doubt, the standby may be all that is left.
+  if (!isServed(view)) return undefined;
+  const grownGib = Math.min(capacityGib(view), statusOf(holder).wantedGib ?? 0);
+  return grownGib > sizeGib ? { kind: 'grow', sizeGib: grownGib } : standbyChange(view, volume);
+}
+
+function standbyChange(view: ClusterView, { server, standby }: Volume): StorageChange | undefined {
+  const wanted = wantedPlaces(view);
+  if (wanted.some(each => isSamePlace(each, standby))) return undefined;
+  const place = wanted.find(each => !isSamePlace(each, server));
+  if (place) return { kind: 'place-standby', place };
+  return standby?.node === server.node && wanted.length > 0 ? { kind: 'drop-standby' } : undefined;
+}
+
+/** A drain waits for the server to move, unless no other member could serve. */
+export function homeWork(view: ClusterView, node: ViewNode): readonly Work[] {
+  const { server, standby } = view.storage.volume ?? {};
+  const other = memberAt(view, server?.node === node.id ? standby : server);
+  if (!isEvacuating(node) || !isHere(node) || !other || !isHere(other) || isEvacuating(other)) return [];
+  const isMoving =
+    server?.node === node.id
+      ? storageReport(other)?.state !== 'failing' && !statusOf(other).obstacle
+      : standby?.node === node.id && !isServed(view);
+  return isMoving ? [{ text: `the shared folders are moving to ${other.name}`, isKnown: false }] : [];
+}
+
+export function homeDisruptions(view: ClusterView, node: ViewNode): readonly Disruption[] {
+  const { server, standby, isStandbyCurrent } = view.storage.volume ?? {};
+  if (server?.node !== node.id) return [];
+  const other = memberAt(view, standby);
+  const because = (why: string, more = {}) => [
+    { text: `programs could not use /cluster: ${why}`, isPermanent: false, ...more },
+  ];
+  if (!other || other.id === node.id) return because(`${node.name} has the only copy`, { isPermanent: true });
+  const { obstacle } = statusOf(other);
+  if (obstacle) return because(`${other.name} ${obstacle}`, { isPermanent: true });
+  if (!isHere(other)) return because(`${other.name} is offline`, { awayMs: other.awayMs });
+  if (isEvacuating(other)) return because(`${other.name} is drained`);
+  if (!isStandbyCurrent) return because(`the copy on ${other.name} is not complete yet`);
+  return node.drain?.phase === 'drained' && isEvacuating(node)
+    ? because(`${other.name} does not serve yet`)
+    : [];
+}
+
+/** A member gives its copy up only when the next one is complete. */
+export function removalDisruption(view: ClusterView, id: string): Disruption | undefined {
+  const { volume } = view.storage;
+  const node = view.nodes.find(each => each.id === id);
+  if (!volume || !node || ![...copiesOf(view.storage), ...volume.replaced].some(each => each.node === id))
+    return undefined;
+  const { server, standby, isStandbyCurrent } = volume;
+  const hasHeir = view.nodes.some(
+    each => ![id, server.node].includes(each.id) && isHere(each) && whyNoCopy(view, each) === '',
+  );
+  const moving = {
+    text: `the copy of the shared folders on ${node.name} must move first`,
+    isPermanent: false,
+  };
+  if (server.node !== id && !isServed(view))
+    return {
+      text: `${node.name} may have the last copy of the shared folders: wait for their server`,
+      isPermanent: false,
+    };
+  if (isHere(node) && hasHeir) return moving;
+  if (server.node !== id || (!isHere(node) && isStandbyCurrent && standby?.node !== id)) return undefined;
+  return {
+    text: `${node.name} has the only current copy of the shared folders, and no other member can take it now`,
+    isPermanent: true,
+  };
+}
