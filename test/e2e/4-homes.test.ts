@@ -83,6 +83,14 @@ ip -n pod address add 172.17.0.2/24 dev eth0; ip -n pod link set eth0 up; ip -n 
 iptables -t nat -A POSTROUTING -s 172.17.0.2 -j MASQUERADE; ip netns exec pod ${knock()}; ip netns delete pod`;
     assert.equal(await asRoot(host, inPod), '22\n', 'root in a container');
   }
+  const detour =
+    'nft add table ip detour; nft add chain ip detour ports "{ type nat hook prerouting priority 0; tcp dport 2049 dnat to';
+  await asRoot(a, `${detour} ${a.ip}:649; }"`);
+  assert.equal(await asRoot(b, knock()), '649 22\n', 'a forwarded port, such as a NodePort');
+  const second =
+    'ip address add 192.168.7.1 dev lo; ip route replace local 192.168.7.1 dev lo table local src';
+  await asRoot(a, `nft delete table ip detour; ${second} ${a.ip}`);
+  assert.equal(await asRoot(a, knock('192.168.7.1')), '22\n', 'a second address of the server');
   const direct =
     'for path in /srv/clusteros /run/clusteros-home /dev/drbd140 /dev/loop?; do ! test -r $path -o -x $path || echo $path; done';
   assert.equal(await atHome(a, direct), '');

@@ -29,6 +29,9 @@ export function storageChains(
   const toCopy = `${toMember} tcp dport ${setOf(replicationPorts)}`;
   const devices = tunnel && `{ "lo", "${tunnel}" }`;
   const input = [
+    // The sender guards only the members' addresses, and not another one of this machine, or a port that is forwarded here.
+    `tcp dport ${ports} ip daddr != ${ownIp} drop`,
+    `tcp dport ${ports} iifname != "lo" ct status dnat drop`,
     `${devices ? `iifname ${devices} ` : ''}ip saddr ${setOf([ownIp, ...admitted])} tcp sport < 1024 tcp dport ${ports} accept`,
     `tcp dport ${ports} drop`,
   ];
@@ -36,6 +39,8 @@ export function storageChains(
     `${toStorage} meta skuid != 0 reject with tcp reset`,
     // DRBD's own sockets have no owner. A program of root, such as tailscaled, may connect on behalf of a user.
     `${toCopy} meta skuid 0 reject with tcp reset`,
+    // A user's SMC socket has no owner either while it connects, but announces itself (RFC 7609, section 3.1).
+    `${toStorage} tcp option 254 exists reject with tcp reset`,
   ];
   const sources = [
     `ip saddr ${serviceIp} ${toStorage} tcp sport < 1024 snat ip to ${ownIp}`,
