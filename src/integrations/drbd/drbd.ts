@@ -44,12 +44,13 @@ const diskOptions = [
   '--on-io-error=detach',
   // A write to an extent that is not in the activity log costs a flush. This is the most that the log holds: 25 GiB.
   '--al-extents=6433',
-  // A resync does not send blocks of zeros, so the free part of a young volume costs no traffic.
-  '--rs-discard-granularity=262144',
-  // A resync takes what the link gives.
-  '--c-fill-target=8M',
+  // A write waits behind what a resync has in flight. So that is what the link moves in 0.3 s, whether it is WiFi or Ethernet.
+  '--c-fill-target=0',
+  '--c-delay-target=3',
+  '--resync-rate=1M',
   '--c-max-rate=2G',
-  '--resync-rate=50M',
+  // While programs use the folders, a resync slows down to this.
+  '--c-min-rate=40M',
 ];
 
 const netOptions = [
@@ -61,6 +62,8 @@ const netOptions = [
   '--timeout=90',
   '--connect-int=3',
   '--max-buffers=8000',
+  // A resync sends only the blocks that differ, so the free part of a young volume costs no traffic.
+  '--csums-alg=sha256',
   // Only the copy that the log names is ever primary, so it wins.
   '--after-sb-1pri=discard-secondary',
   '--always-asbp=yes',
@@ -102,10 +105,8 @@ export class Device {
   }
 
   async connect(link: Link): Promise<void> {
-    // The server slows a resync down while programs use the folders. The standby would take its own zeroing for such a use.
-    const rate = `--c-min-rate=${(await this.state())?.isPrimary ? '4M' : 0}`;
     // From now on, losing the peer suspends all writes.
-    await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith', rate);
+    await this.#setup('disk-options', this.path, '--fencing=resource-and-stonith');
     const options = [...netOptions, `--shared-secret=${link.pair}`];
     await this.#setup('connect', resourceOf(this.#slot), ...this.#ends(link), ...options);
   }
