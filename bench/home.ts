@@ -1,5 +1,5 @@
 // Compares the replicated shared folders with a plain NFS server (sync, ext4, default mount options) on the same three machines, which have
-// their own kernels. Needs root and pip. RUNS sets the number of runs.
+// their own kernels. Needs root. RUNS sets the number of runs.
 import assert from 'node:assert/strict';
 import { cpSync, globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,9 @@ import { atHome } from '../test/harness/cluster/cluster.ts';
 import { copiesOn, formCluster, newStorageMachines } from '../test/harness/cluster/replicated.ts';
 import { must } from '../test/harness/command.ts';
 import { asRoot } from '../test/harness/journey.ts';
+import { kernelPackages } from '../test/harness/kernel/build.ts';
 import type { Host } from '../test/harness/lab/host.ts';
+import { installPackages } from '../test/harness/lab/requirements.ts';
 
 const runs = Number(process.env.RUNS ?? 3);
 const git = 'git -C repository -c user.name=a -c user.email=a -c gc.auto=0';
@@ -50,6 +52,7 @@ const median = (values: readonly number[]) => values.toSorted((x, y) => x - y)[v
 const spread = (values: readonly number[]) =>
   `${median(values).toPrecision(3)} s (${Math.min(...values).toPrecision(3)} to ${Math.max(...values).toPrecision(3)})`;
 
+installPackages('this benchmark', [...kernelPackages, 'python3-pip']);
 const wheel = numpyWheel();
 console.log('Starting three machines, which takes a few minutes.');
 const lab = await newStorageMachines({ hosts: 3 });
