@@ -17,14 +17,18 @@ let lab: Lab | undefined;
 /**
  * Returns a function that declares the next step of a journey. The steps after a failed one are skipped.
  * @param lacking why this journey cannot run on this computer. `make test-e2e` then fails
+ * @param timeoutMs of each step
  */
-export function journey(lacking?: string): (title: string, run: (t: TestContext) => Promise<void>) => void {
+export function journey(
+  lacking?: string,
+  timeoutMs = stepTimeoutMs,
+): (title: string, run: (t: TestContext) => Promise<void>) => void {
   const missing =
     missingForSystemd() ??
     missingForPackage() ??
     missingFor({ 'mkfs.ext4': 'e2fsprogs', python3: 'python3' }) ??
     lacking;
-  const test = testUnless(missing, stepTimeoutMs);
+  const test = testUnless(missing, timeoutMs);
   if (missing !== undefined) {
     test(`journey ${basename(process.argv[1] ?? '', '.test.ts')}`, () => {});
     return () => {};

@@ -11,7 +11,9 @@ import { groundWire } from '../../harness/lab/network.ts';
 import { ControlServer } from '../../harness/tailnet/control-server.ts';
 import { buildTools, missingForTailnet, tailscalePackage, toolsFolder } from '../../harness/tailnet/tools.ts';
 
-const step = journey(missingForKernel() ?? missingForTailnet());
+/** Beside another lab, the job has taken 28 minutes. */
+const timeoutMs = 3_600_000;
+const step = journey(missingForKernel() ?? missingForTailnet(), timeoutMs);
 const memoryMib = 1536;
 let a: Host;
 let b: Host;
@@ -21,7 +23,7 @@ step('two machines keep their copies over a real tailnet', async () => {
   const lab = await newStorageMachines({
     hosts: 3,
     wire: groundWire,
-    ownKernels: { hosts: 2, cpus: 2, memoryMib },
+    ownKernels: { hosts: 2, memoryMib },
   });
   [a, b] = lab.hosts as [Host, Host];
   const outside = lab.host('node-c');
@@ -29,9 +31,12 @@ step('two machines keep their copies over a real tailnet', async () => {
   const control = new ControlServer(outside);
   await control.start();
   const key = await control.createKey({ tags: ['tag:cluster'], isReusable: true });
-  for (const host of [a, b])
+  for (const host of [a, b]) {
     for (const { path, copy, text = '', mode = 0o644 } of tailscalePackage.entries)
       host.writeFile(path, copy ? readFileSync(copy) : text, { mode });
+    // On these kernels, tailscaled moves only some hundred packets a second.
+    await asRoot(host, 'echo TS_DEBUG_MTU=60000 >>/etc/default/tailscaled');
+  }
   // As in the image, there is no rpcbind.
   const signIn = `systemctl mask --now rpcbind.socket rpcbind; export TAILSCALE_AUTHKEY=${key} TAILSCALE_LOGIN_SERVER=${control.url}`;
   await asRoot(a, `${signIn}; clusterctl init --no-accounting --no-mpi; clusterctl user add ada`);
@@ -49,7 +54,9 @@ step('a job on the server writes twice its memory, while another job fills the m
     ),
   );
   const hold = (mib: number | string) =>
-    `python3 -c "import time; held = b'x' * (${mib} << 20); print('full', flush=True); time.sleep(1500)"`;
+    `python3 -c "import time; held = b'x' * (${mib} << 20); print('full', flush=True); time.sleep(${timeoutMs / 1000})"`;
+  // Both jobs share the only processor.
+  await asRoot(a, 'scontrol update PartitionName=$(sinfo -h -o %R | head -n 1) OverSubscribe=FORCE:2');
   await atHome(
     a,
     `sbatch -w node-a --mem=${forJobsMib - 100} -o filler <<'END'\n#!/bin/sh\n${hold(forJobsMib - 130)}\nEND`,
@@ -64,7 +71,7 @@ step('a job on the server writes twice its memory, while another job fills the m
   const startMs = performance.now();
   const write = `yes | dd of=large bs=1M count=${2 * memoryMib} iflag=fullblock conv=fsync`;
   const { exitCode, stderr } = await a.run(asUser(`cd; srun -w node-a --mem=100 sh -c '${write}'`), {
-    timeoutMs: 1_400_000,
+    timeoutMs,
   });
   assert.equal(exitCode, 0, stderr);
   t.diagnostic(

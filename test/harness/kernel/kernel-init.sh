@@ -38,6 +38,8 @@ options=(
   "vec0:transport=raw,ifname=lab-guest,depth=128,gro=1,mac=$mac" "vec1:transport=raw,ifname=control-guest,depth=128,gro=1,mac=$mac"
   # Stop at the first bad page or oops, before it looks like a fault of a program.
   panic_on_taint=0xa0
+  # As in the distributions' kernels. Debian 12's mount needs it for a loop device.
+  bdev_allow_write_mounted=1
   rootfstype=hostfs ro init=/run/checkout/test/harness/kernel/guest-init.sh "lab_name=$name" "lab_address=$address" "lab_mtu=$mtu"
 )
 # The kernel needs a descriptor for each of its processes.
