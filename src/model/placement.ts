@@ -76,7 +76,17 @@ type Merits = readonly (number | boolean)[];
 const compare = (a: Merits, b: Merits) =>
   a.map((each, at) => Number(each) - Number(b[at])).find(Boolean) ?? 0;
 
-/** The best two places. A copy moves only to a disk that somebody has given, or to the site of the other one, for which each write waits. */
+/** Whether the member's copy can still grow. A new place must have twice the size, so that the move is worth its resync. */
+function isRoomy(view: ClusterView, node: ViewNode): boolean {
+  const { capacityGib: room = Number.POSITIVE_INFINITY, sizeGib = 0 } = statusOf(node);
+  if (holdsCopy(view, node)) return sizeGib === 0 || room > sizeGib;
+  return room >= 2 * (view.storage.volume?.sizeGib ?? 0);
+}
+
+/**
+ * The best two places. A copy moves only to a disk that somebody has given, to the site of the other one, for which each write waits, or
+ * away from a full disk.
+ */
 export function wantedPlaces(view: ClusterView): readonly Place[] {
   const sites = sitesOf(view);
   const able = view.nodes.filter(
@@ -88,6 +98,7 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
     const merits = (node: ViewNode) => [
       view.storage.disks.findIndex(each => each.node === node.id),
       neighbours(node, partners) > 0,
+      isRoomy(view, node),
       holdsCopy(view, node),
       node.id === view.storage.volume?.server.node,
       neighbours(node, view.nodes),
@@ -104,17 +115,31 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
   return [...first, ...second].map(({ id }) => placeOn(view, id));
 }
 
+export function canStandbyServe(view: ClusterView): boolean {
+  const { standby, isStandbyCurrent = false } = view.storage.volume ?? {};
+  return isStandbyCurrent && isWorking(view, standby) && !statusOf(memberAt(view, standby)).obstacle;
+}
+
+const isOnlyVoter = ({ nodes }: ClusterView, id: string) =>
+  nodes.every(each => (each.standing === 'voter') === (each.id === id));
+
+/** Whether the server should go on alone now. Once the only voter has stopped, nobody could record that its copy is stale. */
+export function isStandbyExcused(view: ClusterView): boolean {
+  const [server, standby] = copiesOf(view.storage).map(each => memberAt(view, each));
+  if (!server || !standby || isEvacuating(server)) return false;
+  return isEvacuating(standby) && standby.drain?.phase === 'drained' && isOnlyVoter(view, standby.id);
+}
+
 /** Whether the standby can take over now, and would be the better server. */
 export function wantsHandover(view: ClusterView): boolean {
-  const { server, standby, isStandbyCurrent } = view.storage.volume ?? {};
-  if (!server || !standby || !isStandbyCurrent || !isWorking(view, standby)) return false;
-  if (statusOf(memberAt(view, standby)).obstacle) return false;
+  const { server, standby } = view.storage.volume ?? {};
+  if (!server || !standby || !canStandbyServe(view)) return false;
   const wanted = wantedPlaces(view);
   const merits = (copy: Copy) => [
     view.nodes.some(each => each.id === copy.node && !isEvacuating(each)),
     wanted.some(each => isSamePlace(each, copy)),
     // A server needs the log to go on without its standby, so the standby should not be the only voter.
-    view.nodes.every(each => (each.standing === 'voter') === (each.id === copy.node)),
+    isOnlyVoter(view, copy.node),
   ];
   return compare(merits(standby), merits(server)) > 0;
 }
@@ -149,7 +174,9 @@ function nextChange(view: ClusterView, volume: Volume): StorageChange | undefine
   // While the server is in doubt, the standby may be all that is left.
   if (!isServed(view)) return undefined;
   const grownGib = Math.min(capacityGib(view), statusOf(holder).wantedGib ?? 0);
-  return grownGib > sizeGib ? { kind: 'grow', sizeGib: grownGib } : standbyChange(view, volume);
+  // A member reports the room on its newest disk, where its copy may not be yet.
+  const areSettled = copiesOf(view.storage).every(each => isSamePlace(each, placeOn(view, each.node)));
+  return grownGib > sizeGib && areSettled ? { kind: 'grow', sizeGib: grownGib } : standbyChange(view, volume);
 }
 
 function standbyChange(view: ClusterView, { server, standby }: Volume): StorageChange | undefined {

@@ -6,7 +6,7 @@ import { followOperation } from '../follow.ts';
 import { homeTimeoutMsDefault } from '../limits.ts';
 import { detailFormats, formats, isTable, type Noun, print, printList } from '../output.ts';
 import { withProgress } from '../progress.ts';
-import { changeConfig } from '../settings.ts';
+import { changeConfig, configOf } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
 import { memberNamed } from './members.ts';
@@ -108,5 +108,9 @@ async function useDisk(
   const { operation } = await client.moveDisk({ member: id, path });
   note(shell, 'The move has started, and continues if you press Ctrl-C.');
   await followOperation(session, operation);
-  await print(session, { id, name, disk }, `${name} now keeps the shared folders on ${path}.\n`);
+  const text =
+    (await configOf(session)).config.home.storage === 'replicated'
+      ? `${name} now keeps the shared folders on ${path}.`
+      : `${name} will use ${path} after "clusterctl home set replicated".`;
+  await print(session, { id, name, disk }, `${text}\n`);
 }

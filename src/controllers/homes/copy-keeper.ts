@@ -17,7 +17,7 @@ import {
 } from '../../integrations/nfs/server.ts';
 import { guardsStorage } from '../../integrations/nftables/table.ts';
 import { isIpv4, storageReport } from '../../model/home.ts';
-import { memberAt, wantsHandover } from '../../model/placement.ts';
+import { canStandbyServe, isStandbyExcused, memberAt, wantsHandover } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import { type Copy, copiesOf, type StorageChange, type Volume } from '../../model/state/storage.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -56,7 +56,8 @@ export function ownCopies(host: Host, view: ClusterView): readonly Subject[] {
     });
 }
 
-function linkOf({ view, volume, copy }: Subject): Link | undefined {
+function linkOf({ view, volume, copy, isServer }: Subject): Link | undefined {
+  if (isServer && isStandbyExcused(view)) return undefined;
   const copies = copiesOf(view.storage);
   const peerIp =
     memberAt(
@@ -115,7 +116,11 @@ export class CopyKeeper {
     const { host, volume, copy, slot, image } = subject;
     switch (step) {
       case 'attach':
-        return await attach(subject);
+        return await attach(subject).catch(async error => {
+          if (subject.isServer && canStandbyServe(subject.view))
+            await this.#commit(subject, { kind: 'hand-over' });
+          throw error;
+        });
       case 'connect':
         return link && (await slot.connect(image, link));
       case 'disconnect':
@@ -157,8 +162,18 @@ export class CopyKeeper {
         this.#handovers = new Backoff(60_000, 3_600_000);
         return;
       case 'refuse':
-        throw lost(`DRBD reports that ${image.data} is ${(await slot.device.state())?.disk}`);
+        return await this.#resign(subject);
     }
+  }
+
+  /** The device stays open until the log knows, because a failed disk cannot note that it has missed writes. */
+  async #resign(subject: Subject): Promise<void> {
+    const { host, view, slot, image } = subject;
+    const state = await slot.device.state();
+    // DRBD would go on confirming writes that only the standby has.
+    if (state?.isPrimary && !state.isSuspended) await stopServer(host);
+    if (!canStandbyServe(view)) throw lost(`DRBD reports that ${image.data} is ${state?.disk}`);
+    await this.#commit(subject, { kind: 'resign' });
   }
 
   async #confirm(subject: Subject, isStandbyCurrent: boolean): Promise<void> {
@@ -183,7 +198,7 @@ async function attach({ host, volume, copy, isServer, slot, image }: Subject): P
     // An unfinished attempt may have taken the room.
     await new Image(host, `${image.folder}.new`).delete();
     await needRoom(host, copy, volume.sizeGib);
-    await image.create(volume.sizeGib, isServer);
+    await image.create(volume.sizeGib, isServer, copy.node);
   }
   // DRBD refuses a peer that is smaller than the volume has become meanwhile.
   if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);

@@ -32,7 +32,7 @@ export type CopyStep =
   | 'record-formatted'
   | 'serve'
   | 'hand-over'
-  /** The log names this copy as the server, but DRBD knows that it lacks writes. */
+  /** The log names this copy as the server, but DRBD knows that it lacks writes. The standby takes over if it can. */
   | 'refuse';
 
 /** Returns undefined if nothing is left to do. */

@@ -3,7 +3,7 @@ import { Backoff } from '../../host/backoff.ts';
 import { textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { mountDisk, mountedDisks, unmountDisk } from '../../integrations/drbd/disk.ts';
-import { Image, imageFolder, imagesOn, spareGib } from '../../integrations/drbd/image.ts';
+import { Image, imageFolder, imageGibMax, imagesOn, spareGib } from '../../integrations/drbd/image.ts';
 import { softwareObstacle, systemDiskObstacle } from '../../integrations/drbd/requirements.ts';
 import {
   hasOwnExports,
@@ -25,6 +25,8 @@ import {
 } from '../../model/home.ts';
 import {
   capacityGib,
+  isSamePlace,
+  isStandbyExcused,
   memberAt,
   placeOn,
   wantedSizeGib,
@@ -56,6 +58,7 @@ export class CopyRole implements RoleGroup {
   readonly #keeper: CopyKeeper;
   /** The last failure of each copy, by its ID. */
   readonly #failures = new Map<number, { error: ServiceError; attempts: Backoff; isDue: boolean }>();
+  readonly #noted = new Set<string>();
   #software = { obstacle: '', inputs: '' };
   #hasCopy = false;
   #isRestless = false;
@@ -73,7 +76,11 @@ export class CopyRole implements RoleGroup {
     const view = await this.#parts.view();
     if (!view.storage.volume) return '';
     const states = await Promise.all(slotsOf(host).map(({ device }) => device.state()));
-    const wishes = this.#hasCopy && [await wantedGib(host, view), wantsHandover(view)];
+    const wishes = this.#hasCopy && [
+      await wantedGib(host, view),
+      wantsHandover(view),
+      isStandbyExcused(view),
+    ];
     return JSON.stringify([states, wishes, await isServing(host), await hasOwnExports(host)]);
   }
 
@@ -95,8 +102,10 @@ export class CopyRole implements RoleGroup {
     this.#hasCopy = copies.length > 0;
     const states = await Promise.all(copies.map(({ slot }) => slot.device.state()));
     this.#isRestless =
-      Boolean(view.storage.volume?.standby) && states.some(each => each?.connection === 'StandAlone');
-    if (!waiting) await tidyUp(host, view, copies);
+      Boolean(view.storage.volume?.standby) &&
+      !isStandbyExcused(view) &&
+      states.some(each => each?.connection === 'StandAlone');
+    if (!waiting) for (const folder of await tidyUp(host, view, copies)) await this.#noteKept(view, folder);
     if (!usesReplicas(view) && !this.#hasCopy) return [];
     const report = await this.#report(host, view, copies);
     return [
@@ -116,12 +125,17 @@ export class CopyRole implements RoleGroup {
       const folder = (await slot.note())?.folder;
       if (folder === undefined || copies.some(({ image }) => image.folder === folder)) continue;
       await slot.close();
-      if (view.storage.volume) continue;
-      const message = `${view.self.name} keeps its copy of the former shared folders in ${folder}, which can be deleted.`;
-      await this.#parts.record([{ key: `kept ${folder}`, event: 'home.moved', message, fields: {} }]);
+      if (!view.storage.volume) await this.#noteKept(view, folder);
     }
     for (const subject of copies) if (await this.#stepOf(subject)) return true;
     return false;
+  }
+
+  async #noteKept(view: ClusterView, folder: string): Promise<void> {
+    if (this.#noted.has(folder)) return;
+    const message = `${view.self.name} keeps its copy of the former shared folders in ${folder}: delete it if no file is missing.`;
+    await this.#parts.record([{ key: `kept ${folder}`, event: 'home.moved', message, fields: {} }]);
+    this.#noted.add(folder);
   }
 
   async #stepOf(subject: Subject): Promise<boolean> {
@@ -150,10 +164,13 @@ export class CopyRole implements RoleGroup {
     const error = copies.map(errorOf).find(Boolean);
     // A copy that cannot grow still works.
     const lacksRoom = (each: Subject) => errorOf(each)?.reason === 'copy-no-room';
+    // A full system disk is no obstacle for a disk that was added since.
+    const isStuck = (each: Subject) =>
+      !each.isServer && lacksRoom(each) && isSamePlace(each.copy, placeOn(view, view.self.id));
     const working = copies.filter(each => !errorOf(each) || (each.isServer && lacksRoom(each)));
     const status: RoleStatus = {
       ...(await this.#offer(host, view, copies)),
-      ...(error && copies.some(each => !each.isServer && lacksRoom(each)) && { obstacle: error.message }),
+      ...(error && copies.some(isStuck) && { obstacle: error.message }),
       workingCopies: working.map(({ copy }) => copy.id),
       ...(server &&
         (await isServing(host)) && { servedCopy: server.copy.id, wantedGib: await wantedGib(host, view) }),
@@ -187,7 +204,7 @@ export class CopyRole implements RoleGroup {
     const spare = await spareGib(host, disk);
     // Rounded down to two digits, so that the report rarely changes.
     const unit = 10 ** Math.max(0, String(spare).length - 2);
-    return { disk, sizeGib, capacityGib: ownGib + spare - (spare % unit) };
+    return { disk, sizeGib, capacityGib: Math.min(imageGibMax, ownGib + spare - (spare % unit)) };
   }
 }
 
@@ -217,24 +234,33 @@ async function serverText({
   if (volume.isStandbyCurrent || (!standby && others.length === 0))
     return { reason: '', detail: `serves ${volume.sizeGib} GiB, which can grow to ${capacityGib(view)} GiB` };
   const { syncedPercent } = (await slot.device.state()) ?? {};
-  const progress = syncedPercent === undefined ? 'is not connected yet' : `has copied ${syncedPercent} %`;
+  const unconnected = isStandbyExcused(view) ? 'is drained' : 'is not connected yet';
+  const progress = syncedPercent === undefined ? unconnected : `has copied ${syncedPercent} %`;
   const why = standby
     ? `${standby.name} ${isHere(standby) ? progress : 'is offline: start it, or remove it'}`
     : others.map(each => `${each.name} ${whyNoCopy(view, each) || 'is about to get one'}`).join('; ');
   return { reason: 'one-copy', detail: `the shared folders have only one current copy: ${why}` };
 }
 
-/** Deletes the copies that the log has given up, and releases the disks that it no longer names. */
-async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<void> {
+/**
+ * Deletes the copies that the log has given up, and releases the disks that it no longer names. Resolves with the folders that stay because
+ * they are from an earlier membership of this machine. The log drops a removed member's copy even if it was the last, or the newest.
+ */
+async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[]): Promise<readonly string[]> {
   const { storage } = view;
-  if (!storage.volume) return;
+  if (!storage.volume) return [];
   const { name, replaced } = storage.volume;
   await stopIdleServer(host);
   if (copies[0]) await prepareServer(host, copies[0].slot.device.path, name);
   const needed = [placeOn(view, view.self.id), ...replaced, ...copies.map(({ copy }) => copy)];
+  const kept: string[] = [];
   for (const disk of ['', ...(await mountedDisks(host))]) {
-    for (const id of await imagesOn(host, disk, name))
-      if (isGivenUp(storage, id)) await new Image(host, imageFolder(disk, name, id)).delete();
+    for (const id of (await imagesOn(host, disk, name)).filter(each => isGivenUp(storage, each))) {
+      const image = new Image(host, imageFolder(disk, name, id));
+      if (['', view.self.id].includes(await image.creator())) await image.delete();
+      else kept.push(image.folder);
+    }
     if (disk !== '' && !needed.some(each => each.disk === disk)) await unmountDisk(host, disk);
   }
+  return kept;
 }

@@ -66,6 +66,8 @@ function problemWith({ path, kind, id }: WantedFolder, entry: Entry | undefined)
 }
 
 export class Entries {
+  /** The version of the users' settings for which this member has no quota left to set. */
+  quotaVersion = 0;
   readonly #quotas = new Quotas();
   /** The folders that the last attempt was for, and what went wrong. */
   #last = { wanted: '', attempts: new Backoff(5000, 300_000), problems: [] as readonly string[] };
@@ -87,6 +89,7 @@ export class Entries {
     const problems = isServer
       ? [...(await this.#quotas.keep(host, view, limitsOf(view, wanted, areOff)))]
       : [];
+    if (problems.length === 0) this.quotaVersion = view.settings.users?.version ?? 0;
     const isDue = missing.length > 0 || parents.some(path => isOpen(entries.get(path)));
     if (isDue && (storageInUse(view) !== 'replicated' || isServer)) {
       problems.push(...(await this.#create(host, view, missing)));

@@ -113,7 +113,11 @@ export class MountRole implements RoleGroup {
     return {
       state: isLocal && !warning ? 'released' : 'ready',
       settingsVersion,
-      status: { storage, ...quotaStatus(view), ...(homesWanted.length > 0 && { homesWanted }) },
+      status: {
+        storage,
+        ...(isServedHere(view) && { quotaVersion: this.#entries.quotaVersion }),
+        ...(homesWanted.length > 0 && { homesWanted }),
+      },
       ...space,
       ...warning,
     };
@@ -137,9 +141,6 @@ export class MountRole implements RoleGroup {
     return { state: 'starting', detail, status: { readyVersion: view.settings[service]?.version ?? 0 } };
   }
 }
-
-const quotaStatus = (view: ClusterView) =>
-  isServedHere(view) && { quotaVersion: view.settings.users?.version ?? 0 };
 
 /** The replicated storage counts what it can still grow by as free. @throws Waiting, ServiceError */
 async function spaceOf(host: Host, view: ClusterView): Promise<Space> {

@@ -11,6 +11,8 @@ import { folderOn } from './disk.ts';
 import { minorOf } from './drbd.ts';
 
 const gib = 2 ** 30;
+/** A file on ext4 ends just below 16 TiB. */
+export const imageGibMax = 16_383;
 const options = { timeoutMs: commandTimeoutMs };
 /** DRBD's bitmap has one bit for 4 KiB. */
 const bytesPerMetadataByte = 32_768;
@@ -67,11 +69,17 @@ export class Image {
     return (await this.#host.listFolder(dirname(this.folder))).includes(basename(this.folder));
   }
 
+  /** The ID of the member that has created the copy; empty if it is unfinished. */
+  creator(): Promise<string> {
+    return textOrEmpty(this.#host, `${this.folder}/member`);
+  }
+
   /** The folder gets its name when it is complete. @param isFirst whether it gets an empty file system, instead of a resync */
-  async create(sizeGib: number, isFirst: boolean): Promise<void> {
+  async create(sizeGib: number, isFirst: boolean, creator: string): Promise<void> {
     const [host, draft] = [this.#host, new Image(this.#host, `${this.folder}.new`)];
     await draft.delete();
     await host.ensureFolder(draft.folder, { mode: 0o700 });
+    await host.writeFile(`${draft.folder}/member`, creator, { mode: 0o600 });
     // On btrfs, overwriting needs new space unless copy-on-write is off. The other file systems refuse this, and need nothing.
     await host.run('chattr', ['+C', draft.folder], options);
     // The metadata cannot grow, so allow for a disk that does.
@@ -100,7 +108,7 @@ export class Image {
     }
   }
 
-  /** The space that the image has on its disk, in whole GiB. A resync and fstrim(8) punch holes into it. */
+  /** The space that the image has on its disk, in whole GiB. fstrim(8) punches holes into it. */
   async reservedGib(): Promise<number> {
     const stdout = await this.#run('stat', '--format=%b %B', this.data);
     const [blocks = 0, blockBytes = 0] = stdout.split(' ').map(Number);

@@ -14,6 +14,8 @@ export const volumeFolder = `${runFolder}/volume`;
 export const exportedFolder = `${volumeFolder}/files`;
 const exportsFile = `${runFolder}/exports`;
 const scriptFile = `${runFolder}/start-nfsd.sh`;
+/** The kernel's settings from before the server started. */
+const formerFile = `${runFolder}/sysctl.conf`;
 
 export const volumeUnit = 'clusteros-home-volume.service';
 export const serverUnit = 'clusteros-home-nfsd.service';
@@ -87,7 +89,7 @@ ${ownSettings}
 ExecStart=unshare --uts sh ${scriptFile}
 ExecStopPost=rpc.nfsd 0
 ExecStopPost=exportfs -f
-ExecStopPost=sysctl --quiet fs.leases-enable=1`,
+ExecStopPost=-sysctl --quiet --load=${formerFile}`,
     ...Object.fromEntries(
       distributionUnits.map(unit => [`${unit}.d/clusteros.conf`, `ConditionPathExists=!${volumeFolder}`]),
     ),
@@ -148,7 +150,7 @@ export async function keepExports(host: Host, addresses: readonly string[]): Pro
 /** Loads the units. A standby does that too, which shortens the pause when it takes over. @throws ServiceError */
 export async function prepareServer(host: Host, device: string, volume: string): Promise<void> {
   await keepFiles(host, {
-    [scriptFile]: withVariables(script, { port: nfsPort, name: `clusteros-${volume}` }),
+    [scriptFile]: withVariables(script, { port: nfsPort, name: `clusteros-${volume}`, former: formerFile }),
   });
   await keepUnits(host, unitTexts(device));
 }

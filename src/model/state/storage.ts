@@ -51,6 +51,8 @@ export const storageChange = z.discriminatedUnion('kind', [
   change('confirm', { isStandbyCurrent: z.boolean() }),
   /** The two copies swap their roles. */
   change('hand-over', {}),
+  /** The server's copy has failed. The two swap their roles, and it is stale. */
+  change('resign', {}),
   change('place-standby', { place }),
   change('drop-standby', {}),
   change('grow', { sizeGib: count }),
@@ -104,7 +106,9 @@ function changedVolume(
       if (!change.isStandbyCurrent) return { ...volume, isStandbyCurrent: false };
       return standby && { ...volume, isStandbyCurrent: true, replaced: [] };
     case 'hand-over':
-      return standby && volume.isStandbyCurrent ? { ...volume, server: standby, standby: server } : undefined;
+    case 'resign':
+      if (!standby || !volume.isStandbyCurrent) return undefined;
+      return { ...volume, server: standby, standby: server, isStandbyCurrent: change.kind === 'hand-over' };
     case 'place-standby':
       return {
         ...volume,

@@ -5,10 +5,10 @@ import type { Host } from '../../host/host.ts';
 import { hasSystemd, systemctl } from '../../host/systemd.ts';
 import { k3sDisruptions } from '../../integrations/k3s/leader/availability.ts';
 import { rebootsIn, stepOf } from '../../model/operations.ts';
-import { homeDisruptions } from '../../model/placement.ts';
+import { homeDisruptions, isServed, isStandbyExcused } from '../../model/placement.ts';
 import type { Condition } from '../../model/report.ts';
 import { oneLine, ServiceError, serviceErrorFrom } from '../../model/service-error.ts';
-import { isOnLoopback } from '../../model/view.ts';
+import { type ClusterView, isOnLoopback } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { obstacleTo, rebootTimeoutMs } from './reboot.ts';
@@ -18,6 +18,12 @@ export const quorums = [
   { name: 'home', disruptions: homeDisruptions },
   { name: 'k3s', disruptions: k3sDisruptions },
 ];
+
+/** This takes only seconds, so even a forced reboot waits. */
+const storageObstacle = (view: ClusterView) =>
+  view.storage.volume?.isStandbyCurrent && isStandbyExcused(view) && isServed(view)
+    ? 'the server of the shared folders still waits for the second copy'
+    : '';
 
 const ready = {
   service: 'reboot',
@@ -67,7 +73,7 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
         const own = view.nodes.find(each => each.id === view.self.id);
         if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
         // This agent may have been cut off since the leader decided.
-        const obstacle = obstacleTo(view, quorums, operation, own);
+        const obstacle = obstacleTo(view, quorums, operation, own) || storageObstacle(view);
         if (obstacle !== '')
           return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
         if (isExempt(view) || !(await hasSystemd(host)))

@@ -15,6 +15,7 @@ import { missingForKernel } from '../../harness/kernel/build.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
 const guide = new Guide('faults/home/copies.test.ts');
@@ -23,18 +24,18 @@ let a: Host;
 let b: Host;
 let c: Host;
 
+const untilServer = (name: string | undefined) =>
+  waitFor(async () => (await copiesOn(a)).join().startsWith(`${name},`), {
+    what: `${name} to serve`,
+    timeoutMs: 300_000,
+  });
+
 step('a second machine with an NFS server of its own gets no copy, and status says why', async () => {
   lab = await newStorageMachines({
     hosts: 3,
     tree: debianTree('bookworm', loginPackages),
   });
   [a, b, c] = lab.hosts as [Host, Host, Host];
-  // Debian 12's mount cannot put btrfs on a loop device of this kernel, which lacks BLK_DEV_WRITE_MOUNTED.
-  for (const host of lab.hosts)
-    await asRoot(
-      host,
-      "echo 'none /scratch tmpfs mode=755,size=20G' >>/etc/fstab; mount --mkdir /scratch; sync",
-    );
   await formCluster([a]);
   await asRoot(b, "echo '/opt *(ro,no_subtree_check)' >/etc/exports");
   await joinCluster(b, a);
@@ -42,6 +43,18 @@ step('a second machine with an NFS server of its own gets no copy, and status sa
   await runJobOn(b);
   await asRoot(b, ': >/etc/exports');
   await waitForHealthy(a);
+});
+
+step('of two machines, the only voter is rebooted, and the other one goes on writing', async t => {
+  const writer = await SyncedWriter.start(b, 'voter');
+  await asRoot(b, 'clusterctl member reboot node-a --force --yes --no-wait');
+  await waitFor(() => !a.isOn, { what: 'the shutdown', timeoutMs: 600_000 });
+  await lab.powerOff(a.name);
+  await writer.goesOn();
+  await boot(lab, a);
+  await waitForHealthy(a);
+  await untilServer(a.name);
+  t.diagnostic(await writer.finish(a));
   await joinCluster(c, a);
   await waitForHealthy(a);
   assert.deepEqual(await copiesOn(c), ['node-a', 'node-b']);
@@ -106,6 +119,16 @@ step(
   },
 );
 
+step("the server's disk fails under a writer, and its standby takes over", async t => {
+  const [server = '', standby] = await copiesOn(a);
+  const writer = await SyncedWriter.start(a, 'disk');
+  // This is what DRBD does after an I/O error.
+  await asRoot(lab.host(server), 'drbdsetup detach /dev/drbd14? --force');
+  await untilServer(standby);
+  await waitForHealthy(a);
+  t.diagnostic(await writer.finish(a));
+});
+
 step('a server that is lost is removed, and its standby takes over', async t => {
   const [lost = '', standby] = await copiesOn(a);
   const writer = await SyncedWriter.start(a, 'lost');
@@ -116,4 +139,14 @@ step('a server that is lost is removed, and its standby takes over', async t => 
   assert.deepEqual((await copiesOn(a)).toSorted(), ['node-a', standby]);
   t.diagnostic(await writer.finish(a));
   guide.assertFinished();
+  const former = lab.host(lost);
+  await boot(lab, former);
+  await asRoot(former, 'clusterctl leave --yes --force --keep-packages');
+  await joinCluster(former, a);
+  await untilOutput(
+    a,
+    'clusterctl events',
+    new RegExp(`${lost} keeps its copy of the former shared folders`),
+  );
+  await asRoot(former, 'test -s /srv/clusteros/home-*/files.img');
 });

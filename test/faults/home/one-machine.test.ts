@@ -55,6 +55,14 @@ step('a restore keeps the holes of a file, and stops at the quota like any other
   await asRoot(a, 'clusterctl user set ada --quota none');
 });
 
+step('a quota that cannot be set is not reported as in effect', async () => {
+  await asRoot(a, 'chmod a-x /usr/sbin/xfs_quota');
+  const { exitCode, text } = await attempt(a, 'clusterctl user set bob --quota 1T --timeout 30s');
+  assert.notEqual(exitCode, 0);
+  assert.match(text, /setting the quotas/);
+  await asRoot(a, 'chmod a+x /usr/sbin/xfs_quota; clusterctl user set bob --quota none');
+});
+
 step('the volume grows by itself, one person cannot fill it, and the system keeps its room', async () => {
   const fill = (user: string) =>
     `runuser -u ${user} -- bash -c 'cd; for n in {1..200}; do fallocate -l 100M fill$n || break; sleep 1; done' 2>&1`;

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import {
   decideStorage,
   homeWork,
+  isStandbyExcused,
   removalDisruption,
   wantedSizeGib,
   wantsHandover,
@@ -197,6 +198,43 @@ test('the volume grows in steps, and only as far as both disks allow', () => {
   );
   lab.settle();
   assert.equal(lab.storage.volume?.sizeGib, 6);
+});
+
+test('a copy leaves a full disk, but only for one with twice the room', () => {
+  const lab = new Lab(
+    { a: {}, b: { status: { sizeGib: 4, capacityGib: 4 } }, c: { status: { capacityGib: 7 } } },
+    storageOn('a', 'b'),
+  );
+  assert.equal(lab.settle(), '');
+  lab.members.c = { status: { capacityGib: 8 } };
+  assert.equal(lab.settle(), 'a+c');
+});
+
+test('the volume does not grow into a disk that its copy has not reached', () => {
+  const lab = new Lab({ a: { status: { wantedGib: 9 } }, b: {} }, storageOn('a', 'b'));
+  lab.apply({ kind: 'add-disk', place: { node: 'b', disk: '1' } });
+  assert.equal(lab.settle(), 'a+b1');
+  assert.equal(lab.storage.volume?.sizeGib, 9);
+});
+
+test('a server whose copy has failed is stale from the entry that replaces it', () => {
+  const lab = new Lab({}, storageOn('a', 'b'));
+  lab.apply({ kind: 'resign' });
+  assert.equal(lab.storage.volume?.server.node, 'b');
+  for (const kind of ['resign', 'hand-over'] as const)
+    assert.throws(() => lab.apply({ kind }), /unsafe-storage-change/);
+});
+
+test('the server goes on alone before the only voter may stop, and for no other standby', () => {
+  const isExcused = (phase: 'draining' | 'drained', standing: ViewNode['standing']) =>
+    isStandbyExcused(
+      new Lab({ a: { drain: { ...operatorDrain('fans'), phase } }, b: { standing } }, storageOn('b', 'a'))
+        .view,
+    );
+  assert.deepEqual(
+    [isExcused('drained', 'learner'), isExcused('draining', 'learner'), isExcused('drained', 'voter')],
+    [true, false, false],
+  );
 });
 
 test('no volume is created beside one of GlusterFS', () => {
