@@ -134,8 +134,8 @@ export class CopyRole implements RoleGroup {
   async #noteKept(view: ClusterView, folder: string): Promise<void> {
     if (this.#noted.has(folder)) return;
     const message = `${view.self.name} keeps its copy of the former shared folders in ${folder}: delete it if no file is missing.`;
-    await this.#parts.record([{ key: `kept ${folder}`, event: 'home.moved', message, fields: {} }]);
-    this.#noted.add(folder);
+    if (await this.#parts.record([{ key: `kept ${folder}`, event: 'home.moved', message, fields: {} }]))
+      this.#noted.add(folder);
   }
 
   async #stepOf(subject: Subject): Promise<boolean> {

@@ -139,14 +139,4 @@ step('a server that is lost is removed, and its standby takes over', async t => 
   assert.deepEqual((await copiesOn(a)).toSorted(), ['node-a', standby]);
   t.diagnostic(await writer.finish(a));
   guide.assertFinished();
-  const former = lab.host(lost);
-  await boot(lab, former);
-  await asRoot(former, 'clusterctl leave --yes --force --keep-packages');
-  await joinCluster(former, a);
-  await untilOutput(
-    a,
-    'clusterctl events',
-    new RegExp(`${lost} keeps its copy of the former shared folders`),
-  );
-  await asRoot(former, 'test -s /srv/clusteros/home-*/files.img');
 });

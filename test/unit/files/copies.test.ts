@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CopyFacts, nextCopyStep } from '../../../src/controllers/homes/copy-plan.ts';
+import { CopyRole } from '../../../src/controllers/homes/copy-role.ts';
 import { homesController } from '../../../src/controllers/homes/homes.ts';
 import { stateIn } from '../../../src/integrations/drbd/drbd.ts';
 import { machineObstacle } from '../../../src/integrations/drbd/requirements.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
-import { clusterView, viewNode } from '../integrations/views.ts';
+import { clusterView, storageOn, viewNode } from '../integrations/views.ts';
 
 /** @param line a device in /proc/drbd */
 const stepFor = (line: string, change: Partial<CopyFacts> = {}) =>
@@ -65,6 +66,27 @@ test('a machine says what keeps it from having a copy', async () => {
   assert.equal(await machineObstacle(host), '');
   host.put('/etc/exports.d/zfs.exports', '/tank *(rw)\n');
   assert.equal(await machineObstacle(host), 'has an NFS server of its own');
+});
+
+test('a member deletes a copy that was given up, but not one from its earlier membership', async () => {
+  const view = clusterView({
+    self: { id: 'c', name: 'c', ip: '100.64.0.3' },
+    nodes: [viewNode({ id: 'c' })],
+    storage: { ...storageOn('a', 'b'), version: 9 },
+  });
+  const host = new MemoryHost();
+  host.programs.set('rm', () => ({}));
+  host.put('/srv/clusteros/home-c-0-4/member', 'c');
+  host.put('/srv/clusteros/home-c-0-5/member', 'removed');
+  const messages: string[] = [];
+  await new CopyRole({
+    view: async () => view,
+    catchUp: () => assert.fail(),
+    changeStorage: () => assert.fail(),
+    record: async events => messages.push(...events.map(({ message }) => message)) > 0,
+  }).pass(host, view);
+  assert.match(host.commands.join('\n'), /^rm .*home-c-0-4\.new$/);
+  assert.match(messages.join(), /^c keeps its copy .*home-c-0-5:/);
 });
 
 test('an agent that finds a GlusterFS volume changes nothing, and names the way through the backup', async t => {
