@@ -19,7 +19,8 @@ export const quorums = [
   { name: 'k3s', disruptions: k3sDisruptions },
 ];
 
-/** This takes only seconds, so even a forced reboot waits. */
+/** The server needs only seconds to go on alone, so even a forced reboot waits for it, but no longer than this. */
+const storageWaitMs = 120_000;
 const storageObstacle = (view: ClusterView) =>
   view.storage.volume?.isStandbyCurrent && isStandbyExcused(view) && isServed(view)
     ? 'the server of the shared folders still waits for the second copy'
@@ -44,6 +45,7 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
   const begunFile = `${dataDir}/reboot`;
   let isWaiting = false;
   let asked = '';
+  let due = { name: '', atMs: 0 };
   const reboot = async (host: Host, name: string) => {
     // Unlike "systemctl reboot", this does not go through logind, where a user's session could refuse it.
     await systemctl(host, 'start', '--no-block', '--job-mode=replace-irreversibly', 'reboot.target');
@@ -72,8 +74,11 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
         // After a restart, the saved state may still show a reboot that has been cancelled since. Nobody confirms an observer's state.
         const own = view.nodes.find(each => each.id === view.self.id);
         if (!own || (!view.isCurrent && own.standing !== 'observer')) return [];
+        if (due.name !== name) due = { name, atMs: view.wallMs };
         // This agent may have been cut off since the leader decided.
-        const obstacle = obstacleTo(view, quorums, operation, own) || storageObstacle(view);
+        const obstacle =
+          obstacleTo(view, quorums, operation, own) ||
+          (view.wallMs - due.atMs < storageWaitMs ? storageObstacle(view) : '');
         if (obstacle !== '')
           return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
         if (isExempt(view) || !(await hasSystemd(host)))
