@@ -11,6 +11,7 @@ const guide = new Guide('faults/home/restores.test.ts');
 
 step('users restore deleted files from the backup, and keep their newer work', async () => {
   const [a, b, c] = (await newFullLab(3)).hosts as [Host, Host, Host];
+  await asRoot(a, 'clusterctl project add vision --member ada');
   await atHome(b, `${fillHome}; mkdir -p p/{a,b,c}; touch p/{a,b,c}/file`);
   await guide.follow('Back up the home folders', shellOn(a, '/root'));
   await waitForHealthy(c);
