@@ -78,7 +78,7 @@ export function rebootGroup(dataDir: string, isExempt = isOnLoopback): RoleGroup
         // This agent may have been cut off since the leader decided.
         const obstacle =
           obstacleTo(view, quorums, operation, own) ||
-          (view.wallMs - due.atMs < storageWaitMs ? storageObstacle(view) : '');
+          (Math.abs(view.wallMs - due.atMs) < storageWaitMs ? storageObstacle(view) : '');
         if (obstacle !== '')
           return [{ ...report, state: 'starting', detail: oneLine(`not rebooting yet: ${obstacle}`) }];
         if (isExempt(view) || !(await hasSystemd(host)))
