@@ -257,7 +257,7 @@ async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[])
   for (const disk of ['', ...(await mountedDisks(host))]) {
     for (const id of (await imagesOn(host, disk, name)).filter(each => isGivenUp(storage, each))) {
       const image = new Image(host, imageFolder(disk, name, id));
-      if (['', view.self.id].includes(await image.creator())) await image.delete();
+      if (!(await image.exists()) || (await image.creator()) === view.self.id) await image.delete();
       else kept.push(image.folder);
     }
     if (disk !== '' && !needed.some(each => each.disk === disk)) await unmountDisk(host, disk);

@@ -69,7 +69,7 @@ export class Image {
     return (await this.#host.listFolder(dirname(this.folder))).includes(basename(this.folder));
   }
 
-  /** The ID of the member that has created the copy; empty if it is unfinished. */
+  /** The ID of the member that has created the copy; empty if that is unknown. */
   creator(): Promise<string> {
     return textOrEmpty(this.#host, `${this.folder}/member`);
   }

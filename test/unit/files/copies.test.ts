@@ -78,6 +78,7 @@ test('a member deletes a copy that was given up, but not one from its earlier me
   host.programs.set('rm', () => ({}));
   host.put('/srv/clusteros/home-c-0-4/member', 'c');
   host.put('/srv/clusteros/home-c-0-5/member', 'removed');
+  host.put('/srv/clusteros/home-c-0-6/files.img', 'of an unknown member');
   const messages: string[] = [];
   await new CopyRole({
     view: async () => view,
