@@ -40,6 +40,9 @@ export async function prune(
   const pinned = new Pins(top).expire(nowMs);
   const ids = old.map(({ id }) => id).filter(id => !pinned.includes(id));
   work.progress('deleting old backups');
-  if (ids.length > 0) await restic.run(['forget', '--prune', ...ids]);
+  if (ids.length === 0) return null;
+  // A task that was killed has left its lock, which restic would wait for in vain.
+  await restic.run(['unlock']);
+  await restic.run(['forget', '--prune', ...ids]);
   return null;
 }

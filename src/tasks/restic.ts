@@ -183,7 +183,7 @@ export class Restic {
 
   #command(account: Account | undefined): Command {
     const restic = [program, '--json', '--retry-lock=10m', ...this.#sftpOption()];
-    // Without this capability, restic does not see the attributes that replicated storage keeps on its copies.
+    // Without this capability, restic does not see the trusted attributes, in which a file system such as Lustre keeps its own data.
     if (!account) return ['setpriv', '--bounding-set=-sys_admin', ...restic];
     // restic must read the repository and its password, and start ssh as root. The user lacks these capabilities, so she can neither
     // trace the process nor read its memory (ptrace(2), "Ptrace access mode checking"). None of them lets it write more than she can.

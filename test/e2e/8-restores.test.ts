@@ -148,7 +148,12 @@ test('a partial backup is never the default, and pushes no complete one out', as
     (await bench.run('list', bench.reader())).result?.map(each => each.isPartial),
     [true, true, false],
   );
-  await bench.prune();
+  // And this one while it has locked the repository.
+  const locks = () => readdirSync(`${bench.repository.address}/locks`).filter(name => name.length === 64);
+  const older = locks();
+  await bench.backUp({ when: () => locks().some(name => !older.includes(name)) });
+  assert.notDeepEqual(locks(), []);
+  assert.equal((await bench.prune()).state, 'done');
   await bench.restore(ada, { path: `${home}/p` });
   assert.equal(bench.shell('cat home/ada/p/file'), 'good\n');
 });
