@@ -131,7 +131,8 @@ ps -o user= $pid; timeout 3 strace -o /dev/null -p $pid; (: <>/proc/$pid/mem); :
   const job = await submit('eve', '', 'touch $TMPDIR/file; echo $TMPDIR');
   assert.match(await login('eve', attack('rm')), refused);
   await untilState(job, /COMPLETED/);
-  assert.match(await login('eve', `clusterctl job show ${job} >shown & ${attack('timeout')}`), refused);
+  // It prints its progress while it is held up.
+  assert.match(await login('eve', `clusterctl job show ${job} &>shown & ${attack('timeout')}`), refused);
   await root('mv rm timeout /usr/bin');
   const [tmpdir] =
     /\/scratch\/eve\/\S+/.exec(await login('eve', `clusterctl job show ${job}`)) ?? assert.fail('no output');
