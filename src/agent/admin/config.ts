@@ -16,6 +16,7 @@ import {
 } from '../../model/config.ts';
 import { type Circumstances, idleAfter } from '../../model/effects.ts';
 import { tagsIn } from '../../model/members.ts';
+import { runningOperations, stepIndexOf } from '../../model/operations.ts';
 import type { Refused } from '../../model/schema.ts';
 import type { CommandOf } from '../../model/state/command.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -292,6 +293,11 @@ export function pendingOf(agent: Agent, names: readonly string[]): { section: st
         told.find(each => each.state === 'failing') ?? told.find(each => each.state === 'starting');
       return { name: agent.nameOf(id), detail: (unfinished ?? told[0])?.detail };
     });
+    if (waiting.length === 0) return [];
+    // The members only know that they wait for the move, and not what holds it up.
+    const move = runningOperations(agent.state, 'move-storage').find(({ service }) => service === section);
+    const obstacle = move?.steps[stepIndexOf(move)]?.detail;
+    if (obstacle) return { section, detail: obstacle };
     // Thirty members usually wait for the same thing.
     const texts = [...Map.groupBy(waiting, ({ detail }) => detail)].map(([detail, same]) => {
       const names = listed(same.map(({ name }) => name).sort());
@@ -300,7 +306,7 @@ export function pendingOf(agent: Agent, names: readonly string[]): { section: st
         ? `${names}: ${detail}`
         : `${names} ${has} not yet reported that ${it} using the latest settings`;
     });
-    return texts.length === 0 ? [] : { section, detail: texts.sort().join('; ') };
+    return { section, detail: texts.sort().join('; ') };
   });
 }
 

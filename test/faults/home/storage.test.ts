@@ -9,6 +9,7 @@ import { asRoot, newLab, waitForHealthy } from '../../harness/journey.ts';
 import type { Host } from '../../harness/lab/host.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 import { testUnless } from '../../harness/test-unless.ts';
+import { waitFor } from '../../harness/wait-for.ts';
 
 const test = testUnless(missingForSoak(), 900_000);
 const guide = new Guide('faults/home/storage.test.ts');
@@ -113,8 +114,12 @@ test('a lab that shares /home itself keeps its homes there', async () => {
 });
 
 test('a server that cannot be mounted stops no job, and the operator can turn back', async () => {
-  const { text } = await attempt(a, 'clusterctl home set 100.64.0.99:/export --yes --timeout 15s');
-  assert.match(text, /prepare/);
+  const command = await a.spawn(['clusterctl', 'home', 'set', '100.64.0.99:/export', '--yes']);
+  await waitFor(() => command.stderr.some(line => /^node-.: mount\.nfs/.test(line)), {
+    what: 'the command to say why it waits',
+    timeoutMs: 240_000,
+  });
+  command.kill('SIGINT');
   await runJobOn(b);
   await guide.follow('clusterctl home set /lustre/lab', shellOn(a, '/root'));
   await waitForHealthy(a);
