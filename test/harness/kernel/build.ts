@@ -36,6 +36,12 @@ const fixes = [
     wrong: '!!(signals_pending & SIGALRM_MASK)',
     right: '!!signals_pending',
   },
+  // Every lock that disables interrupts makes two system calls to hold off the other processors, even if there are none.
+  {
+    file: 'arch/um/os-Linux/smp.c',
+    wrong: 'if (sigprocmask(enable',
+    right: 'if (uml_ncpus > 1 && sigprocmask(enable',
+  },
   // The kubelet does not start unless /proc/cpuinfo has a clock speed.
   { file: 'arch/um/kernel/um_arch.c', wrong: ': UML\\n', right: ': UML\\ncpu MHz\\t\\t: 1000.000\\n' },
 ];
@@ -67,7 +73,7 @@ export function missingForKernel(): string | undefined {
  */
 export async function buildKernel(report: (line: string) => void = console.error): Promise<void> {
   if (existsSync(kernelFile)) return;
-  report(`compiling ${kernelFile} (10 to 15 minutes on two cores, once per machine)`);
+  report(`compiling ${kernelFile} (10 to 25 minutes on two cores, once per machine)`);
   using work = mkdtempDisposableSync(join(tmpdir(), 'clusteros-kernel-'));
   const cwd = unpackSource(work.path, report);
   for (const { file, wrong, right } of fixes)
