@@ -12,7 +12,15 @@ import { buildKernel, missingForKernel } from './harness/kernel/build.ts';
 import { installPackages, isRoot, missingForSystemd } from './harness/lab/requirements.ts';
 import { missingForPackage } from './harness/package/requirements.ts';
 import { suitePackages } from './harness/packages.ts';
-import { count, errors, killStuckFiles, prepare, results, startFiles } from './harness/runner.ts';
+import {
+  count,
+  errors,
+  type FileResult,
+  killStuckFiles,
+  prepare,
+  results,
+  startFiles,
+} from './harness/runner.ts';
 import { buildTools, missingForTailnet } from './harness/tailnet/tools.ts';
 
 const root = new URL('..', import.meta.url).pathname;
@@ -158,28 +166,48 @@ async function runQuickTests(): Promise<void> {
   await finishSimulation();
 }
 
-/** Runs one file at a time, because a cluster can use all cores. Prints a line for each area at the end. */
+/** These journeys mostly wait, so two run at once. The longest come first, so that the last ones end together. */
+const lightJourneys = ['upgrade', 'install', 'config-and-api', 'attacks', 'power-cuts', 'restores'];
+
+/** The areas in the order in which they run. Most run one file at a time, because a cluster can use all cores. */
+function batches(): readonly { readonly names: readonly string[]; readonly filesAtOnce: number }[] {
+  const light = suite === 'e2e' ? lightJourneys.filter(each => asked.includes(each)) : [];
+  // Compiling k3s may take all the time that is left.
+  const isLast = (area: string) => Number(area === 'kubernetes');
+  const others = asked
+    .filter(area => !light.includes(area))
+    .toSorted((a, b) => isLast(a) - isLast(b))
+    .map(area => ({ names: [area], filesAtOnce: area === 'simulation' ? simulationsAtOnce : 1 }));
+  return light.length > 0 ? [{ names: light, filesAtOnce: 2 }, ...others] : others;
+}
+
+/** Returns the line of an area for the summary, and counts a journey that did not run as failed. */
+function judge(area: string, files: readonly FileResult[]): string {
+  const time = `${area} (${files.reduce((sum, { seconds }) => sum + seconds, 0)} s)`;
+  if (files.some(each => each.hasFailed)) return `FAILED   ${time}`;
+  if (files.some(({ passed, skipped }) => passed > 0 && (suite !== 'e2e' || skipped === 0)))
+    return `PASSED   ${time}`;
+  if (suite === 'e2e' && !outOfTime.has(area)) count(`the journey ${area} did not run`, false);
+  return `NOT RUN  ${area}`;
+}
+
+/** Prints a line for each area at the end. */
 async function runAreas(): Promise<void> {
   if (suite !== 'vm' && missingForPackage() === undefined)
     await prepare('build the package', () => {
       process.env.CLUSTEROS_TEST_PACKAGE = packageFile();
     });
   const lines = new Map(asked.map(area => [area, '']));
-  // Compiling k3s may take all the time that is left.
-  const isLast = (area: string) => Number(area === 'kubernetes');
-  for (const area of asked.toSorted((a, b) => isLast(a) - isLast(b))) {
-    const { passed, failed } = results;
-    const skippedBefore = results.skipped.length;
-    await prepareArea(area);
-    const startMs = Date.now();
-    await startFiles(area, areas[area] ?? [], area === 'simulation' ? simulationsAtOnce : 1)();
-    const time = `${area} (${Math.round((Date.now() - startMs) / 1000)} s)`;
-    if (results.failed > failed) lines.set(area, `FAILED   ${time}`);
-    else if (results.passed > passed && (suite !== 'e2e' || results.skipped.length === skippedBefore))
-      lines.set(area, `PASSED   ${time}`);
-    else {
-      lines.set(area, `NOT RUN  ${area}`);
-      if (suite === 'e2e' && !outOfTime.has(area)) count(`the journey ${area} did not run`, false);
+  for (const { names, filesAtOnce } of batches()) {
+    for (const area of names) await prepareArea(area);
+    const ended = await startFiles(
+      names.join(', '),
+      names.flatMap(area => areas[area] ?? []),
+      filesAtOnce,
+    )();
+    for (const area of names) {
+      const own = ended.filter(({ file }) => areas[area]?.includes(file));
+      lines.set(area, judge(area, own));
     }
   }
   console.log(`\n${[...lines.values()].join('\n')}`);

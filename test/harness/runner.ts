@@ -1,6 +1,6 @@
 // Runs test files and other checks for test/run.ts, and counts the results.
 import { readdirSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { resolve } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 
@@ -50,10 +50,24 @@ export function killStuckFiles(): void {
   }, 5000).unref();
 }
 
+export interface FileResult {
+  readonly file: string;
+  seconds: number;
+  /** Also true if the file has crashed outside its tests. */
+  hasFailed: boolean;
+  passed: number;
+  skipped: number;
+}
+
 /** Starts running test files. @returns a function that prints their results, and resolves when all files have finished */
-export function startFiles(name: string, files: readonly string[], concurrency: number): () => Promise<void> {
+export function startFiles(
+  name: string,
+  files: readonly string[],
+  concurrency: number,
+): () => Promise<readonly FileResult[]> {
   const events = run({ files: [...files], concurrency, timeout: fileLimitMs });
-  const times: { readonly file: string; readonly seconds: number }[] = [];
+  const all = files.map((file): FileResult => ({ file, seconds: 0, hasFailed: true, passed: 0, skipped: 0 }));
+  const resultOf = (path = '') => all.find(({ file }) => resolve(file) === resolve(path));
   const startedAt = Date.now();
   events.on('test:pass', ({ name: title, skip, details }) => {
     if (details.type === 'suite') return;
@@ -68,22 +82,25 @@ export function startFiles(name: string, files: readonly string[], concurrency: 
     console.log(error);
     errors.push(error.trim().split('\n', errorLinesKept).join('\n'));
   });
-  events.on('test:summary', ({ file: path, duration_ms: ms }) => {
-    if (path === undefined) return;
-    times.push({ file: relative('.', path), seconds: Math.ceil(ms / 1000) });
+  events.on('test:summary', ({ file, counts: { passed, skipped } }) => {
+    const result = resultOf(file);
+    if (result) Object.assign(result, { passed, skipped });
   });
-  // The reporter keeps the order of the files, so a long file delays the results of the files that run next to it.
-  if (name === 'files' && concurrency > 1)
-    events.on('test:complete', ({ name: title, details }) => {
-      if (files.includes(title))
-        console.log(`${title} ended after ${Math.ceil(details.duration_ms / 1000)} s`);
-    });
+  events.on('test:complete', ({ name: title, details }) => {
+    const result = resultOf(title);
+    if (!result) return;
+    result.seconds = Math.ceil(details.duration_ms / 1000);
+    result.hasFailed = !details.passed;
+    // The reporter keeps the order of the files, so a long file delays the results of the files that run next to it.
+    if (name === 'files' && concurrency > 1) console.log(`${title} ended after ${result.seconds} s`);
+  });
   const report = events.compose(spec);
   return async () => {
     console.log(`\n== ${name}`);
     for await (const text of report) process.stdout.write(String(text));
-    const slowest = times.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown);
+    const slowest = all.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown);
     const named = slowest.map(({ file, seconds }) => `${file} ${seconds} s`).join(', ');
     console.log(`${name}: ${Math.round((Date.now() - startedAt) / 1000)} s; slowest: ${named}`);
+    return all;
   };
 }
