@@ -151,14 +151,15 @@ export function slurmIntegration(options: SlurmOptions): Integration {
       'slurm.runTrial': runTrial,
       'slurm.knowsNode': async (host, { node }) => Boolean((await registeredNode(host, node))?.member),
       'slurm.epilogs': recentEpilogs,
-      'slurm.saveState': host => parts.accounting.run(() => saveState(host)),
+      'slurm.saveState': host => parts.accounting.run(() => saveState(host, parts.takenFile)),
       'slurm.queueUsers': async () => queueUsers.users,
       'slurm.lendLease': async (host, { token }) =>
         lender.lend(token, await takenBy(host, options.takenFile)),
       'slurm.launches': launchesBefore,
       'slurm.takeover': (host, { token }) => takeoverAfter(host, parts.takenFile, token),
       'slurm.handInJob': (host, job) => acceptJob(host, parts.takenFile, job),
-      'slurm.accounts': (host, { offset }) => parts.accounting.run(() => accountsPiece(host, offset)),
+      'slurm.accounts': (host, { offset }) =>
+        accountsPiece(host, offset, parts.accounting, () => takenBy(host, parts.takenFile)),
       'slurm.restoreAccounts': (host, { from }) =>
         parts.accounting.run(() => restoreAccounts(host, from, parts.counterparts)),
       ...reportRequests(gpuUses, options.wallMs),

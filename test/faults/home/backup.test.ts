@@ -184,7 +184,7 @@ test('after the loss of all disks, a new cluster restores the users, the setting
   await untilOutput(a, 'sacct -a -X -n -o jobname,state', /history +COMPLETED/);
   await shell(people.c, 'systemctl stop node-agent');
   await untilStatus(a, /node-c was shut down/);
-  await shell(a, 'clusterctl backup now');
+  assert.doesNotMatch(await shell(a, 'clusterctl backup now'), /lacks/);
   const state = async (host: Host) =>
     `${await shell(host, 'clusterctl user list; clusterctl member share list; cd /cluster; stat -c "%n %u %g %A" home/* projects/* projects/*/*')}${await homeListing(host)}`;
   const before = await state(a);

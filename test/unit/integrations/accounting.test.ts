@@ -123,6 +123,29 @@ test('a planned move of the controller includes all accounting data, and stops s
   assert.equal(accountsOf(c.host), 'job 1\njob 2\n', 'the old data on the new controller is replaced');
 });
 
+for (const what of ['a backup', 'an upgrade'])
+  test(`${what} during a move of the controller does not dump the new database before it is loaded`, async () => {
+    const { bench, a, b, move } = await accountingCluster();
+    await dumped(bench, a);
+    const { host, slurm } = b;
+    const client = host.programs.get('mariadb') ?? assert.fail();
+    let saving: Promise<unknown> | undefined;
+    host.programs.set('tar', ([, archive = '']) => {
+      host.put(archive, '');
+      return {};
+    });
+    host.programs.set('mariadb', (...args) => {
+      saving ??=
+        what === 'a backup'
+          ? slurm.requests?.['slurm.accounts']?.(host, { offset: 0 }, a.id)
+          : slurm.requests?.['slurm.saveState']?.(host, null, a.id);
+      return client(...args);
+    });
+    await move(b);
+    assert.ok(await saving);
+    assert.equal(accountsOf(host), 'job 1\n');
+  });
+
 test("if the controller's machine dies, only the accounting data since the last dump is lost", async () => {
   const { bench, a, b, move } = await accountingCluster();
   await dumped(bench, a);

@@ -2,24 +2,42 @@
 import { textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { fromPieces, pieceOf } from '../../../host/pieces.ts';
+import type { SerialQueue } from '../../../host/serial.ts';
+import { waitUntil } from '../../../host/wait-until.ts';
 import type { Piece } from '../../../model/requests.ts';
 import type { Counterpart, Counterparts } from '../../../reconcile/counterparts.ts';
 import { slurmctld, slurmdbd, stopDaemon } from '../daemons/daemons.ts';
 import { controllerStopTimeoutMs } from '../limits.ts';
 import { files, folders } from '../names.ts';
-import { ask, databaseAnswers, dumpContent, loadContent, schema } from './database.ts';
+import { ask, databaseAnswers, dumpContent, hasLoaded, loadContent, schema } from './database.ts';
 
 /** The dump in the state folder can change between two pieces. */
 const exported = `${folders.accounting}/exported.sql.gz`;
 
-/** Call this while no other task uses the database. @throws Error if there is no dump */
-export async function accountsPiece(host: Host, offset: number): Promise<Piece> {
+/** A controller that has just moved here gets this long to load the latest history. */
+const loading = { timeoutMs: 30_000, pollMs: 1000 };
+
+/**
+ * Resolves with a piece of the compressed history.
+ * @param stateToken resolves with the token of the role assignment that the state folder belongs to
+ * @throws Error if there is no dump
+ */
+export async function accountsPiece(
+  host: Host,
+  offset: number,
+  mutex: SerialQueue,
+  stateToken: () => Promise<number>,
+): Promise<Piece> {
   if (offset === 0) {
-    // The last dump is a few seconds old, which is better than none. `regularDumps` reports a lasting failure.
-    if (await databaseAnswers(host)) await dumpContent(host).catch(() => {});
-    const content = await host.readFile(files.accountingDump);
-    if (!content) throw new Error('the accounting has no dump yet');
-    await host.writeFile(exported, content, { mode: 0o600, isVolatile: true });
+    const isLoaded = async () => await hasLoaded(host, await stateToken());
+    await waitUntil(host, loading, isLoaded);
+    await mutex.run(async () => {
+      // The last dump is a few seconds old, which is better than none. `regularDumps` reports a lasting failure.
+      if (await isLoaded()) await dumpContent(host).catch(() => {});
+      const content = await host.readFile(files.accountingDump);
+      if (!content) throw new Error('the accounting has no dump yet');
+      await host.writeFile(exported, content, { mode: 0o600, isVolatile: true });
+    });
   }
   return await pieceOf(host, exported, offset);
 }

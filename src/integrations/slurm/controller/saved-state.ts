@@ -1,17 +1,17 @@
 // Saves the queue and the accounting database before an upgrade. Once a newer SLURM has converted them, only such a copy leads back.
 import type { Host } from '../../../host/host.ts';
 import { retryWithBackoff } from '../../../reconcile/reconciler.ts';
-import { dumpContent, mariadbd } from '../accounting/database.ts';
-import { pidOf } from '../daemons/daemons.ts';
+import { dumpContent, hasLoaded } from '../accounting/database.ts';
 import { databaseCopyTimeoutMs } from '../limits.ts';
 import { folders } from '../names.ts';
+import { takenBy } from './controller.ts';
 
 const folder = '/var/backups/clusteros';
 
 /** Resolves with the path of the archive. Keeps the previous one too. */
-export async function saveState(host: Host): Promise<string> {
+export async function saveState(host: Host, takenFile: string): Promise<string> {
   // MariaDB asks for another attempt if slurmdbd alters a table during the dump, which it does after a start.
-  if ((await pidOf(host, mariadbd)) !== undefined)
+  if (await hasLoaded(host, await takenBy(host, takenFile)))
     await retryWithBackoff(
       () => dumpContent(host),
       error => String(error).includes('please retry transaction'),
