@@ -199,7 +199,11 @@ async function runAreas(): Promise<void> {
     });
   const lines = new Map(asked.map(area => [area, '']));
   for (const { names, filesAtOnce } of batches()) {
-    for (const area of names) await prepareArea(area);
+    for (const area of names) {
+      const { failed } = results;
+      await prepareArea(area);
+      if (results.failed > failed) lines.set(area, `FAILED   ${area} (its build)`);
+    }
     const ended = await startFiles(
       names.join(', '),
       names.flatMap(area => areas[area] ?? []),
@@ -207,7 +211,7 @@ async function runAreas(): Promise<void> {
     )();
     for (const area of names) {
       const own = ended.filter(({ file }) => areas[area]?.includes(file));
-      lines.set(area, judge(area, own));
+      lines.set(area, lines.get(area) || judge(area, own));
     }
   }
   console.log(`\n${[...lines.values()].join('\n')}`);
