@@ -146,6 +146,16 @@ for (const what of ['a backup', 'an upgrade'])
     assert.equal(accountsOf(host), 'job 1\n');
   });
 
+test('an upgrade stops if the database runs but does not answer', async () => {
+  const { a } = await accountingCluster();
+  for (const program of ['mariadb', 'mariadb-dump'])
+    a.host.programs.set(program, () => ({ exitCode: 1, stderr: 'Too many connections' }));
+  await assert.rejects(
+    async () => a.slurm.requests?.['slurm.saveState']?.(a.host, null, a.id),
+    /Too many connections/,
+  );
+});
+
 test("if the controller's machine dies, only the accounting data since the last dump is lost", async () => {
   const { bench, a, b, move } = await accountingCluster();
   await dumped(bench, a);

@@ -127,11 +127,11 @@ export function assignmentMark(clusterId: string, token: number): string {
 }
 
 /**
- * Whether the database answers, and has loaded the dump of the state folder. Until then it is empty or old, and must not replace that dump.
+ * Whether the database runs, and has loaded the dump of the state folder. Until then it is empty or old, and must not replace that dump.
  * @param stateToken token of the role assignment that the state folder belongs to
  */
 export async function hasLoaded(host: Host, stateToken: number): Promise<boolean> {
-  return (await contentMark(host)).endsWith(` ${stateToken}`) && (await databaseAnswers(host));
+  return (await contentMark(host)).endsWith(` ${stateToken}`) && (await pidOf(host, mariadbd)) !== undefined;
 }
 
 /** Clears the marker that links the database's content to a role assignment. */
