@@ -355,7 +355,7 @@ function accountingGroup(parts: Parts): RoleGroup {
       // database.
       if ((!holds && (await pidOf(host, slurmctld)) !== undefined) || parts.isEnding) return [];
       if (!holds || !settingsIn(view).accounting.enabled) {
-        const mark = holds ? assignmentMark(view.clusterId, controller.token) : undefined;
+        const mark = assignmentMark(view.clusterId, await takenBy(host, takenFile));
         const lost = await withoutAccounting(host, mutex, mark).catch(messageOf);
         if (lost === '') return [];
         const problem = { step: 'slurmdbd', reason: 'unexpected', detail: oneLine(lost) };
@@ -370,12 +370,12 @@ function accountingGroup(parts: Parts): RoleGroup {
 
 /**
  * Stops slurmdbd and its database, because accounting is disabled or this node is not the controller.
- * @param mark identifies the role assignment if this node is the controller
+ * @param mark identifies the role assignment that the state folder belongs to
  * @returns why accounting data may be lost; empty if the data is complete
  */
-async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string | undefined): Promise<string> {
+async function withoutAccounting(host: Host, mutex: SerialQueue, mark: string): Promise<string> {
   await endRecording(host);
-  const lost = mark === undefined ? '' : await writeLastAccounts(host, mutex, mark);
+  const lost = await writeLastAccounts(host, mutex, mark);
   await mutex.run(() => endAccounting(host));
   return lost;
 }

@@ -10,7 +10,8 @@ import type { ClusterView } from '../../../model/view.ts';
 import type { Copies } from '../../../reconcile/copies.ts';
 import type { Counterparts } from '../../../reconcile/counterparts.ts';
 import { endAccounting, endRecording, writeLastAccounts } from '../accounting/accounting.ts';
-import { assignmentMark } from '../accounting/database.ts';
+import { assignmentMark, mariadbd } from '../accounting/database.ts';
+import { pidOf } from '../daemons/daemons.ts';
 import { folders, service } from '../names.ts';
 import { controllerCandidates } from '../plan/candidates.ts';
 import { markFormer } from '../unsaved-jobs/former-state.ts';
@@ -80,12 +81,14 @@ export async function endServing(
   extendLease: () => Promise<boolean>,
 ): Promise<string> {
   const { copies, accounting } = settings;
-  if ((await ownController(host)) === undefined) return '';
+  const hasController = (await ownController(host)) !== undefined;
+  // The previous agent may have died after it had stopped slurmctld, and before the last dump.
+  if (!hasController && (await pidOf(host, mariadbd)) === undefined) return '';
   settings.isEnding = true;
   try {
     await endRecording(host);
     // slurmctld saves its whole state when it receives SIGTERM.
-    await stopController(host, extendLease);
+    if (hasController) await stopController(host, extendLease);
     const lost = await writeLastAccounts(host, accounting, mark);
     await copies.release();
     await accounting.run(() => endAccounting(host));
