@@ -2,6 +2,7 @@
 // survives a failover, and is disabled again.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { databaseSocket } from '../../../src/integrations/slurm/accounting/database.ts';
 import {
   clusterctl,
   clusterctlProgram,
@@ -104,6 +105,15 @@ test('only the host of the controller runs a database, and it does not accept re
   assert.doesNotMatch(stdout, /:3306\b/);
   const { stdout: secrets } = await holder.run(['cat', '/etc/slurm/slurmdbd.conf']);
   assert.doesNotMatch(secrets, /StoragePass/);
+});
+
+test('slurmdbd gets access to a running database that lacks its account, as after an interrupted start', async () => {
+  const client = `mariadb --no-defaults --socket=${databaseSocket}`;
+  const script = `runuser -u mysql -- ${client} --execute 'DROP USER slurm@localhost' && pkill -KILL -x slurmdbd`;
+  const { exitCode, stderr } = await holder.run(['sh', '-c', script]);
+  assert.equal(exitCode, 0, stderr);
+  const job = await runToItsEnd('true');
+  await untilRecorded(holder, job, `${job}|COMPLETED|0:0|games`);
 });
 
 test('moving the controller loses no accounting records', async () => {

@@ -47,6 +47,60 @@ test('accounting starts even if the agent died while it was starting the first s
   assert.deepEqual([report().state, runsOn(a)], ['ready', both]);
 });
 
+/** Runs passes on `node`, and kills its agent after `count` commands and writes. Resolves with false if it has needed fewer. */
+async function killAgentAfter(count: number, bench: Bench, node: Node): Promise<boolean> {
+  const { host, slurm } = node;
+  let left = count;
+  const mortal = new Proxy(host, {
+    get(_, name: keyof typeof host) {
+      const member = host[name];
+      if (typeof member !== 'function') return member;
+      const isChange = ['run', 'writeFile', 'rename', 'removeFile', 'signal'].includes(name);
+      return (...args: unknown[]) =>
+        isChange && left-- <= 0 ? Promise.reject(new Error('killed')) : Reflect.apply(member, host, args);
+    },
+  });
+  // A dead agent reports nothing.
+  const ifAlive = (reports: Node['reports']) => (left < 0 ? node.reports : reports);
+  node.slurm = { ...slurm, pass: (_, ...args) => slurm.pass(mortal, ...args).then(ifAlive) };
+  for (let round = 0; round < 4 && left >= 0; round++) {
+    bench.decide(node);
+    await bench.pass(node);
+  }
+  node.slurm = bench.agentOn(node.id, host);
+  return left < 0;
+}
+
+test('accounting starts even if the agent is killed at any step after it was enabled', async () => {
+  for (let count = 0, wasKilled = true; wasKilled; count++) {
+    const { bench, a } = await readyCluster();
+    giveAccounting(a.host);
+    bench.settings = withAccounting(true);
+    wasKilled = await killAgentAfter(count, bench, a);
+    await bench.settle(a);
+    const { state, detail } = reportOf(a, 'accounting');
+    assert.deepEqual([state, detail, runsOn(a)], ['ready', '', both], `killed after ${count} changes`);
+  }
+});
+
+for (const which of ['former', 'next'] as const)
+  test(`a move keeps the accounting data even if the ${which} controller's agent is killed at any step`, async () => {
+    for (let count = 0, wasKilled = true; wasKilled; count++) {
+      const { bench, a, b } = await accountingCluster();
+      record(a.host, 'job 1');
+      bench.move(b);
+      if (which === 'next') await bench.pass(a);
+      wasKilled = await killAgentAfter(count, bench, which === 'former' ? a : b);
+      await bench.settle(b);
+      const { state, detail } = reportOf(b, 'accounting');
+      assert.deepEqual(
+        [state, detail, accountsOf(b.host), runsOn(a), reportOf(b, 'controller').state],
+        ['ready', '', 'job 1\n', [], 'ready'],
+        `killed after ${count} changes`,
+      );
+    }
+  });
+
 test('the report stops saying that accounting is waiting once the database is being created', async () => {
   const { bench, a } = await readyCluster();
   giveAccounting(a.host);

@@ -2,6 +2,7 @@
 import type { MemoryHost, Program } from './memory-host.ts';
 
 const content = '/var/lib/slurm/accounting/data/content';
+const grant = '/var/lib/slurm/accounting/data/grant';
 /** While this file exists, the database does not know the cluster. */
 export const unregisteredFile = '/run/unregistered';
 const failed = (stderr: string) => ({ exitCode: 1, stderr });
@@ -15,6 +16,7 @@ const done =
 
 export function giveAccounting(host: MemoryHost): void {
   const env = host.programs.get('env');
+  const setpriv = host.programs.get('setpriv');
   const programs: Readonly<Record<string, Program>> = {
     'mariadb-install-db': done(() => host.put(content, '')),
     mariadbd: done(() => {}),
@@ -22,6 +24,7 @@ export function giveAccounting(host: MemoryHost): void {
     mariadb: args => {
       if (!host.runs('mariadbd')) return failed("Can't connect to local server through socket");
       const statements = args.at(-1) ?? '';
+      if (statements.includes('GRANT')) host.put(grant, '');
       if (statements.startsWith('DROP')) host.put(content, '');
       const [, source] = /SOURCE (\S+);/.exec(statements) ?? [];
       if (source !== undefined) {
@@ -32,6 +35,10 @@ export function giveAccounting(host: MemoryHost): void {
       }
       return statements.startsWith('SHOW') ? { stdout: `Handler_write\t${accountsOf(host).length}\n` } : {};
     },
+    setpriv: (args, ...rest) =>
+      args[0] === '--reuid=slurm' && args[3]?.startsWith('mariadb') && !host.files.has(grant)
+        ? failed("ERROR 1698 (28000): Access denied for user 'slurm'@'localhost'")
+        : (setpriv?.(args, ...rest) ?? {}),
     'mariadb-dump': done(args => {
       const file = args.find(each => each.startsWith('--result-file='))?.slice('--result-file='.length);
       host.put(file ?? '', `${accountsOf(host)}-- Dump completed\n`);

@@ -49,7 +49,7 @@ innodb_lock_wait_timeout=900
 max_allowed_packet=16M
 `;
 
-/** Starts the database and grants access to the slurm user. @throws ServiceError with the reason from the database's log */
+/** Starts the database unless it runs, and grants access to the slurm user. @throws ServiceError with the reason from the database's log */
 export async function startDatabase(host: Host): Promise<void> {
   await protectFolders(host);
   await ensureAccount(host);
@@ -69,7 +69,7 @@ export async function startDatabase(host: Host): Promise<void> {
     `--defaults-file=${conf}`,
   ];
   await startDaemon(host, mariadbd, asUser('mysql', ['sh', '-c', ...start]));
-  await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => databaseAnswers(host));
+  await awaitAnswer(host, mariadbd, databaseAnswerTimeoutMs, () => answers(host, 'mysql', 'SELECT 1'));
   const access = `CREATE DATABASE IF NOT EXISTS ${schema}; CREATE USER IF NOT EXISTS slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON ${schema}.* TO slurm@localhost;`;
   await ask(host, 'mysql', 'giving slurmdbd access to the database', ['--execute', access]);
 }
@@ -108,9 +108,12 @@ async function makeDatabase(host: Host): Promise<void> {
   );
 }
 
-export async function databaseAnswers(host: Host): Promise<boolean> {
+/** Whether slurmdbd can use the database. The server outlives the agent, which may have stopped before it granted the access. */
+export const databaseAnswers = (host: Host) => answers(host, 'slurm', `USE ${schema}`);
+
+async function answers(host: Host, user: 'mysql' | 'slurm', statement: string): Promise<boolean> {
   if ((await pidOf(host, mariadbd)) === undefined) return false;
-  return ask(host, 'mysql', 'querying the database', ['--execute', 'SELECT 1']).then(
+  return ask(host, user, 'querying the database', ['--execute', statement]).then(
     () => true,
     () => false,
   );
