@@ -66,7 +66,7 @@ step('a quota that cannot be set is not reported as in effect', async () => {
 step('the volume grows by itself, one person cannot fill it, and the system keeps its room', async () => {
   const fill = (user: string) =>
     `runuser -u ${user} -- bash -c 'cd; for n in {1..200}; do fallocate -l 100M fill$n || break; sleep 1; done' 2>&1`;
-  const sizeGib = async () => Number(await asRoot(a, 'df --output=size -BG /cluster | tr -dc 0-9'));
+  const sizeGib = async () => Number(await asRoot(a, 'df --output=size -BG /cluster | tail -1 | tr -d G'));
   const before = await sizeGib();
   assert.match(await asRoot(a, fill('ada')), /No space left|quota exceeded/);
   assert.ok((await sizeGib()) > before);
