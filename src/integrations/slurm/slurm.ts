@@ -355,7 +355,11 @@ function accountingGroup(parts: Parts): RoleGroup {
       // database.
       if ((!holds && (await pidOf(host, slurmctld)) !== undefined) || parts.isEnding) return [];
       if (!holds || !settingsIn(view).accounting.enabled) {
-        const mark = assignmentMark(view.clusterId, await takenBy(host, takenFile));
+        // During a takeover, the state folder may be newer than `takenFile` says.
+        const mark = assignmentMark(
+          view.clusterId,
+          holds ? controller.token : await takenBy(host, takenFile),
+        );
         const lost = await withoutAccounting(host, mutex, mark).catch(messageOf);
         if (lost === '') return [];
         const problem = { step: 'slurmdbd', reason: 'unexpected', detail: oneLine(lost) };

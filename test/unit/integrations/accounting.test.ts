@@ -299,6 +299,26 @@ test('the controller can move even if the last dump fails, and the report says w
   assert.equal(reportOf(b, 'controller').state, 'ready');
 });
 
+test('a move reports the loss if the database runs but does not answer', async () => {
+  const { bench, a, b } = await accountingCluster();
+  for (const program of ['mariadb', 'mariadb-dump'])
+    a.host.programs.set(program, () => ({ exitCode: 1, stderr: 'Too many connections' }));
+  bench.move(b);
+  await bench.pass(a);
+  assert.match(reportOf(a, 'controller').detail, /has been lost: .*Too many connections/);
+});
+
+test('a database from an earlier term does not replace the dump that a takeover has just fetched', async () => {
+  const { bench, a, b } = await accountingCluster();
+  bench.move(b);
+  bench.move(a);
+  bench.settings = withAccounting(false);
+  a.host.put(dump, 'gzip newer');
+  const accounting = a.slurm.roleGroups.find(({ name }) => name === 'accounting') ?? assert.fail();
+  await accounting.pass(a.host, bench.view(a), () => {});
+  assert.deepEqual([a.host.text(dump), runsOn(a)], ['gzip newer', []]);
+});
+
 test('disabling accounting dumps the data, stops the daemons, and removes accounting from slurmctld', async () => {
   const { bench, a } = await accountingCluster();
   record(a.host, 'job 1');

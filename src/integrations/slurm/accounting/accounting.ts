@@ -198,7 +198,7 @@ export async function writeLastAccounts(host: Host, mutex: SerialQueue, mark: st
   return mutex.run(async () => {
     try {
       // If this node has not loaded the dump from the state folder yet, that dump is still the latest.
-      if ((await contentMark(host)) === mark && (await databaseAnswers(host)))
+      if ((await contentMark(host)) === mark && (await pidOf(host, mariadbd)) !== undefined)
         await dumpContent(host, accountsLastWriteMs);
       return '';
     } catch (error) {
