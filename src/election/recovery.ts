@@ -3,6 +3,7 @@
 // cluster.
 import { applyCommand } from '../model/state/apply-command.ts';
 import { type ClusterState, clusterVersionMax, emptyState } from '../model/state/cluster-state.ts';
+import { recoveredStorage } from '../model/state/storage.ts';
 import { recoveryIndexGap } from './limits.ts';
 import type { Save } from './messages.ts';
 import type { Saved } from './replica.ts';
@@ -41,7 +42,12 @@ export function planRecovery(saved: Saved, node: string, clusterId: string, atMs
   const lastIndex = saved.base.index + saved.entries.length;
   const index = lastIndex + recoveryIndexGap;
   const recovery = { formerId: saved.clusterId, node, index, atMs };
-  const recovered = { ...state, clusterId, recoveries: [...state.recoveries, recovery] };
+  const recovered = {
+    ...state,
+    clusterId,
+    recoveries: [...state.recoveries, recovery],
+    ...(state.storage && { storage: recoveredStorage(state.storage, index) }),
+  };
   const configuration = { voters: [node], outgoing: [], learners: [] };
   // Continue from the term of the last entry, because a malicious peer may have inflated this node's current term. Old votes do not count
   // in the new cluster.

@@ -1,6 +1,6 @@
 // Observes the file system that is mounted at /cluster.
 
-import { sharedFolder, storageInUse } from '../model/home.ts';
+import { probeFolder, sharedFolder, storageInUse } from '../model/home.ts';
 import { ServiceError } from '../model/service-error.ts';
 import type { Shared } from '../model/tasks.ts';
 import type { ClusterView } from '../model/view.ts';
@@ -43,6 +43,26 @@ export async function spaceInHome(host: Host): Promise<Space> {
     );
   const [available = 0, free = 0, all = 0, blockBytes = 0] = stdout.split(' ').map(Number);
   return { freeBytes: available * blockBytes, usedBytes: (all - free) * blockBytes };
+}
+
+/**
+ * Syncs one byte to the member's own file. Resolves with the reason if that fails, and with an empty text otherwise.
+ * @throws ServiceError if the storage is not responding
+ */
+export async function writeFailure(host: Host, member: string): Promise<string> {
+  // The folder belongs to nobody, so do not follow a link in it.
+  const flags = ['oflag=nofollow,nonblock', 'conv=fsync,notrunc'];
+  const args = ['if=/dev/zero', `of=${probeFolder}/${member}`, 'bs=1', 'count=1', 'status=none', ...flags];
+  const { exitCode, stderr } = await host.run('dd', args, {
+    timeoutMs: homeAnswerTimeoutMs,
+    env: { LC_ALL: 'C' },
+  });
+  if (exitCode === 0) return '';
+  const why = exitCode < 0 ? 'no response' : stderr.trim().split('\n')[0]?.replace(/.*: /, '') || 'failed';
+  // Full home folders must not stop the cluster.
+  if (/^(No space left|Disk quota|No such file|Permission denied)/.test(why))
+    return spaceInHome(host).then(() => '');
+  return why;
 }
 
 export const homeMountUnit = `/etc/systemd/system/${homeUnit}`;

@@ -19,7 +19,7 @@ export const isSamePlace = (a: Place, b: Place | undefined) => a.node === b?.nod
 export const placeOn = ({ storage }: ClusterView, node: string): Place =>
   storage.disks.find(each => each.node === node) ?? { node, disk: '' };
 
-const statusOf = (node: ViewNode | undefined) => (node && storageReport(node)?.status) ?? {};
+export const statusOf = (node: ViewNode | undefined) => (node && storageReport(node)?.status) ?? {};
 
 /** Whether the member is online, and has seen this copy working. */
 function isWorking(view: ClusterView, copy: Copy | undefined): boolean {
@@ -55,6 +55,9 @@ export function wantedSizeGib(sizeGib: number, usedGib: number, capacity: number
 const holdsCopy = (view: ClusterView, { id }: ViewNode) =>
   copiesOf(view.storage).some(each => isSamePlace(each, placeOn(view, id)));
 
+/** A standby that stays offline or broken for this long is replaced. A reboot takes less, and a new copy can take hours. */
+export const replacedAfterMs = 600_000;
+
 /** Says why a member should have no copy; empty if it may. The text continues its name. */
 export function whyNoCopy(view: ClusterView, node: ViewNode): string {
   const { obstacle, capacityGib: room, disk } = statusOf(node);
@@ -62,7 +65,8 @@ export function whyNoCopy(view: ClusterView, node: ViewNode): string {
   if (runningOperations(view, 'remove').some(each => each.node === node.id)) return 'is leaving';
   if (isLaptop(node)) return 'is a laptop';
   if (obstacle) return obstacle;
-  if (holdsCopy(view, node)) return '';
+  const isLost = node.awayMs >= replacedAfterMs && !view.storage.volume?.isStandbyCurrent;
+  if (holdsCopy(view, node) && !isLost) return '';
   if (!isHere(node)) return 'is offline';
   if (isEvacuating(node)) return 'is drained';
   if (room === undefined || disk !== placeOn(view, node.id).disk)
@@ -84,8 +88,8 @@ function isRoomy(view: ClusterView, node: ViewNode): boolean {
 }
 
 /**
- * The best two places. A copy moves only to a disk that somebody has given, to the site of the other one, for which each write waits, or
- * away from a full disk.
+ * The best two places. A copy moves only to a disk that somebody has given, to the site of the other one, for which each write waits, away
+ * from a full disk, to a cable, or to a solid-state disk.
  */
 export function wantedPlaces(view: ClusterView): readonly Place[] {
   const sites = sitesOf(view);
@@ -99,10 +103,12 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
       view.storage.disks.findIndex(each => each.node === node.id),
       neighbours(node, partners) > 0,
       isRoomy(view, node),
+      !node.capabilities.includes('link=wireless'),
+      // An agent that has just started has not said yet, which is no reason to move its copy.
+      statusOf(node).isSolidState ?? holdsCopy(view, node),
       holdsCopy(view, node),
       node.id === view.storage.volume?.server.node,
       neighbours(node, view.nodes),
-      !node.capabilities.includes('link=wireless'),
       statusOf(node).capacityGib ?? 0,
     ];
     return among.toSorted((a, b) => compare(merits(b), merits(a))).slice(0, 1);
@@ -119,6 +125,11 @@ export function canStandbyServe(view: ClusterView): boolean {
   const { standby, isStandbyCurrent = false } = view.storage.volume ?? {};
   return isStandbyCurrent && isWorking(view, standby) && !statusOf(memberAt(view, standby)).obstacle;
 }
+
+/** Whether the standby can take over, and its own kernel confirms what the log says. */
+export const isStandbyProven = (view: ClusterView): boolean =>
+  canStandbyServe(view) &&
+  statusOf(memberAt(view, view.storage.volume?.standby)).provenCopy === view.storage.volume?.standby?.id;
 
 const isOnlyVoter = ({ nodes }: ClusterView, id: string) =>
   nodes.every(each => (each.standing === 'voter') === (each.id === id));

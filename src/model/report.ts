@@ -58,11 +58,17 @@ const status = z
     /** The disk on which it would keep a copy, as in the log, and the size that the copy can reach there. */
     disk: safeText,
     capacityGib: count,
+    isSolidState: z.boolean(),
     /** The space that it has reserved for its copy. */
     sizeGib: count,
     /** The IDs of its copies that have no problem, and of the one that it serves. */
     workingCopies: list(count),
     servedCopy: count,
+    /** The ID of its standby copy, if the kernel shows that this has every write that the server's has. */
+    provenCopy: count,
+    /** How far the server has compared the copies, and how much of them differs. */
+    comparedPercent: count,
+    differingKib: count,
     /** The size to which the server wants the volume to grow. */
     wantedGib: count,
     /** The version of the users' settings whose quotas the server of the shared folders has set. */

@@ -1,6 +1,6 @@
 // The replicated shared folders on machines with their own kernels: real NFS, XFS, DRBD and restic.
 import assert from 'node:assert/strict';
-import { atHome } from '../harness/cluster/cluster.ts';
+import { atHome, controllerOf } from '../harness/cluster/cluster.ts';
 import { attempt, untilOutput } from '../harness/cluster/observe.ts';
 import { fillHome, homeListing } from '../harness/cluster/people.ts';
 import {
@@ -219,8 +219,18 @@ step('users restore deleted files of a home and of a project from the backup', a
   assert.equal(await atHome(b, `cd ${project}; echo again >>data/list; cat data/list`), 'ada\nbob\nagain\n');
 });
 
+step('the server loses power while it leads and controls SLURM, and a job only pauses', async t => {
+  if ((await controllerOf(lab)) !== b)
+    await asRoot(a, 'clusterctl service move slurm --to node-b --timeout 3m');
+  await asRoot(a, 'clusterctl cluster leader transfer node-b --timeout 1m');
+  const job = await SyncedWriter.start(a, 'failover', 'srun --mem=50 -w node-a');
+  await lab.powerOff(b.name);
+  t.diagnostic(await job.finish(c));
+  assert.match(await asRoot(a, 'clusterctl events'), /node-c serves the shared folders now, because node-b/);
+});
+
 step('the files can be read from one disk without ClusterOS', async () => {
-  await Promise.all([a, b].map(({ name }) => lab.powerOff(name)));
+  await lab.powerOff(a.name);
   await asRoot(c, 'systemctl disable node-agent; sync /etc/systemd/system/*.wants');
   await lab.powerOff(c.name);
   await boot(lab, c);

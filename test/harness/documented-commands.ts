@@ -57,7 +57,8 @@ export function exampleOf(task: string): string {
 export const runBy = {
   'faults/home/one-machine.test.ts': ['clusterctl home set replicated'],
   'faults/home/restores.test.ts': ['Back up the home folders', 'Restore files'],
-  'faults/home/copies.test.ts': ['When a copy is lost'],
+  'faults/home/failover.test.ts': ['When a copy is lost'],
+  'faults/home/disks.test.ts': ['Compare the copies'],
   'faults/home/storage.test.ts': [
     'clusterctl user add cem --home /home/cem',
     'clusterctl home set /lustre/lab',

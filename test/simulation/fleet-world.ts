@@ -245,7 +245,7 @@ function changeByServer(view: ClusterView): StorageChange | undefined {
   const { volume } = view.storage;
   const [server, standby] = [memberAt(view, volume?.server), memberAt(view, volume?.standby)];
   if (!volume || !server || !isHere(server)) return undefined;
-  if (volume.isNew) return { kind: 'formatted' };
+  if (volume.isNew) return { kind: 'formatted', atMs: view.wallMs };
   const isStandbyCurrent = standby !== undefined && isHere(standby);
   if (isStandbyCurrent !== volume.isStandbyCurrent) return { kind: 'confirm', isStandbyCurrent };
   return wantsHandover(view) ? { kind: 'hand-over' } : undefined;

@@ -7,6 +7,7 @@ import './fleet-scenarios.ts';
 import './k3s-scenarios.ts';
 import { type Finished, type Scenario, scenarios } from './scenario.ts';
 import './scenarios.ts';
+import './storage-scenarios.ts';
 import './swarm-scenarios.ts';
 import type { Task } from './seed-worker.ts';
 import { World } from './world.ts';

@@ -4,6 +4,7 @@ import './fleet-scenarios.ts';
 import './k3s-scenarios.ts';
 import { scenarios } from './scenario.ts';
 import './scenarios.ts';
+import './storage-scenarios.ts';
 import './swarm-scenarios.ts';
 
 export interface Task {

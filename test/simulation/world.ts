@@ -247,6 +247,11 @@ export class World {
     if (this.#failure !== undefined) throw this.#failed(this.#failure);
   }
 
+  /** Ends the run after the present step. */
+  fail(reason: string): void {
+    this.#failure ??= new Error(reason);
+  }
+
   /** A hash of all delivered messages, events and crashes, in order. */
   traceHash(): string {
     return this.#trace.copy().digest('hex');

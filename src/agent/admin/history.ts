@@ -24,6 +24,8 @@ const recorded: ReadonlySet<EventName> = new Set<EventName>([
   'member.too-old',
   'member.log-lost',
   'home.moved',
+  'home.failed-over',
+  'home.copy-damaged',
   'backup.failed',
   'backup.check-failed',
   'node.admitted',

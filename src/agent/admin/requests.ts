@@ -24,6 +24,7 @@ import { leaveCluster, renameMember } from './departures.ts';
 import { sendEvents, watch } from './events.ts';
 import type { AdminContext, AdminMethod, Handler } from './handler.ts';
 import { healthOf } from './health-checks.ts';
+import { compareCopies, useCopy } from './home-copies.ts';
 import { checkDisk, homeUsageOf, moveDisk } from './homes.ts';
 import { invite } from './invite.ts';
 import { getJob, getLoad, listJobs } from './job-reports.ts';
@@ -125,6 +126,8 @@ export const requests: {
   RestoreCluster: ['administrator', restoreCluster],
   CheckDisk: ['administrator', checkDisk],
   MoveDisk: ['administrator', moveDisk],
+  UseCopy: ['administrator', useCopy],
+  CompareCopies: ['administrator', compareCopies],
   CreateKubeconfig: ['administrator', createKubeconfig],
   SaveSnapshot: ['administrator', saveSnapshot],
   ListSnapshots: ['administrator', listSnapshots],

@@ -51,6 +51,14 @@ export const events = {
     'info',
     'A member has moved files into the shared folders; the message says where the originals are.',
   ],
+  'home.failed-over': [
+    'warn',
+    'The other copy of the shared folders has taken over from a server that failed.',
+  ],
+  'home.copy-damaged': [
+    'error',
+    'A disk with a copy of the shared folders has failed, or the copies differ.',
+  ],
   'backup.checked': ['info', 'The backups were read back.'],
   'backup.check-failed': ['error', 'Reading the backups back failed; the message gives the reason.'],
   'backup.done': ['info', 'The shared folders and the cluster state were backed up.'],

@@ -3,12 +3,16 @@ import type { MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { CheckDiskRequest as _clusteros_v1_CheckDiskRequest, CheckDiskRequest__Output as _clusteros_v1_CheckDiskRequest__Output } from './clusteros/v1/CheckDiskRequest.ts';
 import type { CheckDiskResponse as _clusteros_v1_CheckDiskResponse, CheckDiskResponse__Output as _clusteros_v1_CheckDiskResponse__Output } from './clusteros/v1/CheckDiskResponse.ts';
+import type { CompareCopiesRequest as _clusteros_v1_CompareCopiesRequest, CompareCopiesRequest__Output as _clusteros_v1_CompareCopiesRequest__Output } from './clusteros/v1/CompareCopiesRequest.ts';
+import type { CompareCopiesResponse as _clusteros_v1_CompareCopiesResponse, CompareCopiesResponse__Output as _clusteros_v1_CompareCopiesResponse__Output } from './clusteros/v1/CompareCopiesResponse.ts';
 import type { GetHomeUsageRequest as _clusteros_v1_GetHomeUsageRequest, GetHomeUsageRequest__Output as _clusteros_v1_GetHomeUsageRequest__Output } from './clusteros/v1/GetHomeUsageRequest.ts';
 import type { GetHomeUsageResponse as _clusteros_v1_GetHomeUsageResponse, GetHomeUsageResponse__Output as _clusteros_v1_GetHomeUsageResponse__Output } from './clusteros/v1/GetHomeUsageResponse.ts';
 import type { HomeFolder as _clusteros_v1_HomeFolder, HomeFolder__Output as _clusteros_v1_HomeFolder__Output } from './clusteros/v1/HomeFolder.ts';
 import type { HomeServiceClient as _clusteros_v1_HomeServiceClient, HomeServiceDefinition as _clusteros_v1_HomeServiceDefinition } from './clusteros/v1/HomeService.ts';
 import type { MoveDiskRequest as _clusteros_v1_MoveDiskRequest, MoveDiskRequest__Output as _clusteros_v1_MoveDiskRequest__Output } from './clusteros/v1/MoveDiskRequest.ts';
 import type { MoveDiskResponse as _clusteros_v1_MoveDiskResponse, MoveDiskResponse__Output as _clusteros_v1_MoveDiskResponse__Output } from './clusteros/v1/MoveDiskResponse.ts';
+import type { UseCopyRequest as _clusteros_v1_UseCopyRequest, UseCopyRequest__Output as _clusteros_v1_UseCopyRequest__Output } from './clusteros/v1/UseCopyRequest.ts';
+import type { UseCopyResponse as _clusteros_v1_UseCopyResponse, UseCopyResponse__Output as _clusteros_v1_UseCopyResponse__Output } from './clusteros/v1/UseCopyResponse.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -19,12 +23,16 @@ export interface ProtoGrpcType {
     v1: {
       CheckDiskRequest: MessageTypeDefinition<_clusteros_v1_CheckDiskRequest, _clusteros_v1_CheckDiskRequest__Output>
       CheckDiskResponse: MessageTypeDefinition<_clusteros_v1_CheckDiskResponse, _clusteros_v1_CheckDiskResponse__Output>
+      CompareCopiesRequest: MessageTypeDefinition<_clusteros_v1_CompareCopiesRequest, _clusteros_v1_CompareCopiesRequest__Output>
+      CompareCopiesResponse: MessageTypeDefinition<_clusteros_v1_CompareCopiesResponse, _clusteros_v1_CompareCopiesResponse__Output>
       GetHomeUsageRequest: MessageTypeDefinition<_clusteros_v1_GetHomeUsageRequest, _clusteros_v1_GetHomeUsageRequest__Output>
       GetHomeUsageResponse: MessageTypeDefinition<_clusteros_v1_GetHomeUsageResponse, _clusteros_v1_GetHomeUsageResponse__Output>
       HomeFolder: MessageTypeDefinition<_clusteros_v1_HomeFolder, _clusteros_v1_HomeFolder__Output>
       HomeService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_HomeServiceClient> & { service: _clusteros_v1_HomeServiceDefinition }
       MoveDiskRequest: MessageTypeDefinition<_clusteros_v1_MoveDiskRequest, _clusteros_v1_MoveDiskRequest__Output>
       MoveDiskResponse: MessageTypeDefinition<_clusteros_v1_MoveDiskResponse, _clusteros_v1_MoveDiskResponse__Output>
+      UseCopyRequest: MessageTypeDefinition<_clusteros_v1_UseCopyRequest, _clusteros_v1_UseCopyRequest__Output>
+      UseCopyResponse: MessageTypeDefinition<_clusteros_v1_UseCopyResponse, _clusteros_v1_UseCopyResponse__Output>
     }
   }
 }

@@ -9,6 +9,7 @@ import { withProgress } from '../progress.ts';
 import { changeConfig, configOf } from '../settings.ts';
 import { confirm, note, plain } from '../shell.ts';
 import type { Session, Verb } from '../verb.ts';
+import { useCopy, verify } from './home-copies.ts';
 import { memberNamed } from './members.ts';
 
 const examples = `Examples:
@@ -18,6 +19,7 @@ const examples = `Examples:
   clusterctl service show home            # show the copies and the free space
   clusterctl home usage                   # show who uses the space
   clusterctl home use-disk atlas /dev/sdb # put a copy on a disk of atlas
+  clusterctl home verify                  # compare the two copies
 `;
 
 export function addHome(program: Verb): void {
@@ -64,6 +66,20 @@ export function addHome(program: Verb): void {
     .option('--dry-run', 'show what would change, without changing anything', false)
     .option('--yes', 'do not ask for confirmation', false)
     .run(useDisk);
+  home
+    .verb(
+      'use-copy',
+      "Serve the shared folders from a member's copy, although it may lack the last changes.",
+      detailFormats,
+      homeTimeoutMsDefault,
+    )
+    .argument('<NAME>', 'name or ID of the member')
+    .option('--dry-run', 'show what would be lost, without changing anything', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .run(useCopy);
+  home
+    .verb('verify', 'Compare the two copies of the shared folders now.', detailFormats, homeTimeoutMsDefault)
+    .run(verify);
 }
 
 async function usage(session: Session): Promise<void> {

@@ -1,72 +1,42 @@
-// Carries out the steps of copy-plan.ts, and lets the volume grow. Only this class tells the log whether the standby is current, and only it
-// lets DRBD go on alone. It does one thing at a time, so the two cannot overtake each other.
+// Carries out the steps of copy-plan.ts. Only this class tells the log whether the standby is current, and only it lets DRBD go on alone. It
+// does one thing at a time, so the two cannot overtake each other.
 import { isDeepStrictEqual } from 'node:util';
 import { Backoff } from '../../host/backoff.ts';
-import type { Host } from '../../host/host.ts';
-import { runUnconfined } from '../../host/systemd.ts';
+import { wasComparisonInterrupted } from '../../integrations/drbd/differences.ts';
 import { mountDisk } from '../../integrations/drbd/disk.ts';
-import { isInSync, type Link } from '../../integrations/drbd/drbd.ts';
-import { gibOf, Image, imageFolder, spareGib } from '../../integrations/drbd/image.ts';
+import { type DeviceState, hasLostDisk, isInSync } from '../../integrations/drbd/drbd.ts';
+import { Image } from '../../integrations/drbd/image.ts';
 import {
   isServing,
   keepExports,
   prepareServer,
   startServer,
   stopServer,
-  volumeFolder,
 } from '../../integrations/nfs/server.ts';
 import { guardsStorage } from '../../integrations/nftables/table.ts';
-import { isIpv4, storageReport } from '../../model/home.ts';
-import { canStandbyServe, isStandbyExcused, memberAt, wantsHandover } from '../../model/placement.ts';
+import { isIpv4 } from '../../model/home.ts';
+import {
+  canStandbyServe,
+  isServed,
+  isStandbyProven,
+  memberAt,
+  wantsHandover,
+} from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
-import { type Copy, copiesOf, type StorageChange, type Volume } from '../../model/state/storage.ts';
-import type { ClusterView } from '../../model/view.ts';
+import type { ServiceRecord } from '../../model/state/command.ts';
+import type { StorageChange } from '../../model/state/storage.ts';
 import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
-import { type CopyStep, nextCopyStep } from './copy-plan.ts';
-import { Slot } from './slot.ts';
+import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
+import { needRoom } from './growth.ts';
+import { linkOf, type Subject } from './subject.ts';
 
-/** One copy on this member, as the log has it now. */
-export interface Subject {
-  readonly host: Host;
-  readonly view: ClusterView;
-  readonly volume: Volume;
-  readonly copy: Copy;
-  readonly isServer: boolean;
-  readonly slot: Slot;
-  readonly image: Image;
-}
+type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
 
-export function ownCopies(host: Host, view: ClusterView): readonly Subject[] {
-  const { volume } = view.storage;
-  if (!volume) return [];
-  return copiesOf(view.storage)
-    .filter(({ node }) => node === view.self.id)
-    .map(copy => {
-      const image = new Image(host, imageFolder(copy.disk, volume.name, copy.id));
-      return {
-        host,
-        view,
-        volume,
-        copy,
-        image,
-        isServer: copy === volume.server,
-        slot: new Slot(host, copy.slot),
-      };
-    });
-}
-
-function linkOf({ view, volume, copy, isServer }: Subject): Link | undefined {
-  if (isServer && isStandbyExcused(view)) return undefined;
-  const copies = copiesOf(view.storage);
-  const peerIp =
-    memberAt(
-      view,
-      copies.find(each => each !== copy),
-    )?.ip ?? '';
-  const pair = [volume.name, ...copies.map(({ id }) => id).sort()].join('-');
-  return isIpv4(peerIp) ? { ownIp: view.self.ip, peerIp, pair } : undefined;
-}
+/** A snapshot of a running machine is recognised once it is this old. */
+const stampIntervalMs = 3_600_000;
+/** A comparison reads both copies. Debian checks its RAID arrays and ZFS pools as often. */
+const compareIntervalMs = 30 * 24 * 3_600_000;
 
 const lost = (what: string) =>
   new ServiceError(
@@ -74,33 +44,31 @@ const lost = (what: string) =>
     false,
     `${what}, so this member does not serve: see "When a copy is lost" in docs/files.md`,
   );
+const noLog = () =>
+  new Waiting('copy', 'waiting for the leader to record which copy of the shared folders is current');
 
 export class CopyKeeper {
-  readonly #parts: Pick<Context, 'changeStorage' | 'catchUp'>;
+  readonly #parts: Parts;
+  readonly #notify: (record: ServiceRecord) => void;
   /** Each attempt pauses all programs. */
   #handovers = new Backoff(60_000, 3_600_000);
   readonly #connections = [new Backoff(2000, 30_000), new Backoff(2000, 30_000)] as const;
+  readonly #comparisons = new Backoff(30_000, 3_600_000);
   /** The copy of which this process has recorded that only it is current. A proposal with an unknown outcome ends that knowledge. */
   #aloneCopy: number | undefined;
 
-  constructor(parts: Pick<Context, 'changeStorage' | 'catchUp'>) {
+  /** @param notify receives the events for the cluster's history */
+  constructor(parts: Parts, notify: (record: ServiceRecord) => void) {
     this.#parts = parts;
+    this.#notify = notify;
   }
 
   /** Runs the next step. Resolves with false if there was none. @throws Waiting, ServiceError */
-  async step(subject: Subject): Promise<boolean> {
-    const { host, view, volume, slot, isServer } = subject;
-    const link = linkOf(subject);
+  async step(subject: Subject, hasServerFailed: boolean): Promise<boolean> {
+    const { host, view, slot, isServer } = subject;
     if (isServer) await keepExports(host, view.nodes.map(({ ip }) => ip).filter(isIpv4));
-    const facts = {
-      role: isServer ? 'server' : 'standby',
-      volume,
-      device: await slot.device.state(),
-      hasPeer: link !== undefined,
-      hasRightPeer: link !== undefined && isDeepStrictEqual((await slot.note())?.link, link),
-      isServing: await isServing(host),
-    } as const;
-    let step = nextCopyStep({ ...facts, wantsHandover: isServer && wantsHandover(view) });
+    const facts = await observe(subject, hasServerFailed);
+    let step = nextCopyStep(facts);
     // Without a leader, neither copy could serve afterwards.
     if (step === 'hand-over' && !((await this.#parts.catchUp()) && this.#handovers.tryNow(view.wallMs)))
       step = nextCopyStep({ ...facts, wantsHandover: false });
@@ -108,39 +76,64 @@ export class CopyKeeper {
       return false;
     if (['connect', 'serve'].includes(step) && !(await guardsStorage(host)))
       throw new Waiting('copy', 'waiting for the firewall');
-    await this.#run(step, subject, link);
+    await this.#run(step, subject, facts);
     return true;
   }
 
-  async #run(step: CopyStep, subject: Subject, link: Link | undefined): Promise<void> {
-    const { host, volume, copy, slot, image } = subject;
+  /** Renews the stamp, or takes a comparison one step further. Resolves with true if the log has changed. @throws Waiting, ServiceError */
+  async maintain(subject: Subject): Promise<boolean> {
+    const { host, view, volume, copy, slot, isServer } = subject;
+    if (Math.abs(view.wallMs - copy.stamp) >= stampIntervalMs && (await this.#parts.catchUp())) {
+      await this.#stamp(subject);
+      return true;
+    }
+    const device = await slot.device.state();
+    const isDue = Math.abs(view.wallMs - volume.comparedAtMs) >= compareIntervalMs;
+    if (!isServer || !isDue || !volume.isStandbyCurrent || device?.connection !== 'Connected') return false;
+    if ((await slot.note())?.isComparing && !(await wasComparisonInterrupted(host, slot.device))) {
+      await this.#commit(subject, { kind: 'compared', atMs: Math.round(view.wallMs) });
+      await slot.remember({ isComparing: false });
+      return true;
+    }
+    if (!this.#comparisons.tryNow(view.wallMs)) return false;
+    await slot.device.compare();
+    await slot.remember({ isComparing: true });
+    return false;
+  }
+
+  async #run(step: CopyStep, subject: Subject, { device, stamp }: CopyFacts): Promise<void> {
+    const { host, view, volume, copy, slot, image } = subject;
+    const link = linkOf(subject);
     switch (step) {
       case 'attach':
         return await attach(subject).catch(async error => {
-          if (subject.isServer && canStandbyServe(subject.view))
-            await this.#commit(subject, { kind: 'hand-over' });
+          if (subject.isServer && canStandbyServe(view)) await this.#commit(subject, { kind: 'hand-over' });
           throw error;
         });
+      case 'stamp':
+        return await this.#stamp(subject);
+      case 'reset':
+        return await this.#reset(subject);
       case 'connect':
-        return link && (await slot.connect(image, link));
+        return link && (await slot.connect(link));
       case 'disconnect':
         return await slot.disconnect();
-      case 'close':
+      case 'step-down':
+        // Otherwise, the new server could suspend this device in the middle of the unmount.
+        await slot.disconnect();
+        return await slot.close();
+      case 'close-failed':
+        await this.#commit(subject, { kind: 'confirm', isStandbyCurrent: false });
         await slot.close();
-        throw new ServiceError(
-          'copy-offline',
-          false,
-          `${image.data} was closed after an error: see "journalctl --dmesg"`,
-        );
+        throw this.#diskFailed(subject);
       case 'promote':
         await this.#confirm(subject, true);
         return await slot.device.promote();
       case 'promote-alone':
         await this.#confirm(subject, false);
-        await slot.disconnect();
         return await slot.device.promoteAlone(volume.isNew);
       case 'resume-alone':
-        // Nobody can depose a server whose standby is stale, so an interrupted resync needs no leader.
+        // Only an operator can depose a server whose standby is stale, so an interrupted resync needs no leader.
         if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(subject, false);
         // A handshake at this very moment would take the copies for equal.
         await slot.disconnect();
@@ -149,31 +142,84 @@ export class CopyKeeper {
       case 'record-stale':
         return await this.#confirm(subject, step === 'record-current');
       case 'record-formatted':
-        return await this.#commit(subject, { kind: 'formatted' });
+        return await this.#commit(subject, { kind: 'formatted', atMs: Math.round(view.wallMs) });
       case 'serve':
         await prepareServer(host, slot.device.path, volume.name);
         return await startServer(host);
       case 'hand-over':
-        await stopServer(host);
-        await slot.device.demote();
-        // A standby that has just died would leave nobody to serve.
-        if (!isInSync(await slot.device.state())) return;
-        await this.#commit(subject, { kind: 'hand-over' });
-        this.#handovers = new Backoff(60_000, 3_600_000);
+        return await this.#handOver(subject);
+      case 'take-over':
+        // From here on, the server confirms nothing, and no resync can begin.
+        await slot.disconnect();
+        if ((await slot.device.state())?.disk === 'UpToDate')
+          await this.#failOver(subject, 'did not respond');
+        return;
+      case 'resign':
+        await stopConfirming(subject, device);
+        await this.#failOver(
+          subject,
+          device && hasLostDisk(device) ? 'has lost its disk' : 'may lack writes',
+        );
         return;
       case 'refuse':
-        return await this.#resign(subject);
+        await stopConfirming(subject, device);
+        if (device && hasLostDisk(device)) throw lost(`the disk with ${image.data} has failed`);
+        throw lost(`${image.data} is ${stamp === 'wrong' ? 'an earlier image of the copy' : 'incomplete'}`);
     }
   }
 
-  /** The device stays open until the log knows, because a failed disk cannot note that it has missed writes. */
-  async #resign(subject: Subject): Promise<void> {
-    const { host, view, slot, image } = subject;
-    const state = await slot.device.state();
-    // DRBD would go on confirming writes that only the standby has.
-    if (state?.isPrimary && !state.isSuspended) await stopServer(host);
-    if (!canStandbyServe(view)) throw lost(`DRBD reports that ${image.data} is ${state?.disk}`);
-    await this.#commit(subject, { kind: 'resign' });
+  async #stamp(subject: Subject): Promise<void> {
+    const { view, copy, slot, image } = subject;
+    const stamp = Math.round(view.wallMs);
+    // Each attempt leaves a file.
+    await this.#needLatest(subject);
+    await image.addStamp(stamp);
+    await this.#commit(subject, { kind: 'stamp', id: copy.id, stamp });
+    await slot.remember({ stamp });
+    await image.removeStampsExcept(stamp);
+  }
+
+  async #reset(subject: Subject): Promise<void> {
+    const { view, slot, image } = subject;
+    await slot.disconnect();
+    await this.#needLatest(subject);
+    // Until then, an old copy is better than none.
+    if (!isServed(view)) throw lost(`${image.data} is an earlier image of the copy`);
+    await slot.close();
+    await image.resetMetadata();
+    await this.#stamp(subject);
+  }
+
+  async #handOver(subject: Subject): Promise<void> {
+    const { host, slot } = subject;
+    await stopServer(host);
+    await slot.device.demote();
+    // A standby that has just died would leave nobody to serve.
+    if (!isInSync(await slot.device.state())) return;
+    await this.#commit(subject, { kind: 'hand-over' });
+    this.#handovers = new Backoff(60_000, 3_600_000);
+  }
+
+  /** @param why continues the name of the server */
+  async #failOver(subject: Subject, why: string): Promise<void> {
+    const { view, volume } = subject;
+    await this.#commit(subject, { kind: 'fail-over' });
+    const [from, to] = [volume.server, volume.standby].map(
+      each => memberAt(view, each)?.name ?? 'a removed member',
+    );
+    this.#notify({
+      key: `failover ${view.storage.version}`,
+      event: 'home.failed-over',
+      message: `${to} serves the shared folders now, because ${from} ${why}`,
+      fields: {},
+    });
+  }
+
+  #diskFailed({ view, image }: Subject): ServiceError {
+    const text = `the disk with ${image.data} has failed: see "journalctl --dmesg"`;
+    const key = `disk ${view.self.id} ${Math.floor(view.wallMs / (24 * 3_600_000))}`;
+    this.#notify({ key, event: 'home.copy-damaged', message: `${view.self.name}: ${text}`, fields: {} });
+    return new ServiceError('copy-offline', false, text);
   }
 
   async #confirm(subject: Subject, isStandbyCurrent: boolean): Promise<void> {
@@ -182,13 +228,39 @@ export class CopyKeeper {
     if (!isStandbyCurrent) this.#aloneCopy = subject.copy.id;
   }
 
-  async #commit({ view }: Subject, change: StorageChange): Promise<void> {
-    if (!(await this.#parts.changeStorage(view.storage.version, change)))
-      throw new Waiting(
-        'copy',
-        'waiting for the leader to record which copy of the shared folders is current',
-      );
+  async #needLatest({ view }: Subject): Promise<void> {
+    if (!(await this.#parts.catchUp())) throw noLog();
+    if ((await this.#parts.view()).storage.version !== view.storage.version) throw noLog();
   }
+
+  async #commit({ view }: Subject, change: StorageChange): Promise<void> {
+    if (!(await this.#parts.changeStorage(view.storage.version, change))) throw noLog();
+  }
+}
+
+async function observe(subject: Subject, hasServerFailed: boolean): Promise<CopyFacts> {
+  const { host, view, volume, copy, slot, image, isServer } = subject;
+  const [device, note, link] = [await slot.device.state(), await slot.note(), linkOf(subject)];
+  if (isInSync(device) && !note?.wasInSync) await slot.remember({ wasInSync: true });
+  const isRight = !device || [0, note?.stamp].includes(copy.stamp) || (await image.hasStamp(copy.stamp));
+  const rightStamp = note?.stamp === undefined ? 'old' : 'fresh';
+  return {
+    role: isServer ? 'server' : 'standby',
+    volume,
+    device,
+    stamp: isRight ? rightStamp : 'wrong',
+    hasPeer: link !== undefined,
+    hasRightPeer: link !== undefined && isDeepStrictEqual(note?.link, link),
+    isServing: await isServing(host),
+    isStandbyProven: isStandbyProven(view),
+    wantsHandover: isServer && wantsHandover(view),
+    hasServerFailed,
+  };
+}
+
+/** DRBD would go on confirming writes that only the standby has. The device stays open, because it alone remembers that its disk has failed. */
+async function stopConfirming({ host }: Subject, device: DeviceState | undefined): Promise<void> {
+  if (device?.isPrimary && !device.isSuspended) await stopServer(host);
 }
 
 async function attach({ host, volume, copy, isServer, slot, image }: Subject): Promise<void> {
@@ -203,39 +275,4 @@ async function attach({ host, volume, copy, isServer, slot, image }: Subject): P
   // DRBD refuses a peer that is smaller than the volume has become meanwhile.
   if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
   await slot.attach(image);
-}
-
-async function needRoom(host: Host, { disk }: Copy, gib: number): Promise<void> {
-  // The leader has decided by a report from some seconds ago, so allow for a little that was written since.
-  if ((await spareGib(host, disk)) + 1 < gib)
-    throw new ServiceError(
-      'copy-no-room',
-      false,
-      `has no room for ${gib} GiB more: free some space, or run "clusterctl home use-disk"`,
-    );
-}
-
-/**
- * Reserves the space that the log asks for. The file system grows only into what the current copies have reserved. Resolves with true if
- * more steps follow.
- * @throws ServiceError
- */
-export async function grow({ host, view, volume, copy, isServer, slot, image }: Subject): Promise<boolean> {
-  const imageGib = await image.sizeGib();
-  if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
-  if (Math.min(imageGib, await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
-  if (!isServer) return false;
-  const state = await slot.device.state();
-  const standby = memberAt(view, volume.standby);
-  const standbyGib = (standby && storageReport(standby)?.status?.sizeGib) ?? 0;
-  const deviceGib = await gibOf(host, slot.device.path);
-  if (deviceGib < volume.sizeGib && (!volume.isStandbyCurrent || standbyGib > deviceGib)) {
-    // DRBD cannot grow during a resync, which continues afterwards.
-    if (state?.syncedPercent !== undefined) await slot.disconnect();
-    await slot.device.resize(!isInSync(state) && !volume.isStandbyCurrent);
-    return (await gibOf(host, slot.device.path)) > deviceGib;
-  }
-  const { bytes = Number.POSITIVE_INFINITY } = (await host.sizeOf(volumeFolder)) ?? {};
-  if (Math.ceil(bytes / 2 ** 30) < deviceGib) await runUnconfined(host, ['xfs_growfs', '-d', volumeFolder]);
-  return false;
 }

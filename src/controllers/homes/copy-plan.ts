@@ -1,5 +1,5 @@
 // Chooses the next step for one copy of the shared folders, from the log and from what the kernel shows. Pure.
-import { type DeviceState, isInSync } from '../../integrations/drbd/drbd.ts';
+import { type DeviceState, hasLostDisk, isInSync, isPeerCurrent } from '../../integrations/drbd/drbd.ts';
 import type { Volume } from '../../model/state/storage.ts';
 
 export interface CopyFacts {
@@ -7,20 +7,35 @@ export interface CopyFacts {
   readonly volume: Pick<Volume, 'isNew' | 'isStandbyCurrent'>;
   /** Undefined if the copy is not attached. */
   readonly device: DeviceState | undefined;
+  /**
+   * `wrong`: the disk lacks the stamp that the log has, so it is a clone, or was restored. `old`: it has the stamp, but from before it was
+   * attached.
+   */
+  readonly stamp: 'fresh' | 'old' | 'wrong';
   /** Whether the device was last connected to the copy that the log names, at its present address. */
   readonly hasRightPeer: boolean;
   /** Whether the log names another copy, and its address is known. */
   readonly hasPeer: boolean;
   readonly isServing: boolean;
+  /** Whether the standby has stayed attached since it was in sync, or has writes that the server's disk has missed. */
+  readonly isStandbyProven: boolean;
+  // These two decide only when something happens. The log decides whether it may.
   readonly wantsHandover: boolean;
+  readonly hasServerFailed: boolean;
 }
 
 export type CopyStep =
   | 'attach'
+  /** Leaves a new mark on the disk, and records it. */
+  | 'stamp'
+  /** Makes DRBD forget what it knows about a standby, which then gets a full resync. */
+  | 'reset'
   | 'connect'
   | 'disconnect'
-  /** Closes a device that the log does not allow to be primary, or that has lost its disk. */
-  | 'close'
+  /** Closes a device that the log does not allow to be primary. */
+  | 'step-down'
+  /** Records that the standby is stale, and then closes it. A disk that has failed cannot note that it has missed writes. */
+  | 'close-failed'
   /** Confirms in the log that both copies are current, and then becomes primary. */
   | 'promote'
   /** Records that only this copy is current, and then becomes primary. */
@@ -32,31 +47,62 @@ export type CopyStep =
   | 'record-formatted'
   | 'serve'
   | 'hand-over'
-  /** The log names this copy as the server, but DRBD knows that it lacks writes. The standby takes over if it can. */
+  /** The standby records that it is the server now, and that the other copy is stale. */
+  | 'take-over'
+  /** The server records the same, because its own copy may lack writes. */
+  | 'resign'
+  /** This copy lacks writes, and the other one may too. */
   | 'refuse';
 
 /** Returns undefined if nothing is left to do. */
 export function nextCopyStep(facts: CopyFacts): CopyStep | undefined {
   const { role, device, hasRightPeer, hasPeer } = facts;
   if (!device) return 'attach';
-  if (device.isPrimary ? role === 'standby' : device.disk === 'Diskless') return 'close';
-  const isLinked = device.connection !== 'StandAlone';
-  if (isLinked && !hasRightPeer) return 'disconnect';
-  const step = role === 'server' ? serverStep(facts, device) : undefined;
+  const step = role === 'server' ? serverStep(facts, device) : standbyStep(facts, device);
+  if (step === 'step-down' || step === 'close-failed' || step === 'resign') return step;
+  if (isLinked(device) && !hasRightPeer) return 'disconnect';
   // The server connects only as primary, because DRBD never overwrites a primary.
-  return step ?? (hasPeer && !isLinked ? 'connect' : undefined);
+  return step ?? (hasPeer && !isLinked(device) ? 'connect' : undefined);
 }
 
-function serverStep(
+const isLinked = ({ connection }: DeviceState) => connection !== 'StandAlone';
+
+function standbyStep(
+  { volume, stamp, hasServerFailed }: CopyFacts,
+  device: DeviceState,
+): CopyStep | undefined {
+  if (device.isPrimary) return 'step-down';
+  if (hasLostDisk(device)) return 'close-failed';
+  if (stamp !== 'fresh') return stamp === 'old' ? 'stamp' : 'reset';
+  return hasServerFailed && volume.isStandbyCurrent && device.disk === 'UpToDate' ? 'take-over' : undefined;
+}
+
+function serverStep(facts: CopyFacts, device: DeviceState): CopyStep | undefined {
+  const { volume, stamp } = facts;
+  const isWhole = device.disk === 'UpToDate' || (volume.isNew && device.disk === 'Inconsistent');
+  if (!isWhole || stamp === 'wrong') {
+    if (volume.isStandbyCurrent) return 'resign';
+    // The resync has ended just before the disk has failed.
+    return device.isPrimary && hasLostDisk(device) && isPeerCurrent(device) ? 'record-current' : 'refuse';
+  }
+  // After a reboot, the disk may be one that had failed, or a snapshot.
+  if (stamp === 'old') return facts.isStandbyProven ? 'resign' : 'stamp';
+  if (device.isPrimary) return primaryStep(facts, device);
+  if (isInSync(device) && volume.isStandbyCurrent) return 'promote';
+  // A handshake between two secondaries could start a resync in either direction.
+  return isLinked(device) ? 'disconnect' : 'promote-alone';
+}
+
+function primaryStep(
   { volume, isServing, wantsHandover }: CopyFacts,
   device: DeviceState,
 ): CopyStep | undefined {
-  if (device.disk !== 'UpToDate' && !(volume.isNew && device.disk === 'Inconsistent')) return 'refuse';
-  if (!device.isPrimary) return isInSync(device) ? 'promote' : 'promote-alone';
   if (device.isSuspended) return 'resume-alone';
   if (volume.isNew) return 'record-formatted';
-  if (isInSync(device) !== volume.isStandbyCurrent)
-    return isInSync(device) ? 'record-current' : 'record-stale';
+  // Only a new connection overwrites the blocks that a comparison has found to differ.
+  if (isInSync(device) && !volume.isStandbyCurrent)
+    return device.outOfSyncKib > 0 ? 'disconnect' : 'record-current';
+  if (!isInSync(device) && volume.isStandbyCurrent) return 'record-stale';
   if (wantsHandover && volume.isStandbyCurrent) return 'hand-over';
   return isServing ? undefined : 'serve';
 }

@@ -6,8 +6,10 @@ import { homeMountUnit, homeUnit, isMounted, presentMount, spaceInHome } from '.
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs, mountTimeoutMs } from '../../host/limits.ts';
 import { failureUnconfined, runUnconfined, systemctl } from '../../host/systemd.ts';
+import { minorOf } from '../../integrations/drbd/drbd.ts';
 import { exportAt, prepareClient, replicatedExport } from '../../integrations/nfs/client.ts';
 import { serverUnit } from '../../integrations/nfs/server.ts';
+import { releaseAtShutdown } from '../../integrations/nfs/shutdown.ts';
 import { isHere } from '../../model/drains.ts';
 import {
   isIpv4,
@@ -17,7 +19,7 @@ import {
   storagePackages,
   volumesFolder,
 } from '../../model/home.ts';
-import { isServed, memberAt, whyNoCopy } from '../../model/placement.ts';
+import { canStandbyServe, isServed, memberAt, whyNoCopy } from '../../model/placement.ts';
 import { ServiceError } from '../../model/service-error.ts';
 import type { Mountable } from '../../model/tasks.ts';
 import type { ClusterView } from '../../model/view.ts';
@@ -123,13 +125,20 @@ export function missingServer(view: ClusterView): Error {
   }
   if (server && isHere(server))
     return new Waiting('mount', `waiting for ${server.name} to serve the shared folders`);
-  const fix = volume.isStandbyCurrent
-    ? 'start it, or remove it if it is lost'
-    : 'start it, because it has the only current copy';
-  const text = server
-    ? `programs that use ${sharedFolder} wait for ${server.name}, which is offline: ${fix}`
-    : 'the server of the shared folders was removed: see "When a copy is lost" in docs/files.md';
-  return new ServiceError('home-unavailable', false, text);
+  const heir = [volume.standby, ...volume.kept, ...volume.replaced]
+    .map(each => memberAt(view, each))
+    .find(each => each && isHere(each));
+  const rescue = heir
+    ? `run "clusterctl home use-copy ${heir.name}"`
+    : 'see "When a copy is lost" in docs/files.md';
+  const failure = (text: string) => new ServiceError('home-unavailable', false, text);
+  if (!server) return failure(`the server of the shared folders was removed: ${rescue}`);
+  const voters = view.nodes.filter(({ standing }) => standing === 'voter');
+  const problem = `programs that use ${sharedFolder} wait for ${server.name}, which is offline`;
+  if (heir && canStandbyServe(view) && 2 * voters.filter(isHere).length > voters.length)
+    return failure(`${problem}: ${heir.name} is about to take over`);
+  const why = volume.isStandbyCurrent ? '' : ', because it has the only current copy';
+  return failure(`${problem}: start it${why}. If it is lost, ${rescue}`);
 }
 
 /** Only the agent knows who serves the replicated storage, so that one is not mounted at boot. */
@@ -195,6 +204,7 @@ export async function mount(
   if (former !== text || !(await isLoaded(host))) await systemctl(host, 'enable', homeUnit);
   if (!isUp) await startMount(host, view, memory);
   else if (storage === 'replicated') await probeServer(host, view, memory);
+  if (!isPath(storage)) await releaseAtShutdown(host, view.self.name, [minorOf(0), minorOf(1)]);
 }
 
 /** A client would keep asking a server with an older kernel for what only the previous one could do, and give programs I/O errors. */

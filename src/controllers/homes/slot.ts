@@ -5,12 +5,21 @@ import type { Host } from '../../host/host.ts';
 import { Device, type Link } from '../../integrations/drbd/drbd.ts';
 import { Image } from '../../integrations/drbd/image.ts';
 import { loadModules } from '../../integrations/drbd/requirements.ts';
-import { runFolder, stopServer } from '../../integrations/nfs/server.ts';
+import { muteServer, runFolder, stopServer, unmuteServer } from '../../integrations/nfs/server.ts';
 import type { Copy } from '../../model/state/storage.ts';
 
 const text = z.string();
-const note = z.object({ folder: text, link: z.object({ ownIp: text, peerIp: text, pair: text }).optional() });
-type Note = z.infer<typeof note>;
+const note = z.object({
+  folder: text,
+  link: z.object({ ownIp: text, peerIp: text, pair: text }).optional(),
+  /** The last stamp that was committed since the copy was attached. */
+  stamp: z.number().optional(),
+  /** Set once the copy has been in sync since it was attached. */
+  wasInSync: z.boolean().optional(),
+  /** Set from the start of a comparison until the log has its end. */
+  isComparing: z.boolean().optional(),
+});
+export type Note = z.infer<typeof note>;
 
 export const slotsOf = (host: Host) => [new Slot(host, 0), new Slot(host, 1)] as const;
 
@@ -40,8 +49,14 @@ export class Slot {
     await this.device.attach(...(await image.open()));
   }
 
-  async connect({ folder }: Image, link: Link): Promise<void> {
-    await this.#save({ folder, link });
+  /** Does nothing if the slot is free. */
+  async remember(change: Partial<Note>): Promise<void> {
+    const saved = await this.note();
+    if (saved) await this.#save({ ...saved, ...change });
+  }
+
+  async connect(link: Link): Promise<void> {
+    await this.remember({ link });
     await this.device.connect(link);
   }
 
@@ -53,12 +68,15 @@ export class Slot {
   async close(): Promise<void> {
     const [saved, state] = [await this.note(), await this.device.state()];
     if (!saved) return;
+    // The writes that fail here were never confirmed. Their clients must repeat them at the next server.
+    if (state?.isPrimary) await muteServer(this.#host);
     if (state?.isSuspended) {
       await this.disconnect();
       await this.device.abandon();
     }
     if (state?.isPrimary) {
       await stopServer(this.#host);
+      await unmuteServer(this.#host);
       await this.device.demote();
     }
     await this.disconnect();

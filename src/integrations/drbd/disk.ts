@@ -43,6 +43,16 @@ export async function unmountDisk(host: Host, disk: string): Promise<void> {
   await runUnconfined(host, ['rmdir', folderOn(disk)]);
 }
 
+/** Whether the copies on this disk would be on flash memory, other than a card or a stick. Undefined if that is unknown. */
+export async function isSolidState(host: Host, disk: string): Promise<boolean | undefined> {
+  const mount = ['--noheadings', '--first-only', '--nofsroot', '--output=SOURCE', '--target', folderOn(disk)];
+  const source = (await host.run('findmnt', mount, options)).stdout.trim();
+  if (!source.startsWith('/dev/')) return undefined;
+  const columns = ['--noheadings', '--nodeps', '--raw', '--output=ROTA,RM'];
+  const { exitCode, stdout } = await host.run('lsblk', [...columns, source], options);
+  return exitCode === 0 ? stdout.trim() === '0 0' && !source.startsWith('/dev/mmcblk') : undefined;
+}
+
 const device = z.object({
   path: z.string(),
   type: z.string(),

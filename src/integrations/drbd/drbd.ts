@@ -4,6 +4,7 @@ import type { Host } from '../../host/host.ts';
 import { runChecked } from '../../host/run-checked.ts';
 import { runUnconfined, setKernelParameter } from '../../host/systemd.ts';
 import { replicationPorts } from '../../model/home.ts';
+import { ServiceError } from '../../model/service-error.ts';
 import type { Copy } from '../../model/state/storage.ts';
 
 type Slot = Copy['slot'];
@@ -18,6 +19,14 @@ export interface DeviceState {
   readonly isSuspended: boolean;
   /** Set during a resync. */
   readonly syncedPercent?: number;
+  /** Set while the copies are compared. */
+  readonly comparedPercent?: number;
+  /** What the peer lacks, or has differently. */
+  readonly outOfSyncKib: number;
+  /** Whether a request waits for this machine's disk. */
+  readonly isBusy: boolean;
+  /** Changes whenever that disk has read or written something. */
+  readonly transferredKib: number;
 }
 
 /** Far from the numbers that people choose. */
@@ -32,13 +41,30 @@ export function stateIn(text: string, slot: Slot): DeviceState | undefined {
   // Without a disk and a connection, the line is only "cs:Unconfigured".
   const [, connection = 'StandAlone', role, disk = 'Diskless', peerDisk = 'DUnknown', flag] =
     /cs:(\w+) ro:(\w+)\/\w+ ds:(\w+)\/(\w+) . ([rs])/.exec(own) ?? [];
-  const [, percent] = /sync'ed: *(\d+)/.exec(own) ?? [];
-  const state = { connection, isPrimary: role === 'Primary', disk, peerDisk, isSuspended: flag === 's' };
-  return percent === undefined ? state : { ...state, syncedPercent: Number(percent) };
+  const numberAfter = (label: string) => Number(new RegExp(`\\s${label}: *(\\d+)`).exec(own)?.[1] ?? 0);
+  return {
+    connection,
+    isPrimary: role === 'Primary',
+    disk,
+    peerDisk,
+    isSuspended: flag === 's',
+    ...(own.includes("sync'ed:") && { syncedPercent: numberAfter("sync'ed") }),
+    ...(connection.startsWith('Verify') && { comparedPercent: numberAfter('verified') }),
+    outOfSyncKib: numberAfter('oos'),
+    isBusy: numberAfter('lo') > 0,
+    transferredKib: numberAfter('dw') + numberAfter('dr'),
+  };
 }
 
+/** Whether each write reaches an up-to-date disk of the peer. */
+export const isPeerCurrent = (state: DeviceState | undefined): boolean =>
+  /^(Connected|Verify[ST])$/.test(state?.connection ?? '') && state?.peerDisk === 'UpToDate';
+
 export const isInSync = (state: DeviceState | undefined): boolean =>
-  state?.connection === 'Connected' && state.disk === 'UpToDate' && state.peerDisk === 'UpToDate';
+  isPeerCurrent(state) && state?.disk === 'UpToDate';
+
+/** DRBD detaches a disk at its first error. */
+export const hasLostDisk = ({ disk }: DeviceState): boolean => disk === 'Failed' || disk === 'Diskless';
 
 const diskOptions = [
   '--on-io-error=detach',
@@ -64,11 +90,21 @@ const netOptions = [
   '--max-buffers=8000',
   // A resync sends only the blocks that differ, so the free part of a young volume costs no traffic.
   '--csums-alg=sha256',
+  '--verify-alg=sha256',
   // Only the copy that the log names is ever primary, so it wins.
   '--after-sb-1pri=discard-secondary',
   '--always-asbp=yes',
   '--cram-hmac-alg=sha256',
 ];
+
+const idleWaitS = 10;
+
+export const silentDisk = () =>
+  new ServiceError(
+    'copy-offline',
+    false,
+    'the disk with its copy does not respond: see "journalctl --dmesg"',
+  );
 
 /** The two ends of a connection. `pair` names both copies, so that DRBD refuses any other. It is no secret: the firewall keeps strangers out. */
 export interface Link {
@@ -141,8 +177,18 @@ export class Device {
 
   /** Fails the writes that were held back. */
   async abandon(): Promise<void> {
+    // The kernel panics if the disk completes a request after a forced detach (drbd_request_endio).
+    for (let waitedS = 0; (await this.state())?.isBusy; waitedS++) {
+      if (waitedS === idleWaitS) throw silentDisk();
+      await this.#host.pause(1000);
+    }
     await this.#setup('detach', this.path, '--force');
     await this.resume();
+  }
+
+  /** Starts to compare the copies, or continues where that was interrupted. */
+  compare(): Promise<void> {
+    return this.#setup('verify', this.path);
   }
 
   /** The new part is zeros on both copies, so it needs no resync. */

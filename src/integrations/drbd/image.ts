@@ -16,14 +16,12 @@ export const imageGibMax = 16_383;
 const options = { timeoutMs: commandTimeoutMs };
 /** DRBD's bitmap has one bit for 4 KiB. */
 const bytesPerMetadataByte = 32_768;
-/**
- * The oldest kernel that a member can have must be able to mount the file system. The first of these that mkfs.xfs accepts ensures that.
- * Debian 12's file has a mistake, and Ubuntu 22.04 has neither the file nor any newer feature.
- */
-const featureSets = [
-  ['-c', 'options=/usr/share/xfsprogs/mkfs/lts_5.15.conf'],
-  ['-m', 'bigtime=1', '-i', 'nrext64=0'],
-  ['-m', 'bigtime=1'],
+/** The oldest kernel that a member can have must be able to mount the file system. */
+const oldestFeatures = '/usr/share/xfsprogs/mkfs/lts_5.15.conf';
+/** For a mkfs.xfs that refuses that file. Debian 12's has a mistake, and Ubuntu 22.04 has neither the file nor any newer feature. */
+const fallbackFeatures = [
+  ['-m', 'bigtime=1,rmapbt=1', '-i', 'nrext64=0'],
+  ['-m', 'bigtime=1,rmapbt=1'],
 ];
 
 /** The size of a block device in whole GiB; 0 if there is none. */
@@ -87,20 +85,57 @@ export class Image {
     const metadataMib = 4 + Math.ceil((8 * bytes) / bytesPerMetadataByte / 2 ** 20);
     await this.#run('fallocate', `--length=${metadataMib}MiB`, draft.#metadata);
     await this.#run('fallocate', `--length=${sizeGib}GiB`, draft.data);
-    // drbdmeta refuses the number of a device that is in use, and does not save it.
-    const unusedMinor = String(minorOf(1) + 1);
-    // Until it has seen a peer, DRBD would split every write into pages.
-    const creation = ['create-md', '--peer-max-bio-size=1M'];
-    await this.#run('drbdmeta', '--force', unusedMinor, 'v08', draft.#metadata, 'flex-external', ...creation);
+    await draft.resetMetadata();
     if (isFirst) await draft.#format();
     await this.#run('sync', draft.data, draft.#metadata, draft.folder);
     await host.rename(draft.folder, this.folder);
     await this.#run('sync', dirname(this.folder), dirname(dirname(this.folder)));
   }
 
+  /** Call this while the image is closed. DRBD then takes the copy for an empty one, and resyncs all blocks that differ. */
+  async resetMetadata(): Promise<void> {
+    // Until it has seen a peer, DRBD would split every write into pages.
+    await this.#drbdmeta('create-md', '--peer-max-bio-size=1M');
+  }
+
+  /** Whether the copy has a file system, and not half of a resync. Call this while the image is closed. */
+  async isConsistent(): Promise<boolean> {
+    return /^(Consistent|UpToDate)\//.test(await this.#drbdmeta('dstate'));
+  }
+
+  #drbdmeta(...args: readonly string[]): Promise<string> {
+    // drbdmeta refuses the number of a device that is in use, and does not save it.
+    const unusedMinor = String(minorOf(1) + 1);
+    return this.#run('drbdmeta', '--force', unusedMinor, 'v08', this.#metadata, 'flex-external', ...args);
+  }
+
+  /** The wall-clock time of the last write that has reached this copy. */
+  async writtenAtMs(): Promise<number> {
+    return 1000 * Number(await this.#run('stat', '--format=%Y', this.data));
+  }
+
+  async hasStamp(stamp: number): Promise<boolean> {
+    return (await this.#host.listFolder(this.folder)).includes(`stamp-${stamp}`);
+  }
+
+  /** The file is empty, so it fits on a full disk. */
+  addStamp(stamp: number): Promise<void> {
+    return this.#host.writeFile(`${this.folder}/stamp-${stamp}`, '', { mode: 0o600 });
+  }
+
+  async removeStampsExcept(stamp: number): Promise<void> {
+    for (const name of await this.#host.listFolder(this.folder))
+      if (name.startsWith('stamp-') && name !== `stamp-${stamp}`)
+        await this.#host.removeFile(`${this.folder}/${name}`);
+  }
+
   async #format(): Promise<void> {
     // Growing adds allocation groups of the first size, so begin with few and large ones.
     const layout = ['-d', 'agcount=2', '-l', 'size=64m', '-s', 'size=4096', '-i', 'maxpct=0'];
+    // Reverse mappings tell which file has a block that differs between the copies.
+    const conf = (await textOrEmpty(this.#host, oldestFeatures)).replace('rmapbt=0', 'rmapbt=1');
+    await this.#host.writeFile(`${this.folder}/mkfs.conf`, conf, { mode: 0o600 });
+    const featureSets = [...(conf ? [['-c', `options=${this.folder}/mkfs.conf`]] : []), ...fallbackFeatures];
     for (const features of featureSets) {
       const args = ['-q', '-K', ...features, ...layout, this.data];
       const isRefused = (await this.#host.run('mkfs.xfs', ['-N', ...args], options)).exitCode > 0;
@@ -117,9 +152,11 @@ export class Image {
 
   /** Fills the holes, and extends the image. */
   async reserve(sizeGib: number): Promise<void> {
+    const writtenAtS = (await this.writtenAtMs()) / 1000;
     // A call that fails halfway must not leave an odd size.
     await this.#run('fallocate', '--keep-size', `--length=${sizeGib}GiB`, this.data);
     await this.#run('truncate', `--size=>${sizeGib}GiB`, this.data);
+    await this.#run('touch', `--date=@${writtenAtS}`, this.data);
     await this.#run('sync', this.data);
     const loop = await this.#loopOf(this.data);
     if (loop) await runUnconfined(this.#host, ['losetup', '--set-capacity', loop]);

@@ -24,7 +24,8 @@ export const exportAt = (what: string): Mountable => ({ what, type: 'nfs', optio
 export const replicatedExport: Mountable = {
   what: `${serviceIp}:/`,
   type: 'nfs',
-  options: [...options, 'vers=4.2', `port=${nfsPort}`],
+  // The client tries to connect at least every 5 s * (2 + 1), which is within a new server's grace period.
+  options: [...options, 'vers=4.2', `port=${nfsPort}`, 'timeo=50', 'retrans=2'],
 };
 
 const identifierFile = '/sys/fs/nfs/net/nfs_client/identifier';

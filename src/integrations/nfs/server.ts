@@ -1,6 +1,7 @@
 // Mounts the volume, and exports it with the kernel's NFS server. The units are in /run, so a machine never serves at boot by itself.
 import { confMark, keepFiles, textOf, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
+import { runChecked } from '../../host/run-checked.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { controlPlane, keepUnits, systemctl } from '../../host/systemd.ts';
 import { nfsPort, serviceIp } from '../../model/home.ts';
@@ -157,6 +158,7 @@ export async function prepareServer(host: Host, device: string, volume: string):
 
 /** Starts the parts that do not run. @throws ServiceError */
 export async function startServer(host: Host): Promise<void> {
+  await unmuteServer(host);
   await stopIdleServer(host);
   if ((await runningAmong(host, distributionUnits)).length > 0)
     throw new ServiceError(
@@ -172,4 +174,20 @@ export async function startServer(host: Host): Promise<void> {
 /** Stops the server, and unmounts the volume. Clients wait. @throws ServiceError */
 export async function stopServer(host: Host): Promise<void> {
   if (await textOf(host, `/run/systemd/system/${volumeUnit}`)) await systemctl(host, 'stop', ...units);
+}
+
+const muteTable = 'table ip clusteros_mute';
+const unmuting = `add ${muteTable}; delete ${muteTable}`;
+const muteChain = `chain output { type filter hook output priority filter; tcp sport ${nfsPort} reject with tcp reset; }`;
+/** The script for nft(8) that {@link muteServer} runs. */
+export const muting = `${unmuting}; ${muteTable} { ${muteChain}; }`;
+
+/** Ends each connection on which the server tries to answer. Clients then repeat their requests, and get no errors. @throws ServiceError */
+export async function muteServer(host: Host): Promise<void> {
+  await runChecked(host, 'nft', muting);
+}
+
+/** @throws ServiceError */
+export async function unmuteServer(host: Host): Promise<void> {
+  await runChecked(host, 'nft', unmuting);
 }

@@ -9,5 +9,6 @@ sysctl fs.leases-enable >"$former"
 echo 0 >/proc/sys/fs/leases-enable
 # The default depends on the memory, but clients keep the size that the first server told them.
 echo 1048576 >/proc/fs/nfsd/max_block_size
-# The grace period ends as soon as all clients have reclaimed their locks.
-exec rpc.nfsd --no-nfs-version 3 --no-udp --port "$port" --lease-time 20 --grace-time 25 32
+# A client renews its lease when a third is left, and that must outlast a gap of 20 s. The grace period can be shorter, because the agents
+# make their clients notice a new server. It ends as soon as all have reclaimed their locks.
+exec rpc.nfsd --no-nfs-version 3 --no-udp --port "$port" --lease-time 90 --grace-time 25 32

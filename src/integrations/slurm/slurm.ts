@@ -64,6 +64,7 @@ import { launchesBefore } from './unsaved-jobs/repeated-jobs.ts';
 import { withdrawSlurm } from './withdraw.ts';
 import { ForeignDrain, resumeInSlurm } from './worker/foreign-drain.ts';
 import { outOfMemoryGroup } from './worker/job-cgroups.ts';
+import { requeueAfterLostLocks } from './worker/lost-locks.ts';
 import { registeredNode } from './worker/registration.ts';
 import { StuckSteps } from './worker/stuck-steps.ts';
 import { runTrial, Trial } from './worker/trial.ts';
@@ -272,6 +273,10 @@ function workerGroup(parts: Parts): RoleGroup {
     warns: true,
     run: host => stuck.end(host, foreignDrain.node, performance.now()),
   };
+  const requeueVictims: MaintenanceStep = {
+    problem: 'cannot requeue the jobs that have lost their locks',
+    run: (host, view) => requeueAfterLostLocks(host, view.self.name),
+  };
   const keepDrain: MaintenanceStep = {
     problem: 'cannot resume the node in SLURM',
     warns: true,
@@ -289,7 +294,7 @@ function workerGroup(parts: Parts): RoleGroup {
       const idle = drains && (await cannotHaveJobs(host, view, report)) && { conditions: ['idle'] as const };
       return [{ ...report, ...cause, ...idle, detail: oneLine(cause.detail ?? report.detail) }];
     }
-    const ready = await maintain([endStuck, keepDrain], host, view, withKey(view, report));
+    const ready = await maintain([endStuck, requeueVictims, keepDrain], host, view, withKey(view, report));
     // Until slurmctld has drained the node, an empty list of jobs says nothing.
     if (drains && foreignDrain.holds())
       return [await maintain([listJobs], host, view, { ...ready, state: 'draining', reason: '' })];

@@ -72,6 +72,8 @@ function actionText(command: Command, member: string): string {
       return `changed the configuration${command.summary ? `: ${command.summary}` : ''}`;
     case 'move':
       return `moved the ${command.service} ${command.role} to ${member}`;
+    case 'change-storage':
+      return command.change.kind === 'accept-loss' ? 'chose an older copy of the shared folders' : '';
     case 'forget-service':
       return `discarded all ${command.service} data`;
     case 'open-operation':

@@ -7,8 +7,14 @@ import { count, text } from './shapes.ts';
 const place = z.object({ node: text, disk: text.regex(/^[0-9a-f-]*$/) });
 export type Place = z.infer<typeof place>;
 
-/** `id` is the log index that placed the copy. The two copies differ in their `slot`, so that one member can have both during a move. */
-const copy = place.extend({ id: count, slot: z.literal([0, 1]) });
+const copy = place.extend({
+  /** The log index that placed the copy. */
+  id: count,
+  /** The two copies differ in this, so that one member can have both during a move. */
+  slot: z.literal([0, 1]),
+  /** The mark that the member has last left on its disk; 0 for none. An earlier image of that disk lacks it. */
+  stamp: count,
+});
 export type Copy = z.infer<typeof copy>;
 
 const volumeName = text.regex(/^[\w-]+$/);
@@ -26,6 +32,10 @@ const volume = z.object({
   isStandbyCurrent: z.boolean(),
   /** Former standbys, which keep their files until a new one is current. */
   replaced: z.array(copy).readonly(),
+  /** Copies that may have writes which the server lacks. Nothing overwrites or deletes them. */
+  kept: z.array(copy).readonly(),
+  /** The wall-clock time at which the copies were last compared; 0 if somebody has asked for that. */
+  comparedAtMs: count,
 });
 export type Volume = z.infer<typeof volume>;
 
@@ -46,13 +56,17 @@ const change = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind, f
 export const storageChange = z.discriminatedUnion('kind', [
   change('add-disk', { place }),
   change('create', { place, name: volumeName, sizeGib: count }),
-  change('formatted', {}),
-  /** Only the server proposes this. Even if it changes nothing, it proves that the server is still the server. */
+  change('formatted', { atMs: count }),
+  /** Only the server calls the standby current. Even if this changes nothing, it proves that the server is still the server. */
   change('confirm', { isStandbyCurrent: z.boolean() }),
   /** The two copies swap their roles. */
   change('hand-over', {}),
-  /** The server's copy has failed. The two swap their roles, and it is stale. */
-  change('resign', {}),
+  /** The server has failed. The two swap their roles, and its copy is stale. */
+  change('fail-over', {}),
+  /** Only an operator proposes this. The copy `id` serves, although it may lack writes. */
+  change('accept-loss', { id: count }),
+  change('stamp', { id: count, stamp: count }),
+  change('compared', { atMs: count }),
   change('place-standby', { place }),
   change('drop-standby', {}),
   change('grow', { sizeGib: count }),
@@ -90,9 +104,11 @@ function changedVolume(
       name,
       sizeGib,
       isNew: true,
-      server: { ...place, id, slot: 0 },
+      server: { ...place, id, slot: 0, stamp: 0 },
       isStandbyCurrent: false,
       replaced: [],
+      kept: [],
+      comparedAtMs: 0,
     };
   }
   const { standby, ...alone } = volume;
@@ -101,18 +117,27 @@ function changedVolume(
     case 'create':
       return undefined;
     case 'formatted':
-      return { ...volume, isNew: false };
+      return { ...volume, isNew: false, comparedAtMs: change.atMs };
     case 'confirm':
       if (!change.isStandbyCurrent) return { ...volume, isStandbyCurrent: false };
       return standby && { ...volume, isStandbyCurrent: true, replaced: [] };
     case 'hand-over':
-    case 'resign':
+    case 'fail-over':
       if (!standby || !volume.isStandbyCurrent) return undefined;
       return { ...volume, server: standby, standby: server, isStandbyCurrent: change.kind === 'hand-over' };
+    case 'accept-loss':
+      return servedFrom(volume, change.id);
+    case 'stamp':
+      if (change.id === server.id) return { ...volume, server: { ...server, stamp: change.stamp } };
+      return change.id === standby?.id
+        ? { ...volume, standby: { ...standby, stamp: change.stamp } }
+        : undefined;
+    case 'compared':
+      return { ...volume, comparedAtMs: change.atMs };
     case 'place-standby':
       return {
         ...volume,
-        standby: { ...change.place, id, slot: server.slot === 0 ? 1 : 0 },
+        standby: { ...change.place, id, slot: server.slot === 0 ? 1 : 0, stamp: 0 },
         isStandbyCurrent: false,
         replaced: standby ? [...replaced, standby] : replaced,
       };
@@ -123,6 +148,39 @@ function changedVolume(
   }
 }
 
+function servedFrom(volume: Volume, id: number): Volume | undefined {
+  const { standby, ...alone } = volume;
+  const chosen = everyCopyOf(volume).find(each => each.id === id);
+  const others = (copies: readonly (Copy | undefined)[]) =>
+    copies.flatMap(each => (each && each.id !== id ? each : []));
+  const [current, stale] = volume.isStandbyCurrent ? [standby, undefined] : [undefined, standby];
+  return (
+    chosen && {
+      ...alone,
+      server: { ...chosen, stamp: 0 },
+      isStandbyCurrent: false,
+      replaced: others([...volume.replaced, stale]),
+      kept: others([...volume.kept, volume.server, current]),
+    }
+  );
+}
+
+/** A recovered log may lack its last entries, so either copy may be the newer one. The two must not meet again. */
+export function recoveredStorage(storage: Storage, index: number): Storage {
+  if (!storage.volume) return storage;
+  const { standby, ...alone } = storage.volume;
+  const kept = standby ? [...alone.kept, standby] : alone.kept;
+  return { ...storage, version: index, volume: { ...alone, isStandbyCurrent: false, kept } };
+}
+
+/** Also the copies that get no more writes. */
+export const everyCopyOf = ({ server, standby, replaced, kept }: Volume): readonly Copy[] => [
+  server,
+  ...(standby ? [standby] : []),
+  ...replaced,
+  ...kept,
+];
+
 /** The server's copy, and then the standby's. */
 export const copiesOf = ({ volume }: Storage): readonly Copy[] =>
   [volume?.server, volume?.standby].filter(each => each !== undefined);
@@ -131,4 +189,4 @@ export const copiesOf = ({ volume }: Storage): readonly Copy[] =>
 export const isGivenUp = (storage: Storage, id: number): boolean =>
   storage.volume !== undefined &&
   id < storage.version &&
-  ![...copiesOf(storage), ...storage.volume.replaced].some(each => each.id === id);
+  !everyCopyOf(storage.volume).some(each => each.id === id);

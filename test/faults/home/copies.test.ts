@@ -1,15 +1,16 @@
 // The two copies of the shared folders, on Debian 12: one is lost, is stale, gets a new address, and moves when its member goes.
 import assert from 'node:assert/strict';
 import { atHome, loginPackages } from '../../harness/cluster/cluster.ts';
+import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import {
   boot,
   copiesOn,
   formCluster,
   newStorageMachines,
+  rolesIn,
   SyncedWriter,
 } from '../../harness/cluster/replicated.ts';
-import { Guide, shellOn } from '../../harness/guide.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import { debianTree } from '../../harness/lab/debian-tree.ts';
@@ -18,7 +19,6 @@ import type { Lab } from '../../harness/lab/lab.ts';
 import { waitFor } from '../../harness/wait-for.ts';
 
 const step = journey(missingForKernel());
-const guide = new Guide('faults/home/copies.test.ts');
 let lab: Lab;
 let a: Host;
 let b: Host;
@@ -129,14 +129,15 @@ step("the server's disk fails under a writer, and its standby takes over", async
   t.diagnostic(await writer.finish(a));
 });
 
-step('a server that is lost is removed, and its standby takes over', async t => {
-  const [lost = '', standby] = await copiesOn(a);
-  const writer = await SyncedWriter.start(a, 'lost');
-  await lab.powerOff(lost);
-  await untilStatus(a, /which is offline: start it, or remove it if it is lost/);
-  await guide.follow('When a copy is lost', shellOn(a, '/root'), { values: { atlas: lost } });
-  await waitForHealthy(a);
-  assert.deepEqual((await copiesOn(a)).toSorted(), ['node-a', standby]);
-  t.diagnostic(await writer.finish(a));
-  guide.assertFinished();
+step('the server is reinstalled, and its empty disk is not taken for a copy', async t => {
+  const { server, standby, client } = await rolesIn(lab);
+  const writer = await SyncedWriter.start(client, 'reinstalled');
+  await lab.powerOff(server.name);
+  await server.erase();
+  await boot(lab, server);
+  await installDeb(server);
+  await joinCluster(server, client);
+  await waitForHealthy(client);
+  assert.equal((await rolesIn(lab)).server, standby);
+  t.diagnostic(await writer.finish(server));
 });

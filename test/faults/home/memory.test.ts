@@ -1,15 +1,12 @@
 // The server uses its own export while memory is short. Writing a page back then needs nfsd, DRBD and tailscaled, which all need memory.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
 import { asUser, atHome } from '../../harness/cluster/cluster.ts';
 import { secondsSince, untilOutput } from '../../harness/cluster/observe.ts';
-import { copiesOn, newStorageMachines } from '../../harness/cluster/replicated.ts';
-import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import { copiesOn, newTailnetCluster } from '../../harness/cluster/replicated.ts';
+import { asRoot, journey } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Host } from '../../harness/lab/host.ts';
-import { groundWire } from '../../harness/lab/network.ts';
-import { ControlServer } from '../../harness/tailnet/control-server.ts';
-import { buildTools, missingForTailnet, tailscalePackage, toolsFolder } from '../../harness/tailnet/tools.ts';
+import { missingForTailnet } from '../../harness/tailnet/tools.ts';
 
 /** Beside another lab, the job has taken 28 minutes. */
 const timeoutMs = 3_600_000;
@@ -19,29 +16,7 @@ let a: Host;
 let b: Host;
 
 step('two machines keep their copies over a real tailnet', async () => {
-  buildTools();
-  const lab = await newStorageMachines({
-    hosts: 3,
-    wire: groundWire,
-    ownKernels: { hosts: 2, memoryMib },
-  });
-  [a, b] = lab.hosts as [Host, Host];
-  const outside = lab.host('node-c');
-  cpSync(`${toolsFolder}/headscale`, outside.outside(`${toolsFolder}/headscale`));
-  const control = new ControlServer(outside);
-  await control.start();
-  const key = await control.createKey({ tags: ['tag:cluster'], isReusable: true });
-  for (const host of [a, b]) {
-    for (const { path, copy, text = '', mode = 0o644 } of tailscalePackage.entries)
-      host.writeFile(path, copy ? readFileSync(copy) : text, { mode });
-    // On these kernels, tailscaled moves only some hundred packets a second.
-    await asRoot(host, 'echo TS_DEBUG_MTU=60000 >>/etc/default/tailscaled');
-  }
-  // As in the image, there is no rpcbind.
-  const signIn = `systemctl mask --now rpcbind.socket rpcbind; export TAILSCALE_AUTHKEY=${key} TAILSCALE_LOGIN_SERVER=${control.url}`;
-  await asRoot(a, `${signIn}; clusterctl init --no-accounting --no-mpi; clusterctl user add ada`);
-  await asRoot(b, `${signIn}; ${await asRoot(a, 'clusterctl invite')}`);
-  await waitForHealthy(a);
+  [a, b] = (await newTailnetCluster(2, memoryMib)).hosts as [Host, Host];
   assert.deepEqual(await copiesOn(a), ['node-a', 'node-b']);
   assert.equal(await asRoot(b, `python3 /opt/knock.py ${a.ip} 649 22`), '22\n', 'the LAN');
 });

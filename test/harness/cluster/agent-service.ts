@@ -38,23 +38,29 @@ const clusterKey = `${randomBytes(32).toString('base64')}\n`;
 /**
  * Installs an agent on each machine, all with the same cluster key, and starts it now and at every boot.
  * @param members machines that the agents get as peers. Default: `machines`
+ * @param integrations as in node.yaml
  */
 export async function installAgents(
   machines: readonly ServiceMachine[],
   members: readonly ServiceMachine[] = machines,
+  integrations: object = { slurm: { enabled: true } },
 ): Promise<void> {
   const peers = members.map(({ ip }) => `${ip}:${peerPort}`);
-  await Promise.all(machines.map(machine => installAgent(machine, peers)));
+  await Promise.all(machines.map(machine => installAgent(machine, peers, integrations)));
 }
 
-async function installAgent(machine: ServiceMachine, peers: readonly string[]): Promise<void> {
+async function installAgent(
+  machine: ServiceMachine,
+  peers: readonly string[],
+  integrations: object,
+): Promise<void> {
   const settings = {
     name: machine.name,
     bind: `${machine.ip}:${peerPort}`,
     peers,
     clusterKey: files.clusterKey,
     bootstrap: 'auto',
-    integrations: { tailscale: { enabled: false }, slurm: { enabled: true } },
+    integrations: { tailscale: { enabled: false }, ...integrations },
   };
   await machine.writeFile(files.config, stringify(settings));
   await machine.writeFile(files.clusterKey, clusterKey, { mode: 0o600 });

@@ -1,10 +1,13 @@
 // Machines with kernels of their own, which store the shared folders themselves.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { asRoot, joinCluster, newMachines, waitForHealthy } from '../journey.ts';
 import type { Child } from '../lab/child.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab, LabOptions } from '../lab/lab.ts';
+import { groundWire } from '../lab/network.ts';
+import { ControlServer } from '../tailnet/control-server.ts';
+import { buildTools, tailscalePackage, toolsFolder } from '../tailnet/tools.ts';
 import { waitFor } from '../wait-for.ts';
 import { asUser, atHome, shell, user } from './cluster.ts';
 import { untilBooted } from './systemd-cluster.ts';
@@ -15,7 +18,7 @@ export const initLine = 'clusterctl init --no-tailscale --no-accounting --no-mpi
 export async function newStorageMachines(options: LabOptions): Promise<Lab> {
   const lab = await newMachines({ ownKernels: {}, ...options });
   for (const host of lab.hosts) {
-    for (const name of ['knock.py', 'racing-writer.py', 'synced-writer.py'])
+    for (const name of ['checkpointer.py', 'knock.py', 'racing-writer.py', 'synced-writer.py'])
       host.writeFile(`/opt/${name}`, readFileSync(new URL(`../fixtures/${name}`, import.meta.url)));
     // A real machine has had its packages for longer than a few seconds.
     await shell(host, 'sync --file-system /');
@@ -30,6 +33,61 @@ export async function formCluster([first, ...others]: readonly Host[]): Promise<
   for (const host of others) await joinCluster(host, first);
   await waitForHealthy(first);
 }
+
+/** Boots machines with little memory, and makes a cluster of them. */
+export async function newStorageCluster(hosts = 3): Promise<Lab> {
+  const lab = await newStorageMachines({ hosts, ownKernels: { memoryMib: 1536 } });
+  await formCluster(lab.hosts);
+  return lab;
+}
+
+/** Like {@link newStorageCluster}, over a real tailnet. The lab has one more host, with the control server. */
+export async function newTailnetCluster(count: number, memoryMib = 1536): Promise<Lab> {
+  buildTools();
+  const lab = await newStorageMachines({
+    hosts: count + 1,
+    wire: groundWire,
+    ownKernels: { hosts: count, memoryMib },
+  });
+  const [members, outside] = [lab.hosts.slice(0, count), lab.hosts[count] as Host];
+  cpSync(`${toolsFolder}/headscale`, outside.outside(`${toolsFolder}/headscale`));
+  const control = new ControlServer(outside);
+  await control.start();
+  const key = await control.createKey({ tags: ['tag:cluster'], isReusable: true });
+  for (const host of members) {
+    for (const { path, copy, text = '', mode = 0o644 } of tailscalePackage.entries)
+      host.writeFile(path, copy ? readFileSync(copy) : text, { mode });
+    // On these kernels, tailscaled moves only some hundred packets a second.
+    await asRoot(host, 'echo TS_DEBUG_MTU=60000 >>/etc/default/tailscaled');
+  }
+  // As in the image, there is no rpcbind.
+  const signIn = `systemctl mask --now rpcbind.socket rpcbind; export TAILSCALE_AUTHKEY=${key} TAILSCALE_LOGIN_SERVER=${control.url}`;
+  const [first, ...others] = members as [Host, ...Host[]];
+  await asRoot(first, `${signIn}; clusterctl init --no-accounting --no-mpi; clusterctl user add ${user}`);
+  for (const host of others) await asRoot(host, `${signIn}; ${await asRoot(first, 'clusterctl invite')}`);
+  await waitForHealthy(first);
+  return lab;
+}
+
+/** What the kernels of three members do now. */
+export function rolesIn(lab: Lab): Promise<Record<'server' | 'standby' | 'client', Host>> {
+  const look = async () => {
+    const states = await Promise.all(lab.hosts.map(host => shell(host, 'cat /proc/drbd')));
+    const [server, standby] = [/ro:Primary/, /ro:Secondary/].map(role =>
+      lab.hosts.find((_, at) => role.test(states[at] ?? '')),
+    );
+    const client = lab.hosts.find(each => each !== server && each !== standby);
+    return server && standby && client && { server, standby, client };
+  };
+  return waitFor(look, { what: 'a server and a standby', timeoutMs: 300_000 });
+}
+
+/** Drops DRBD's packets on this machine, until it boots. */
+export const blockReplication = (host: Host) =>
+  shell(
+    host,
+    "nft 'table ip test { chain in { type filter hook input priority 0; tcp dport 650-651 drop; tcp sport 650-651 drop; }; }'",
+  );
 
 /** The names of the server and of the standby, as `asked` knows them. */
 export async function copiesOn(asked: Host): Promise<readonly string[]> {
@@ -83,6 +141,12 @@ export class SyncedWriter {
       timeoutMs: 300_000,
     });
     assert.ok(child.isRunning, child.stderr.join('\n'));
+  }
+
+  /** Resolves with what the program has said at its end. */
+  async failure(): Promise<string> {
+    await waitFor(() => !this.#child.isRunning, { what: 'the writer to fail', timeoutMs: 300_000 });
+    return this.#child.stderr.join('\n');
   }
 
   /** Checks that `reader` sees every confirmed record. */

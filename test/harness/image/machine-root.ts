@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { storagePackages } from '../../../src/model/home.ts';
 import { build } from './build.ts';
 import { makeDisk } from './ext4-disk.ts';
 import { rootBuildTimeoutMs, rootDiskMib } from './limits.ts';
@@ -66,6 +67,14 @@ export const slurmMachine: RootRecipe = {
     'chroot "$1" systemctl --quiet enable systemd-networkd.service systemd-network-generator.service',
   ],
 };
+
+/** Root disk for machines that store the shared folders, with the full kernel of their release. They have no SLURM. */
+export const storageMachine = (release: RootRecipe['release']): RootRecipe => ({
+  name: `storage-${release}`,
+  release,
+  packages: [...commonPackages, ...storagePackages, 'linux-image-amd64', 'python3'],
+  customizations: slurmMachine.customizations,
+});
 
 const bootstrap = ({ release, packages, customizations }: RootRecipe) => [
   'mmdebstrap',

@@ -35,22 +35,31 @@ export class Rack {
    * Creates the machines node-a (100.64.0.1), node-b and so on, but does not switch them on. Each has a new root disk, and the programs in
    * /opt/clusteros. Call `missingForImage` first.
    * @param processors for each machine. Two emulated processors slow each other down on a busy computer
+   * @param recipe a list has one for each machine
    */
-  static async build(count: number, processors = 1, recipe?: RootRecipe): Promise<Rack> {
-    return await Rack.#assemble(count, () => machineRoot(recipe), { processors });
+  static async build(
+    count: number,
+    processors = 1,
+    recipe?: RootRecipe | readonly RootRecipe[],
+  ): Promise<Rack> {
+    const recipes = [recipe].flat();
+    return await Rack.#assemble(count, (_, index) => machineRoot(recipes[index] ?? recipes[0]), {
+      processors,
+    });
   }
 
   static async #assemble(
     count: number,
-    rootIn: (folder: string) => Promise<MachineRoot>,
+    rootIn: (folder: string, index: number) => Promise<MachineRoot>,
     hardware: Hardware,
   ): Promise<Rack> {
     const folder = watchedFolder('clusteros-rack-');
     try {
       const programs = `${folder.path}/programs.img`;
       await makeProgramsDisk(programs);
-      const root = await rootIn(folder.path);
-      const machines = Array.from({ length: count }, machineMaker(root, folder.path, programs, hardware));
+      const roots: MachineRoot[] = [];
+      for (let index = 0; index < count; index++) roots.push(await rootIn(folder.path, index));
+      const machines = roots.map(machineMaker(folder.path, programs, hardware));
       return new Rack(machines, folder);
     } catch (error) {
       folder.remove();
@@ -75,12 +84,12 @@ export class Rack {
   }
 }
 
-function machineMaker(root: MachineRoot, folder: string, programs: string, hardware: Hardware) {
+function machineMaker(folder: string, programs: string, hardware: Hardware) {
   const key = `${folder}/key`;
   must('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'test', '-f', key]);
   const publicKey = readFileSync(`${key}.pub`, 'utf8').trim();
   const network = randomWire();
-  return (_: unknown, index: number) =>
+  return (root: MachineRoot, index: number) =>
     new VirtualMachine({
       name: `node-${String.fromCharCode(97 + index)}`,
       index,

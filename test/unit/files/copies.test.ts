@@ -21,7 +21,10 @@ const stepFor = (line: string, change: Partial<CopyFacts> = {}) =>
     hasPeer: true,
     hasRightPeer: true,
     isServing: true,
+    stamp: 'fresh',
+    isStandbyProven: false,
     wantsHandover: false,
+    hasServerFailed: false,
     ...change,
   });
 

@@ -69,7 +69,7 @@ class Lab {
     for (let round = 0; round < 20; round++) {
       const { volume } = this.storage;
       const [decision] = decideStorage(this.view);
-      if (volume?.isNew) this.apply({ kind: 'formatted' });
+      if (volume?.isNew) this.apply({ kind: 'formatted', atMs: 1 });
       else if (decision?.kind === 'change-storage') this.apply(decision.change);
       else if (volume?.standby && !volume.isStandbyCurrent)
         this.apply({ kind: 'confirm', isStandbyCurrent: true });
@@ -219,9 +219,9 @@ test('the volume does not grow into a disk that its copy has not reached', () =>
 
 test('a server whose copy has failed is stale from the entry that replaces it', () => {
   const lab = new Lab({}, storageOn('a', 'b'));
-  lab.apply({ kind: 'resign' });
+  lab.apply({ kind: 'fail-over' });
   assert.equal(lab.storage.volume?.server.node, 'b');
-  for (const kind of ['resign', 'hand-over'] as const)
+  for (const kind of ['fail-over', 'hand-over'] as const)
     assert.throws(() => lab.apply({ kind }), /unsafe-storage-change/);
 });
 

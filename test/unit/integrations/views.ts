@@ -63,10 +63,12 @@ export const storageOn = (server: string, standby?: string): Storage => ({
     name: 'c-0',
     sizeGib: 4,
     isNew: false,
-    server: { node: server, disk: '', id: 1, slot: 0 },
-    ...(standby && { standby: { node: standby, disk: '', id: 2, slot: 1 } }),
+    server: { node: server, disk: '', id: 1, slot: 0, stamp: 0 },
+    ...(standby && { standby: { node: standby, disk: '', id: 2, slot: 1, stamp: 0 } }),
     isStandbyCurrent: standby !== undefined,
     replaced: [],
+    kept: [],
+    comparedAtMs: 1,
   },
 });
 

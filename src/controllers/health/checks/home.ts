@@ -1,8 +1,7 @@
 // Checks that jobs on this member can write to the shared home folders.
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
-import { homeMountUnit, spaceInHome } from '../../../host/home-mount.ts';
-import { homeAnswerTimeoutMs } from '../../../host/limits.ts';
-import { probeFolder, service } from '../../../model/home.ts';
+import { homeMountUnit, writeFailure } from '../../../host/home-mount.ts';
+import { service } from '../../../model/home.ts';
 import type { HealthCheck } from '../check.ts';
 
 export const homeCheck: HealthCheck = {
@@ -17,25 +16,7 @@ export const homeCheck: HealthCheck = {
     const [, mode] = /^\S+ \/cluster \S+ (r[ow])/m.exec(await textOrEmpty(host, '/proc/self/mounts')) ?? [];
     if (mode !== 'rw')
       return `/cluster is ${mode === 'ro' ? 'read-only' : 'not mounted'}: run "clusterctl service show home"`;
-    // The folder belongs to nobody, so do not follow a link in it.
-    const flags = ['oflag=nofollow,nonblock', 'conv=fsync,notrunc'];
-    const args = [
-      'if=/dev/zero',
-      `of=${probeFolder}/${self.name}`,
-      'bs=1',
-      'count=1',
-      'status=none',
-      ...flags,
-    ];
-    const { exitCode, stderr } = await host.run('dd', args, {
-      timeoutMs: homeAnswerTimeoutMs,
-      env: { LC_ALL: 'C' },
-    });
-    if (exitCode === 0) return '';
-    const why = exitCode < 0 ? 'no response' : stderr.trim().split('\n')[0]?.replace(/.*: /, '');
-    // Full home folders must not stop the cluster.
-    if (/^(No space left|Disk quota|No such file|Permission denied)/.test(why ?? ''))
-      return spaceInHome(host).then(() => '');
-    return `cannot write to /cluster (${why}): run "clusterctl service show home"`;
+    const why = await writeFailure(host, self.name);
+    return why && `cannot write to /cluster (${why}): run "clusterctl service show home"`;
   },
 };

@@ -1,0 +1,10 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface CompareCopiesRequest {
+  'start'?: (boolean);
+}
+
+export interface CompareCopiesRequest__Output {
+  'start': (boolean);
+}

@@ -1,0 +1,12 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface UseCopyRequest {
+  'member'?: (string);
+  'dryRun'?: (boolean);
+}
+
+export interface UseCopyRequest__Output {
+  'member': (string);
+  'dryRun': (boolean);
+}

@@ -1,0 +1,14 @@
+// Original file: proto/clusteros/v1/home.proto
+
+
+export interface UseCopyResponse {
+  'effects'?: readonly (string)[];
+  'needsRecovery'?: (boolean);
+  'isServed'?: (boolean);
+}
+
+export interface UseCopyResponse__Output {
+  'effects': (string)[];
+  'needsRecovery': (boolean);
+  'isServed': (boolean);
+}

@@ -1,0 +1,49 @@
+// Reserves the space for a copy, and lets the volume grow.
+import type { Host } from '../../host/host.ts';
+import { runUnconfined } from '../../host/systemd.ts';
+import { isInSync } from '../../integrations/drbd/drbd.ts';
+import { gibOf, spareGib } from '../../integrations/drbd/image.ts';
+import { volumeFolder } from '../../integrations/nfs/server.ts';
+import { memberAt, statusOf } from '../../model/placement.ts';
+import { ServiceError } from '../../model/service-error.ts';
+import type { Copy } from '../../model/state/storage.ts';
+import type { Subject } from './subject.ts';
+
+/** @throws ServiceError */
+export async function needRoom(host: Host, { disk }: Copy, gib: number): Promise<void> {
+  // The leader has decided by a report from some seconds ago, so allow for a little that was written since.
+  if ((await spareGib(host, disk)) + 1 < gib)
+    throw new ServiceError(
+      'copy-no-room',
+      false,
+      `has no room for ${gib} GiB more: free some space, or run "clusterctl home use-disk"`,
+    );
+}
+
+/**
+ * Reserves the space that the log asks for. The file system grows only into what the current copies have reserved. Resolves with true if
+ * more steps follow.
+ * @throws ServiceError
+ */
+export async function grow({ host, view, volume, copy, isServer, slot, image }: Subject): Promise<boolean> {
+  const imageGib = await image.sizeGib();
+  if (imageGib < volume.sizeGib) await needRoom(host, copy, volume.sizeGib - imageGib);
+  if (Math.min(imageGib, await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);
+  if (!isServer) return false;
+  const state = await slot.device.state();
+  const standbyGib = statusOf(memberAt(view, volume.standby)).sizeGib ?? 0;
+  const deviceGib = await gibOf(host, slot.device.path);
+  if (deviceGib < volume.sizeGib && (!volume.isStandbyCurrent || standbyGib > deviceGib)) {
+    // DRBD cannot grow during a comparison or a resync. Both continue afterwards.
+    if (state?.comparedPercent !== undefined) {
+      await slot.disconnect();
+      return true;
+    }
+    if (state?.syncedPercent !== undefined) await slot.disconnect();
+    await slot.device.resize(!isInSync(state) && !volume.isStandbyCurrent);
+    return (await gibOf(host, slot.device.path)) > deviceGib;
+  }
+  const { bytes = Number.POSITIVE_INFINITY } = (await host.sizeOf(volumeFolder)) ?? {};
+  if (Math.ceil(bytes / 2 ** 30) < deviceGib) await runUnconfined(host, ['xfs_growfs', '-d', volumeFolder]);
+  return false;
+}

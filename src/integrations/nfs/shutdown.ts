@@ -1,0 +1,38 @@
+// Keeps a shutdown from waiting for shared folders that are away. The agent has stopped by then, so systemd runs release.sh.
+import { confMark, keepFiles } from '../../host/file-text.ts';
+import type { Host } from '../../host/host.ts';
+import { readScript, withVariables } from '../../host/scripts.ts';
+import { keepUnits } from '../../host/systemd.ts';
+import { probeFolder, sharedFolder } from '../../model/home.ts';
+import { muting } from './server.ts';
+
+const unit = 'clusteros-home-release.service';
+const scriptFile = '/run/clusteros-home-release.sh';
+const script = readScript(new URL('./release.sh', import.meta.url));
+
+/** Lasts until the machine boots. @param minors of the DRBD devices @throws ServiceError */
+export async function releaseAtShutdown(
+  host: Host,
+  member: string,
+  minors: readonly number[],
+): Promise<void> {
+  const variables = {
+    folder: sharedFolder,
+    probe: `${probeFolder}/${member}`,
+    answered: `${scriptFile}.answered`,
+    minors: minors.join(' '),
+    mute: muting,
+  };
+  await keepFiles(host, { [scriptFile]: withVariables(script, variables) });
+  await keepUnits(host, {
+    [`/run/systemd/system/${unit}`]: `${confMark}
+[Unit]
+Description=Give up shared folders that do not respond
+DefaultDependencies=no
+
+[Service]
+ExecStart=sh ${scriptFile}
+`,
+    '/run/systemd/system/shutdown.target.d/clusteros-home.conf': `${confMark}\n[Unit]\nWants=${unit}\n`,
+  });
+}

@@ -1,0 +1,208 @@
+// A simulated machine with DRBD, loop devices, systemd and an NFS server, as far as a copy of the shared folders uses them.
+import { dirname } from 'node:path';
+import { confMark } from '../../src/host/file-text.ts';
+import { homeMountUnit } from '../../src/host/home-mount.ts';
+import type { Outcome, RunOptions } from '../../src/host/host.ts';
+import { copiesFolder } from '../../src/model/home.ts';
+import { MemoryHost, type Program } from '../unit/integrations/memory-host.ts';
+import { Drbd, newMetadata, type Stored, type Surroundings } from './drbd.ts';
+
+export interface Happenings extends Surroundings {
+  pause(durationMs: number): Promise<void>;
+  /** Called before each command that changes something. Resolves after as long as a command takes. */
+  step(): Promise<void>;
+  /** Resolves with false if a write of this machine to /cluster gets no answer. */
+  probe(): Promise<boolean>;
+}
+
+const sizeGib = 4;
+const failed = (stderr: string) => ({ exitCode: 1, stdout: '', stderr });
+
+/** All copies are on one disk, and use one of the two slots at a time. */
+export class StorageHost extends MemoryHost {
+  /** By the folder of the copy. */
+  stored = new Map<string, Stored>();
+  device: Drbd | undefined;
+  isDiskBroken = false;
+  /** Whether the disk has ever failed. */
+  hasLostDisk = false;
+  isServing = false;
+  isMuted = false;
+  #minor = '';
+  #boots = 0;
+  readonly #loops = new Set<string>();
+  readonly #happenings: Happenings;
+
+  constructor(happenings: Happenings) {
+    super();
+    this.#happenings = happenings;
+    this.put('/proc/1/comm', 'systemd\n');
+    this.put('/proc/filesystems', 'nfsd xfs');
+    this.put('/proc/self/mounts', 'server:/ /cluster nfs4 rw 0 0');
+    this.put(homeMountUnit, confMark);
+    for (const name of ['loop0', 'drbd140', 'drbd141'])
+      this.put(`/sys/block/${name}/size`, `${sizeGib * 2 ** 21}`);
+    this.folders.set(copiesFolder, { mode: 0o700 });
+    this.freeBytes = 50 * 2 ** 30;
+    const programs: Readonly<Record<string, Program>> = {
+      drbdsetup: args => (this.#drbdsetup(args) ? {} : failed('State change failed')),
+      drbdmeta: args => this.#drbdmeta(args),
+      findmnt: () => ({ stdout: '/dev/nvme0n1p2' }),
+      lsblk: () => ({ stdout: '0 0' }),
+      losetup: args => this.#losetup(args),
+      nft: ([script = '']) => {
+        if (script.includes('clusteros_mute')) this.isMuted = script.includes('reject');
+        return {};
+      },
+      rm: args => {
+        for (const folder of args.slice(2)) this.#delete(folder);
+        return {};
+      },
+      stat: ([format]) => ({
+        stdout:
+          { '--format=%b %B': `${sizeGib} ${2 ** 30}`, '--format=%Y': '1700000000' }[format ?? ''] ?? '',
+      }),
+      systemctl: args => this.#systemctl(args),
+    };
+    for (const name of [
+      'chattr',
+      'conntrack',
+      'fallocate',
+      'mkfs.xfs',
+      'rpc.nfsd',
+      'sync',
+      'tee',
+      'touch',
+      'truncate',
+    ])
+      this.programs.set(name, () => ({}));
+    for (const [name, program] of Object.entries(programs)) this.programs.set(name, program);
+  }
+
+  override async run(
+    program: string,
+    args: readonly string[],
+    options?: Partial<RunOptions>,
+  ): Promise<Outcome> {
+    const [name = '', ...rest] = commandOf(program, args);
+    const boot = this.#boots;
+    this.commands.length = 0;
+    if (name === 'dd')
+      return (await this.#happenings.probe()) ? super.run('tee', []) : { ...failed(''), exitCode: -1 };
+    if (['drbdsetup', 'drbdmeta', 'systemctl', 'rm', 'nft'].includes(name) && rest[0] !== 'list')
+      await this.#happenings.step();
+    // An unmount waits for the device.
+    const isBlocked = () => this.isServing && this.device?.hasDisk && !this.device.canConfirm;
+    for (let waitedS = 0; name === 'systemctl' && rest[0] === 'stop' && isBlocked(); waitedS++) {
+      if (waitedS === 90) return failed('timed out');
+      await this.#happenings.pause(1000);
+    }
+    return boot === this.#boots ? super.run(name, rest, options) : failed('the power was cut');
+  }
+
+  override async readFile(path: string): Promise<Uint8Array | undefined> {
+    if (path === '/proc/drbd')
+      this.put(path, `version: 8.4.11\n${this.device ? `${this.#minor}: ${this.device.text}` : ''}`);
+    if (path === '/proc/net/rpc/nfsd') this.put(path, `th ${Number(this.isServing)}`);
+    return super.readFile(path);
+  }
+
+  override pause(durationMs = 0): Promise<void> {
+    return this.#happenings.pause(durationMs);
+  }
+
+  override reboot(): void {
+    super.reboot();
+    this.#boots += 1;
+    this.#loops.clear();
+    this.device = undefined;
+    this.isServing = this.isMuted = false;
+  }
+
+  breakDisk(): void {
+    this.isDiskBroken = this.hasLostDisk = true;
+    this.device?.loseDisk();
+  }
+
+  hang(hangs: boolean): void {
+    if (this.device) this.device.hangs = hangs;
+  }
+
+  /** The disk is replaced by an empty one. */
+  loseFiles(): void {
+    for (const folder of this.stored.keys()) this.#delete(folder);
+  }
+
+  /** Takes an image of the disk with the copies. Returns the function that puts it back. */
+  snapshot(): () => void {
+    const isOnDisk = ([path]: readonly [string, unknown]) => path.startsWith(`${copiesFolder}/`);
+    const [files, folders] = [[...this.files].filter(isOnDisk), [...this.folders].filter(isOnDisk)];
+    const stored = structuredClone(this.stored);
+    return () => {
+      this.loseFiles();
+      for (const [path, file] of files) this.files.set(path, file);
+      for (const [path, folder] of folders) this.folders.set(path, folder);
+      this.stored = structuredClone(stored);
+    };
+  }
+
+  #delete(folder: string): void {
+    this.stored.delete(folder);
+    for (const all of [this.files, this.folders])
+      for (const path of all.keys()) if (`${path}/`.startsWith(`${folder}/`)) all.delete(path);
+  }
+
+  #drbdmeta(args: readonly string[]): Partial<Outcome> {
+    if (this.isDiskBroken) return failed('Input/output error');
+    if (args.includes('apply-al')) return {};
+    const folder = dirname(args[3] ?? '').replace(/\.new$/, '');
+    const { writes = new Set<number>(), metadata } = this.stored.get(folder) ?? {};
+    if (args.includes('dstate'))
+      return { stdout: `${metadata?.isConsistent ? 'Consistent' : 'Inconsistent'}/DUnknown` };
+    this.stored.set(folder, { writes, metadata: newMetadata() });
+    return {};
+  }
+
+  /** The name of a loop device has its file, so that `attach` can find the copy. */
+  #losetup(args: readonly string[]): Partial<Outcome> {
+    const file = args.at(-1) ?? '';
+    if (args.includes('--find')) this.#loops.add(file);
+    if (args.includes('--detach')) this.#loops.delete(dirname(file));
+    return { stdout: this.#loops.has(file) ? `${file}/loop0 0\n` : '' };
+  }
+
+  #drbdsetup([verb, ...args]: readonly string[]): boolean {
+    const { device } = this;
+    if (verb === 'attach') {
+      const stored = this.stored.get(dirname(dirname(args[1] ?? '')));
+      if (!stored || device || this.isDiskBroken) return false;
+      this.#minor = args[0] ?? '';
+      this.device = new Drbd(stored, this.#happenings);
+    }
+    if (!device) return ['attach', 'new-resource', 'new-minor'].includes(verb ?? '');
+    if (verb === 'primary') return device.promote(args.includes('--force'));
+    if (['secondary', 'down'].includes(verb ?? '') && this.isServing) return false;
+    if (verb === 'secondary' || verb === 'down') device.demote();
+    if (verb === 'disconnect' || verb === 'down') device.disconnect();
+    if (verb === 'down') this.device = undefined;
+    if (verb === 'disk-options') device.isFenced = args.includes('--fencing=resource-and-stonith');
+    if (verb === 'connect') device.secret = args.at(-1);
+    if (verb === 'resume-io') device.resume();
+    if (verb === 'detach') device.loseDisk();
+    return true;
+  }
+
+  #systemctl([verb, ...units]: readonly string[]): Partial<Outcome> {
+    if (verb !== 'start' && verb !== 'stop') return {};
+    if (verb === 'start' && !this.device?.isPrimary) return failed('cannot mount the volume');
+    this.isServing = verb === 'start';
+    for (const path of units.map(unit => `/run/systemd/units/invocation:${unit}`))
+      if (this.isServing) this.put(path, '');
+      else this.files.delete(path);
+    return {};
+  }
+}
+
+/** Takes away `systemd-run ... -- timeout --verbose --kill-after=2 SECONDS`. */
+const commandOf = (program: string, args: readonly string[]) =>
+  program === 'systemd-run' ? args.slice(args.indexOf('--') + 5) : [program, ...args];

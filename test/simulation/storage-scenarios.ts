@@ -1,0 +1,270 @@
+// Scenarios in which the copies of the shared folders meet faults. storage-world.ts checks I24, I25 and I27 at each write.
+import assert from 'node:assert/strict';
+import { useCopy } from '../../src/agent/admin/home-copies.ts';
+import { replacedAfterMs } from '../../src/model/placement.ts';
+import type { Machine } from './machine.ts';
+import { scenario } from './scenario.ts';
+import { StorageWorld } from './storage-world.ts';
+
+const minuteMs = 60_000;
+
+class Trial extends StorageWorld {
+  /** Images of the disks of machines that were off, with the stamp that each had. */
+  readonly #images = new Map<Machine, { readonly stamp: number | undefined; readonly restore: () => void }>();
+
+  static async formed(seed: number, nodes = 3): Promise<Trial> {
+    const trial = new Trial(seed, nodes);
+    const { world } = trial;
+    world.bootAll();
+    await world.runUntil(() => (world.leader()?.voters.length ?? 0) >= 3, minuteMs, 'three voters');
+    await trial.untilServed(3 * minuteMs);
+    await world.run(10_000 + 10_000 * world.random());
+    return trial;
+  }
+
+  pick = <T>(items: readonly T[]): T =>
+    items[Math.floor(this.world.random() * items.length)] ?? assert.fail();
+
+  #copyOn = ({ id }: Machine) => [this.volume?.server, this.volume?.standby].find(each => each?.node === id);
+
+  /** Waits until `server` confirms writes. */
+  async untilServer(server: Machine, limitMs: number): Promise<void> {
+    const serves = () => this.hostOf(server).isServing && this.hostOf(server).device?.canConfirm === true;
+    await this.world.runUntil(serves, limitMs, `I26: ${server.name} serves`);
+  }
+
+  async assertPaused(forMs: number): Promise<void> {
+    const count = this.confirmed.length;
+    await this.world.run(forMs);
+    assert.equal(this.confirmed.length, count, 'a copy has served');
+  }
+
+  /** Ends with both copies having every confirmed write. */
+  async finish() {
+    await this.untilServed(15 * minuteMs);
+    await this.world.run(5000);
+    for (const machine of [this.server, this.standby]) {
+      const lost = this.confirmed.filter(each => !this.hostOf(machine).device?.stored.writes.has(each));
+      assert.equal(lost.length, 0, `I25: the copy on ${machine.name} lacks confirmed writes`);
+    }
+    return this.world;
+  }
+
+  /** One thing that fate does to a machine. Everything but a lost disk ends within two minutes. */
+  strike(machine: Machine): void {
+    const { world } = this;
+    const { network, timeline, random, machines } = world;
+    const forMs = 1000 + 2 * minuteMs * random() ** 2;
+    const cut = (...others: readonly Machine[]) => {
+      for (const { id } of others) network.cut(machine.id, id);
+      timeline.after(forMs, () => network.healAll());
+    };
+    const faults = [
+      () => this.#cutPower(machine, forMs),
+      () => this.#cutPower(machine, forMs),
+      () => {
+        for (const each of machines) this.#cutPower(each, 1000 + forMs * random());
+      },
+      () => this.killAgent(machine, forMs / 2),
+      () => machine.agent && world.freeze(machine, forMs / 8),
+      () => cut(...world.others(machine)),
+      () => cut(this.pick(world.others(machine))),
+      () => this.#breakDisk(machine, forMs),
+    ];
+    this.pick(faults)();
+  }
+
+  /** The machine may return with an earlier image of its disk, as long as the other copy is current. */
+  #cutPower(machine: Machine, forMs: number): void {
+    const [host, copy, image] = [this.hostOf(machine), this.#copyOn(machine), this.#images.get(machine)];
+    const isCurrent = copy === this.volume?.server || this.volume?.isStandbyCurrent;
+    // Nobody can know that a disk has missed writes if it fails, all machines that saw it lose power, and then it works again.
+    if (host.device?.hasDisk === false && isCurrent) host.loseFiles();
+    this.powerOff(machine, forMs);
+    if (!image) this.#images.set(machine, { stamp: copy?.stamp, restore: host.snapshot() });
+    else if (!isCurrent && image.stamp !== copy?.stamp && this.world.random() < 0.3) image.restore();
+  }
+
+  #breakDisk(machine: Machine, forMs: number): void {
+    const host = this.hostOf(machine);
+    if (!host.device) return;
+    host.breakDisk();
+    const isLost = this.world.random() < 0.3;
+    this.world.timeline.after(forMs, () => {
+      host.isDiskBroken = false;
+      if (isLost && !host.device) host.loseFiles();
+    });
+  }
+}
+
+/** @param strike causes the next fault */
+async function withFaults(seed: number, strike: (trial: Trial) => Promise<void>) {
+  const trial = await Trial.formed(seed, 3 + (seed % 2));
+  const { world } = trial;
+  for (let round = 0; round < 12; round++) await strike(trial);
+  trial.onStep = () => {};
+  await world.run(5 * minuteMs);
+  const { device, hasLostDisk } = trial.hostOf(trial.server);
+  // The disk with the only current copy has failed, so nobody may serve.
+  if (hasLostDisk && !trial.volume?.isStandbyCurrent && !device?.canConfirm) return world;
+  return await trial.finish();
+}
+
+scenario('S91: one server and no lost write, whatever fails at any time', 6, seed =>
+  withFaults(seed, async trial => {
+    const { world } = trial;
+    trial.strike(trial.pick([trial.server, ...world.machines]));
+    await world.run(2 * minuteMs * world.random() ** 2);
+  }),
+);
+
+scenario('S91b: the same, with a second fault at each step of the repair', 6, seed =>
+  withFaults(seed, async trial => {
+    const { world } = trial;
+    let stepsLeft = 1 + Math.floor(20 * world.random());
+    trial.onStep = machine => {
+      if (--stepsLeft === 0) trial.strike(trial.pick([machine, machine, ...world.machines]));
+    };
+    trial.strike(trial.pick([trial.server, ...world.machines]));
+    await world.run(minuteMs + minuteMs * world.random());
+  }),
+);
+
+scenario('S92: the standby takes over from a server that is off, cut off or stuck', 3, async seed => {
+  const trial = await Trial.formed(seed);
+  const { world } = trial;
+  const faults: readonly (readonly [limitMs: number, (server: Machine) => void])[] = [
+    // The grace period of NFS takes another 25 s.
+    [60_000, server => trial.powerOff(server, 2 * minuteMs)],
+    [60_000, server => world.isolate(server)],
+    [3 * minuteMs, server => trial.hostOf(server).hang(true)],
+  ];
+  for (const [limitMs, strike] of faults) {
+    const { server, standby } = trial;
+    strike(server);
+    await trial.untilServer(standby, limitMs);
+    world.network.healAll();
+    trial.hostOf(server).hang(false);
+    await trial.finish();
+    assert.equal(trial.standby.name, server.name, 'a copy has moved without need');
+    await world.run(10_000);
+  }
+  const { server, standby } = trial;
+  await trial.request(standby, async () => world.leader()?.agent?.consensus.handOver(standby.id));
+  world.network.cut(server.id, standby.id);
+  await world.run(20_000);
+  const count = trial.confirmed.length;
+  await world.runUntil(() => trial.confirmed.length > count, 2 * minuteMs, 'I26: writes without the link');
+  world.network.healAll();
+  return await trial.finish();
+});
+
+scenario('S93: a gap of 20 s, or a dead agent, causes no failover', 3, async seed => {
+  const trial = await Trial.formed(seed);
+  const { world, server, standby } = trial;
+  for (const cut of [[server], [standby], world.machines, [server], []]) {
+    for (const machine of cut) world.isolate(machine);
+    if (cut.length === 0) trial.killAgent(server, 5 * minuteMs);
+    await world.run(cut.length === 0 ? 6 * minuteMs : 20_000);
+    world.network.healAll();
+    await world.run(minuteMs + 5000 * world.random());
+    await trial.finish();
+    assert.equal(trial.server.name, server.name, 'the server has moved');
+  }
+  return world;
+});
+
+scenario(
+  'S94: a stale copy serves only if an operator says so, and a half-written one never',
+  3,
+  async seed => {
+    const trial = await Trial.formed(seed);
+    const { world, server, standby } = trial;
+    const choose = () =>
+      trial.request(standby, admin => useCopy(admin, { member: standby.name, dryRun: false }));
+    const fallBehind = async () => {
+      trial.powerOff(standby);
+      await world.run(minuteMs);
+    };
+    await fallBehind();
+    trial.powerOn(standby);
+    await world.runUntil(() => trial.hostOf(standby).device?.peer !== undefined, minuteMs, 'a resync');
+    trial.powerOff(server);
+    await trial.assertPaused(5 * minuteMs);
+    assert.match(String(await choose()), /is incomplete/);
+    trial.powerOn(server);
+    await trial.finish();
+
+    await fallBehind();
+    trial.powerOff(server);
+    trial.powerOn(standby);
+    await trial.assertPaused(5 * minuteMs);
+    const newer = structuredClone(trial.hostOf(server).stored);
+    const older = trial.hostOf(standby).device?.content;
+    trial.confirmed.splice(0, Infinity, ...trial.confirmed.filter(each => older?.has(each)));
+    assert.match(JSON.stringify(await choose()), /give up all changes after 2023-11-14 22:13:20 UTC/);
+    await trial.untilServer(standby, minuteMs);
+    trial.powerOn(server);
+    await trial.finish();
+    for (const [folder, { writes }] of newer)
+      assert.deepEqual(trial.hostOf(server).stored.get(folder)?.writes, writes);
+    return world;
+  },
+);
+
+scenario(
+  'S95: a disk that has failed, or an earlier image of it, is not taken for the current copy',
+  3,
+  async seed => {
+    const trial = await Trial.formed(seed);
+    const { world } = trial;
+    const failing = trial.server;
+    trial.killAgent(failing, minuteMs);
+    trial.hostOf(failing).breakDisk();
+    await world.run(5000);
+    trial.hostOf(failing).isDiskBroken = false;
+    trial.powerOff(failing, 10_000);
+    await world.run(minuteMs);
+    await trial.finish();
+
+    for (const role of ['server', 'standby'] as const) {
+      const cutAll = () => world.machines.map(each => trial.powerOff(each));
+      const machine = trial[role];
+      cutAll();
+      const restore = trial.hostOf(machine).snapshot();
+      for (const each of world.machines) trial.powerOn(each);
+      await world.run(2 * minuteMs);
+      await trial.finish();
+      cutAll();
+      restore();
+      const other = machine === trial.server ? trial.standby : trial.server;
+      for (const each of world.others(other)) trial.powerOn(each);
+      await trial.assertPaused(2 * minuteMs);
+      trial.powerOn(other);
+      await trial.finish();
+    }
+    return world;
+  },
+);
+
+scenario(
+  'S96: another member gets the copy of a standby that stays off, or whose disk stays broken',
+  2,
+  async seed => {
+    const trial = await Trial.formed(seed, 4);
+    for (const strike of [
+      (each: Machine) => trial.powerOff(each),
+      (each: Machine) => trial.hostOf(each).breakDisk(),
+    ]) {
+      const { standby, world, confirmed } = trial;
+      const count = confirmed.length;
+      strike(standby);
+      await world.run(replacedAfterMs - minuteMs);
+      assert.equal(trial.standby.name, standby.name);
+      assert.ok(confirmed.length > count + 400, 'the writes have stopped');
+      await trial.finish();
+      assert.notEqual(trial.standby.name, standby.name);
+    }
+    return trial.world;
+  },
+);
