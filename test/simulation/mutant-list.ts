@@ -408,6 +408,68 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       to: "each.step === 'done'",
     },
   ],
+  'src/controllers/homes/copy-keeper.ts': [
+    {
+      name: 'storage: the server goes on alone without asking the log',
+      caughtBy: 'S92',
+      saying: 'I24',
+      from: 'if (volume.isStandbyCurrent || this.#aloneCopy !== copy.id) await this.#confirm(subject, false);',
+      to: '',
+    },
+    {
+      name: 'storage: a disk with the wrong stamp counts as the copy',
+      caughtBy: 'S95',
+      saying: 'I25',
+      from: "stamp: isRight ? rightStamp : 'wrong'",
+      to: 'stamp: rightStamp',
+    },
+  ],
+  'src/controllers/homes/copy-plan.ts': [
+    {
+      name: 'storage: the standby counts as current during its resync',
+      caughtBy: 'S94',
+      from: "if (!isInSync(device) && volume.isStandbyCurrent) return 'record-stale';",
+      to: "if (device.connection === 'SyncSource') return volume.isStandbyCurrent ? undefined : 'record-current';",
+    },
+    {
+      name: 'storage: a server trusts its disk after a reboot',
+      caughtBy: 'S95',
+      saying: 'I25',
+      from: "return facts.isStandbyProven ? 'resign' : 'stamp';",
+      to: "return 'stamp';",
+    },
+  ],
+  'src/controllers/homes/slot.ts': [
+    {
+      name: 'storage: a deposed server answers its clients with errors',
+      caughtBy: 'S92',
+      saying: 'I27',
+      from: 'if (state?.isPrimary) await muteServer(this.#host);',
+      to: '',
+    },
+  ],
+  'src/controllers/homes/watches.ts': [
+    {
+      name: 'storage: the standby takes over during a short gap',
+      caughtBy: 'S93',
+      from: '{ offline: 30_000, online: 60_000 }',
+      to: '{ offline: 5000, online: 60_000 }',
+    },
+  ],
+  'src/model/state/storage.ts': [
+    {
+      name: 'storage: the log takes a change from an outdated view',
+      caughtBy: 'S91b',
+      from: "if (from !== version) return 'storage-changed-meanwhile';",
+      to: '',
+    },
+    {
+      name: 'storage: a copy stays current after it was deposed',
+      caughtBy: 'S95',
+      from: "isStandbyCurrent: change.kind === 'hand-over'",
+      to: 'isStandbyCurrent: true',
+    },
+  ],
   'src/model/drains.ts': [
     {
       name: 'a member stops although its quorum has nobody to spare',

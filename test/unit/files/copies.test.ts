@@ -43,14 +43,21 @@ test('the standby counts as current only if DRBD has finished with the copy that
 test('only the server that the log names resumes suspended writes', () => {
   const suspended = 'cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----';
   assert.equal(stepFor(suspended), 'resume-alone');
-  assert.equal(stepFor(suspended, { role: 'standby' }), 'close');
+  assert.equal(stepFor(suspended, { role: 'standby' }), 'step-down');
 });
 
 test('a copy that DRBD knows to be behind never serves, whatever the log says', () => {
   const alone = (disk: string) => `cs:StandAlone ro:Secondary/Unknown ds:${disk}/DUnknown   r-----`;
   assert.deepEqual(
     ['UpToDate', 'Outdated', 'Inconsistent'].map(disk => stepFor(alone(disk))),
-    ['promote-alone', 'refuse', 'refuse'],
+    ['promote-alone', 'resign', 'resign'],
+  );
+  assert.equal(stepFor(alone('Inconsistent'), stale), 'refuse');
+  assert.deepEqual(
+    ['UpToDate', 'Inconsistent'].map(disk =>
+      stepFor(alone(disk), { role: 'standby', hasServerFailed: true }),
+    ),
+    ['take-over', 'connect'],
   );
   assert.equal(stepFor(alone('UpToDate'), { role: 'standby' }), 'connect');
 });

@@ -6,6 +6,7 @@ import {
   homeWork,
   isStandbyExcused,
   removalDisruption,
+  replacedAfterMs,
   wantedSizeGib,
   wantsHandover,
   whyNoCopy,
@@ -16,6 +17,7 @@ import {
   copiesOf,
   emptyStorage,
   isGivenUp,
+  recoveredStorage,
   type Storage,
   type StorageChange,
 } from '../../../src/model/state/storage.ts';
@@ -112,6 +114,36 @@ test('a replaced copy is given up only when the new one is current, and a later 
   assert.deepEqual(givenUp(), [2]);
   lab.apply({ kind: 'discard' });
   assert.deepEqual(givenUp(), []);
+});
+
+test('the copies move to a cable, and then to solid-state disks, but not because an agent restarts', () => {
+  const [spinning, solid] = [false, true].map(isSolidState => ({ status: { isSolidState } }));
+  const lab = new Lab(
+    { a: { ...solid, capabilities: ['link=wireless'] }, b: { ...spinning } },
+    storageOn('a', 'b'),
+  );
+  lab.members.c = { ...spinning };
+  assert.equal(lab.settle(), 'b+a b+c');
+  Object.assign(lab.members, { d: solid, e: solid });
+  assert.match(lab.settle(), /(d\+e|e\+d)$/);
+  Object.assign(lab.members, { d: {}, f: solid });
+  assert.equal(lab.settle(), '');
+});
+
+test('a standby whose agent is away keeps its copy for as long as DRBD keeps it current', () => {
+  const lab = new Lab({ a: {}, b: { state: 'dead', awayMs: replacedAfterMs }, c: {} }, storageOn('a', 'b'));
+  assert.deepEqual(decideStorage(lab.view), []);
+  lab.apply(stale);
+  assert.equal(lab.settle(), 'a+c');
+});
+
+test('a copy that may be the newer one is never given up, after a recovery or an accepted loss', () => {
+  const lab = new Lab({ a: {}, b: {}, c: {} }, recoveredStorage(storageOn('a', 'b'), 100));
+  assert.deepEqual([lab.storage.volume?.standby, isGivenUp(lab.storage, 2)], [undefined, false]);
+  lab.apply({ kind: 'accept-loss', id: 2 });
+  lab.settle();
+  assert.deepEqual([lab.storage.volume?.server.id, isGivenUp(lab.storage, 1)], [2, false]);
+  assert.ok(lab.storage.volume?.isStandbyCurrent && lab.storage.volume.standby?.id !== 1);
 });
 
 test('the second suitable member gets the second copy, and a larger one moves nothing', () => {

@@ -45,12 +45,12 @@ test('a project gives its members a group, and cannot be a system group or have 
   assert.match(refusal({ name: 'p', members: ['eve'] }), /eve is not a user/);
 });
 
-test('a NAS gets the options of the replicated storage, but its version is negotiated', async () => {
+test('a NAS gets the options of the replicated storage, but negotiates its version and keeps the usual timeouts', async () => {
   const host = new MemoryHost();
   host.programs.set('mount.nfs', () => ({}));
   assert.deepEqual(
     (await mountableOf(host, viewWith({}), 'nas:/lab', false)).options,
-    replicatedExport.options.filter(each => !/^(vers|port)=/.test(each)),
+    replicatedExport.options.filter(each => !/^(vers|port|timeo|retrans)=/.test(each)),
   );
 });
 
