@@ -141,8 +141,12 @@ export async function failureUnconfined(
 }
 
 /** Like {@link failureUnconfined}. @throws ServiceError */
-export async function runUnconfined(host: Host, command: readonly string[]): Promise<void> {
-  const output = await failureUnconfined(host, command, systemdReloadTimeoutMs / 1000);
+export async function runUnconfined(
+  host: Host,
+  command: readonly string[],
+  more: readonly string[] = [],
+): Promise<void> {
+  const output = await failureUnconfined(host, command, systemdReloadTimeoutMs / 1000, undefined, more);
   if (output !== undefined)
     throw new ServiceError('unexpected', false, `"${command.join(' ')}" failed: ${output}`, true);
 }

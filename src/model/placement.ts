@@ -123,7 +123,10 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
 
 export function canStandbyServe(view: ClusterView): boolean {
   const { standby, isStandbyCurrent = false } = view.storage.volume ?? {};
-  return isStandbyCurrent && isWorking(view, standby) && !statusOf(memberAt(view, standby)).obstacle;
+  const node = memberAt(view, standby);
+  // Any user can fill its system disk, but the copy has the space that it needs so far.
+  const hasObstacle = statusOf(node).obstacle && node && storageReport(node)?.reason !== 'copy-no-room';
+  return isStandbyCurrent && isWorking(view, standby) && !hasObstacle;
 }
 
 /** Whether the standby can take over, and its own kernel confirms what the log says. */

@@ -135,7 +135,10 @@ const files = {
   /** Absent if the copy with this ID is missing or half-written. */
   'home.checkCopy': request(z.object({ id: z.int() }), z.object({ writtenAtMs: z.number().optional() })),
   /** What the last comparison of the copies has found. */
-  'home.differences': request(none, z.object({ kib: z.number(), files: z.array(z.string()).readonly() })),
+  'home.differences': request(
+    none,
+    z.object({ kib: z.number(), files: z.array(z.string()).readonly(), areAllFiles: z.boolean() }),
+  ),
   'home.formatDisk': request(z.object({ path: text, uuid: z.uuid() }), none),
   /** Says why the member cannot use this folder, in which the asker has created the file `mark`; empty if it can. */
   'home.checkPath': request(z.object({ path: text.startsWith('/'), mark: text }), text),

@@ -463,12 +463,6 @@ const mutantsIn: Readonly<Record<string, readonly Omit<Mutant, 'file'>[]>> = {
       from: "if (from !== version) return 'storage-changed-meanwhile';",
       to: '',
     },
-    {
-      name: 'storage: a copy stays current after it was deposed',
-      caughtBy: 'S95',
-      from: "isStandbyCurrent: change.kind === 'hand-over'",
-      to: 'isStandbyCurrent: true',
-    },
   ],
   'src/model/drains.ts': [
     {

@@ -49,6 +49,10 @@ export class StorageHost extends MemoryHost {
       drbdmeta: args => this.#drbdmeta(args),
       findmnt: () => ({ stdout: '/dev/nvme0n1p2' }),
       lsblk: () => ({ stdout: '0 0' }),
+      ln: ([, , link = '']) => {
+        this.put(link, '');
+        return {};
+      },
       losetup: args => this.#losetup(args),
       nft: ([script = '']) => {
         if (script.includes('clusteros_mute')) this.isMuted = script.includes('reject');
@@ -102,7 +106,10 @@ export class StorageHost extends MemoryHost {
 
   override async readFile(path: string): Promise<Uint8Array | undefined> {
     if (path === '/proc/drbd')
-      this.put(path, `version: 8.4.11\n${this.device ? `${this.#minor}: ${this.device.text}` : ''}`);
+      this.put(
+        path,
+        `version: 8.4.11\n${this.#minor && `${this.#minor}: ${this.device?.text ?? 'cs:Unconfigured'}`}`,
+      );
     if (path === '/proc/net/rpc/nfsd') this.put(path, `th ${Number(this.isServing)}`);
     return super.readFile(path);
   }
@@ -115,6 +122,7 @@ export class StorageHost extends MemoryHost {
     super.reboot();
     this.#boots += 1;
     this.#loops.clear();
+    this.#minor = '';
     this.device = undefined;
     this.isServing = this.isMuted = false;
   }
@@ -173,13 +181,14 @@ export class StorageHost extends MemoryHost {
 
   #drbdsetup([verb, ...args]: readonly string[]): boolean {
     const { device } = this;
+    if (verb === 'new-minor') this.#minor = args[1] ?? '';
+    if (verb === 'down' && !this.isServing) this.#minor = '';
     if (verb === 'attach') {
       const stored = this.stored.get(dirname(dirname(args[1] ?? '')));
       if (!stored || device || this.isDiskBroken) return false;
-      this.#minor = args[0] ?? '';
       this.device = new Drbd(stored, this.#happenings);
     }
-    if (!device) return ['attach', 'new-resource', 'new-minor'].includes(verb ?? '');
+    if (!device) return ['attach', 'down', 'new-resource', 'new-minor'].includes(verb ?? '');
     if (verb === 'primary') return device.promote(args.includes('--force'));
     if (['secondary', 'down'].includes(verb ?? '') && this.isServing) return false;
     if (verb === 'secondary' || verb === 'down') device.demote();

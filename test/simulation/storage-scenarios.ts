@@ -181,7 +181,10 @@ scenario(
     const trial = await Trial.formed(seed);
     const { world, server, standby } = trial;
     const choose = () =>
-      trial.request(standby, admin => useCopy(admin, { member: standby.name, dryRun: false }));
+      trial.request(standby, async admin => {
+        const { effects = [] } = await useCopy(admin, { member: standby.name, dryRun: true, confirmed: [] });
+        return useCopy(admin, { member: standby.name, dryRun: false, confirmed: [...effects] });
+      });
     const fallBehind = async () => {
       trial.powerOff(standby);
       await world.run(minuteMs);

@@ -5,7 +5,7 @@ import { isServed, memberAt, statusOf } from '../../model/placement.ts';
 import { everyCopyOf, type StorageChange, type Volume } from '../../model/state/storage.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { askMember, onlineMember } from './ask.ts';
-import { decide } from './decide.ts';
+import { decide, refusalTexts } from './decide.ts';
 import type { AdminContext, Handler } from './handler.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
 import { rejected, unavailable } from './refusal.ts';
@@ -22,7 +22,7 @@ function volumeIn({ storage }: ClusterView): Volume {
   return storage.volume;
 }
 
-export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun }) => {
+export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun, confirmed }) => {
   const { votersAnswering, quorum } = votersOf(admin.agent);
   const needsRecovery = votersAnswering < quorum && (await catchUp(admin)).refused !== undefined;
   if (!needsRecovery) await untilCaughtUp(admin);
@@ -38,6 +38,8 @@ export const useCopy: Handler<'UseCopy'> = async (admin, { member: name, dryRun 
     const recovery = `recover the cluster from this machine, without ${lost.join(' and ')}. A voter that returns must then join as a new machine`;
     return { effects: [recovery, ...effects], needsRecovery };
   }
+  if (!dryRun && !effects.every(each => confirmed.includes(each)))
+    throw rejected('storage-changed-meanwhile', refusalTexts['storage-changed-meanwhile']);
   if (change && !dryRun) await decide(admin, { kind: 'change-storage', from: view.storage.version, change });
   return { effects: [...effects], isServed: isServed(view) && volume.server.node === member.id };
 };
@@ -120,6 +122,6 @@ export const compareCopies: Handler<'CompareCopies'> = async (admin, { start }) 
   const names = { server: server.name, standby: standby.name };
   if (isRunning || starts) return { ...names, isRunning: true, percent: comparedPercent ?? 0 };
   // The server's report may be from before the end.
-  const { kib, files } = await askMember(admin, server, 'home.differences', null);
-  return { ...names, differingBytes: 1024 * kib, files: [...files] };
+  const { kib, files, areAllFiles } = await askMember(admin, server, 'home.differences', null);
+  return { ...names, differingBytes: 1024 * kib, files: [...files], areAllFiles };
 };

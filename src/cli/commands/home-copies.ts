@@ -19,7 +19,7 @@ export async function useCopy(
   if (plan.effects.length > 0) {
     if (!(await confirmEffects(shell, plan.effects, name, flags))) return;
     if (plan.needsRecovery) await recoverCluster(session, id);
-    const { needsRecovery } = await client.useCopy({ member: id });
+    const { needsRecovery } = await client.useCopy({ member: id, confirmed: plan.effects });
     if (needsRecovery)
       throw new CliError(exitCode.failed, 'the cluster has lost its leader', 'run the command again');
   }
@@ -67,20 +67,21 @@ export async function verify(session: Session): Promise<void> {
       return result.isRunning ? `compared ${result.percent} %` : undefined;
     });
   }
-  const { server, standby, differingBytes, files } = result;
+  const { server, standby, differingBytes, files, areAllFiles } = result;
   const verdict = differingBytes === 0 ? 'are equal' : `differ in ${sizeText(differingBytes)}`;
   const lines = [
     `The copies on ${server} and ${standby} ${verdict}.`,
     ...files.map(each => `  ${plain(each)}`),
   ];
-  await print(session, { server, standby, differingBytes, files }, `${lines.join('\n')}\n`);
+  if (!areAllFiles) lines.push('The search for the files is incomplete, so others may differ too.');
+  await print(session, { server, standby, differingBytes, files, areAllFiles }, `${lines.join('\n')}\n`);
   if (differingBytes === 0) return;
   const [keep, change] = [server, standby].map(name => `"clusterctl home use-copy ${name}"`);
   throw new CliError(
     exitCode.failed,
     'one of the two disks has changed data, and only you can tell which',
-    files.length > 0
+    files.length > 0 || !areAllFiles
       ? `save a copy of these files. If they are intact, run ${keep}. If not, run ${change}`
-      : `no file was found there, so run ${keep}`,
+      : `no file has these blocks, so run ${keep}`,
   );
 }

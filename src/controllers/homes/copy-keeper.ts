@@ -29,7 +29,7 @@ import type { Context } from '../../reconcile/definition.ts';
 import { Waiting } from '../../reconcile/reconciler.ts';
 import { type CopyFacts, type CopyStep, nextCopyStep } from './copy-plan.ts';
 import { needRoom } from './growth.ts';
-import { linkOf, type Subject } from './subject.ts';
+import { creatorOf, linkOf, type Subject } from './subject.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view'>;
 
@@ -139,8 +139,13 @@ export class CopyKeeper {
         await slot.disconnect();
         return await slot.device.resume();
       case 'record-current':
+        return await this.#confirm(subject, true);
       case 'record-stale':
-        return await this.#confirm(subject, step === 'record-current');
+        return await this.#confirm(subject, false).catch(async error => {
+          // DRBD confirms writes while the standby has no disk, but not once it has no standby.
+          await slot.disconnect();
+          throw error;
+        });
       case 'record-formatted':
         return await this.#commit(subject, { kind: 'formatted', atMs: Math.round(view.wallMs) });
       case 'serve':
@@ -263,14 +268,15 @@ async function stopConfirming({ host }: Subject, device: DeviceState | undefined
   if (device?.isPrimary && !device.isSuspended) await stopServer(host);
 }
 
-async function attach({ host, volume, copy, isServer, slot, image }: Subject): Promise<void> {
+async function attach({ host, view, volume, copy, isServer, slot, image }: Subject): Promise<void> {
+  await slot.close();
   await mountDisk(host, copy.disk);
   if (!(await image.exists())) {
     if (isServer && !volume.isNew) throw lost(`${image.folder} is missing`);
     // An unfinished attempt may have taken the room.
     await new Image(host, `${image.folder}.new`).delete();
     await needRoom(host, copy, volume.sizeGib);
-    await image.create(volume.sizeGib, isServer, copy.node);
+    await image.create(volume.sizeGib, isServer, creatorOf(view));
   }
   // DRBD refuses a peer that is smaller than the volume has become meanwhile.
   if (!isServer && (await image.reservedGib()) < volume.sizeGib) await image.reserve(volume.sizeGib);

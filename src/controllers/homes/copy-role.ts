@@ -47,7 +47,7 @@ import { readyReport, Waiting } from '../../reconcile/reconciler.ts';
 import { CopyKeeper } from './copy-keeper.ts';
 import { grow } from './growth.ts';
 import { slotsOf } from './slot.ts';
-import { ownCopies, type Subject } from './subject.ts';
+import { creatorOf, ownCopies, type Subject } from './subject.ts';
 import { DiskWatch, ServerWatch } from './watches.ts';
 
 type Parts = Pick<Context, 'changeStorage' | 'catchUp' | 'view' | 'record'>;
@@ -185,7 +185,8 @@ export class CopyRole implements RoleGroup {
     disk.look(device, view.wallMs);
     // All programs wait for a suspended device.
     const isUrgent = isServer && device?.isSuspended === true;
-    if (failure?.isDue === false && !isUrgent) return false;
+    const mustWait = failure?.isDue === false && !isUrgent;
+    if (mustWait && !(device && failure.error.reason === 'copy-no-room')) return false;
     try {
       // Any command would hang too. If this is the server, the standby takes over.
       if (disk.isHanging && !isUrgent) throw silentDisk();
@@ -193,6 +194,7 @@ export class CopyRole implements RoleGroup {
       // If the log refuses, the standby connects again.
       if (hasServerFailed) this.#server.reset();
       if (await this.#keeper.step(subject, hasServerFailed)) return true;
+      if (mustWait) return false;
       if ((await this.#keeper.maintain(subject)) || (await grow(subject))) return true;
       this.#failures.delete(copy.id);
       if (volume.isStandbyCurrent) this.#trouble = undefined;
@@ -221,7 +223,9 @@ export class CopyRole implements RoleGroup {
     // A full system disk is no obstacle for a disk that was added since.
     const isStuck = (each: Subject) =>
       !each.isServer && lacksRoom(each) && isSamePlace(each.copy, placeOn(view, view.self.id));
-    const working = copies.filter(each => !errorOf(each) || (each.isServer && lacksRoom(each)));
+    const working = copies.filter(
+      each => !errorOf(each) || ((each.isServer || each.volume.isStandbyCurrent) && lacksRoom(each)),
+    );
     const status: RoleStatus = {
       ...(await this.#offer(host, view, copies)),
       ...(await findingsOf(copies)),
@@ -357,7 +361,7 @@ async function tidyUp(host: Host, view: ClusterView, copies: readonly Subject[])
   for (const disk of ['', ...(await mountedDisks(host))]) {
     for (const id of (await imagesOn(host, disk, name)).filter(each => isGivenUp(storage, each))) {
       const image = new Image(host, imageFolder(disk, name, id));
-      if (!(await image.exists()) || (await image.creator()) === view.self.id) await image.delete();
+      if (!(await image.exists()) || (await image.creator()) === creatorOf(view)) await image.delete();
       else kept.push(image.folder);
     }
     if (disk !== '' && !needed.some(each => each.disk === disk)) await unmountDisk(host, disk);

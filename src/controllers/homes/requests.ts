@@ -55,7 +55,10 @@ export function homeRequests(currentView: Context['view']): RequestHandlers {
       const state = await device?.state();
       if (!device || !state || !isInSync(state)) throw new Error('the copies are not connected any more');
       const kib = state.outOfSyncKib;
-      return { kib, files: kib > 0 ? await differingFiles(host, device) : [] };
+      return {
+        kib,
+        ...(kib > 0 ? await differingFiles(host, device, kib) : { files: [], areAllFiles: true }),
+      };
     },
     'home.formatDisk': async (host, { path, uuid }) => formatDisk(host, path, uuid, await neededBytes()),
     'home.checkPath': (host, { path, mark }) => pathProblem(host, path, mark),

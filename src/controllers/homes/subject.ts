@@ -49,3 +49,6 @@ export function linkOf({ view, volume, copy, isServer }: Subject): Link | undefi
   const pair = [volume.name, ...copies.map(({ id }) => id).sort()].join('-');
   return isIpv4(peerIp) ? { ownIp: view.self.ip, peerIp, pair } : undefined;
 }
+
+/** A member deletes only the copies that have this text. The log of a recovered cluster may not know the newest copy of the former one. */
+export const creatorOf = ({ self, clusterId }: ClusterView) => `${self.id} ${clusterId}`;

@@ -1,4 +1,5 @@
 // What a comparison of the two copies has found. DRBD reports that only in the kernel's log (DRBD 8.4 User's Guide, "On-line device verification").
+import { basename } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
 import { sharedFolder } from '../../model/home.ts';
@@ -9,10 +10,12 @@ const rangesMax = 100;
 /** A request to a member ends after 150 s. */
 const searchTimeoutMs = 100_000;
 
-/** The lines about this device since the last comparison began. */
+/** The lines about this device since the last comparison began. A user can get her own text into the kernel's log, but not a whole line. */
 async function logOf(host: Host, { path }: Device): Promise<string> {
-  const pattern = `${path.slice('/dev/'.length)}\\b.*(Online [Vv]erify|Out of sync)`;
-  const args = ['--dmesg', '--quiet', '--output=cat', '--case-sensitive=true', `--grep=${pattern}`];
+  const messages =
+    '(Starting Online Verify from|Online Verify reached) sector \\d+|Out of sync: start=\\d+, size=\\d+ \\(sectors\\)';
+  const pattern = `^(block|drbd \\S+) ${basename(path)}: (${messages})$`;
+  const args = ['--dmesg', '--quiet', '--output=cat', `--grep=${pattern}`];
   const { stdout } = await host.run('journalctl', args, { timeoutMs: commandTimeoutMs });
   return stdout.slice(Math.max(0, stdout.lastIndexOf('Starting Online Verify')));
 }
@@ -20,22 +23,30 @@ async function logOf(host: Host, { path }: Device): Promise<string> {
 export const wasComparisonInterrupted = async (host: Host, device: Device): Promise<boolean> =>
   (await logOf(host, device)).includes('Online Verify reached sector');
 
-/** The paths of the files that have the first differing blocks. Free space and XFS's own records have none. Call this on the server. */
-export async function differingFiles(host: Host, device: Device): Promise<readonly string[]> {
-  const ranges = [...(await logOf(host, device)).matchAll(/Out of sync: start=(\d+), size=(\d+)/g)];
-  const commands = ranges
+/**
+ * Finds the paths of the files that have the differing blocks. Free space and XFS's own records have none. Call this on the server.
+ * @param kib how much differs
+ */
+export async function differingFiles(
+  host: Host,
+  device: Device,
+  kib: number,
+): Promise<{ readonly files: readonly string[]; readonly areAllFiles: boolean }> {
+  const ranges = [...(await logOf(host, device)).matchAll(/start=(\d+), size=(\d+)/g)]
     .slice(0, rangesMax)
-    .flatMap(([, start, size]) => ['-c', `fsmap -d -m ${start}s ${Number(start) + Number(size) - 1}s`]);
-  if (commands.length === 0) return [];
+    .map(([, start, size]) => ({ start: Number(start), size: Number(size) }));
+  if (ranges.length === 0) return { files: [], areAllFiles: false };
+  const commands = ranges.flatMap(({ start, size }) => ['-c', `fsmap -d -m ${start}s ${start + size - 1}s`]);
   const map = await host.run('xfs_io', ['-r', ...commands, volumeFolder], { timeoutMs: commandTimeoutMs });
+  const isMapped = map.exitCode === 0 && ranges.reduce((sum, { size }) => sum + size, 0) >= 2 * kib;
   const inodes = new Set([...map.stdout.matchAll(/inode_(\d+)_/g)].map(([, inode = '']) => inode));
-  if (inodes.size === 0) return [];
+  if (inodes.size === 0) return { files: [], areAllFiles: isMapped };
   const tests = [...inodes].flatMap(inode => ['-o', '-inum', inode]).slice(1);
-  const args = [exportedFolder, '-xdev', '(', ...tests, ')', '-printf', '%P\\0'];
-  const { stdout } = await host.run('find', args, { timeoutMs: searchTimeoutMs });
-  return stdout
-    .split('\0')
-    .slice(0, -1)
-    .slice(0, rangesMax)
-    .map(name => `${sharedFolder}/${name}`);
+  const args = [exportedFolder, '-ignore_readdir_race', '-xdev', '(', ...tests, ')', '-printf', '%P\\0'];
+  const { exitCode, stdout } = await host.run('find', args, { timeoutMs: searchTimeoutMs });
+  const names = stdout.split('\0').slice(0, -1);
+  return {
+    files: names.slice(0, rangesMax).map(name => `${sharedFolder}/${name}`),
+    areAllFiles: isMapped && exitCode === 0 && names.length <= rangesMax,
+  };
 }

@@ -97,6 +97,9 @@ const netOptions = [
   '--cram-hmac-alg=sha256',
 ];
 
+/** For a unit that runs DRBD's programs. They lock a file in a folder where any user could create it first. */
+const ownLocks = 'TemporaryFileSystem=/run/lock';
+
 const idleWaitS = 10;
 
 export const silentDisk = () =>
@@ -136,7 +139,11 @@ export class Device {
     await setKernelParameter(this.#host, '/sys/module/drbd/parameters/usermode_helper', '/bin/true');
     await this.#setup('new-resource', resourceOf(this.#slot));
     await this.#setup('new-minor', resourceOf(this.#slot), minor, '0');
-    await runUnconfined(this.#host, ['drbdmeta', minor, 'v08', metadata, 'flex-external', 'apply-al']);
+    await runUnconfined(
+      this.#host,
+      ['drbdmeta', minor, 'v08', metadata, 'flex-external', 'apply-al'],
+      [ownLocks],
+    );
     await this.#setup('attach', minor, data, metadata, 'flexible', ...diskOptions);
   }
 

@@ -67,7 +67,7 @@ export class Image {
     return (await this.#host.listFolder(dirname(this.folder))).includes(basename(this.folder));
   }
 
-  /** The ID of the member that has created the copy; empty if that is unknown. */
+  /** Who has created the copy; empty if that is unknown. */
   creator(): Promise<string> {
     return textOrEmpty(this.#host, `${this.folder}/member`);
   }
@@ -118,9 +118,10 @@ export class Image {
     return (await this.#host.listFolder(this.folder)).includes(`stamp-${stamp}`);
   }
 
-  /** The file is empty, so it fits on a full disk. */
-  addStamp(stamp: number): Promise<void> {
-    return this.#host.writeFile(`${this.folder}/stamp-${stamp}`, '', { mode: 0o600 });
+  /** A hard link needs no block and no inode, which a user could have taken. */
+  async addStamp(stamp: number): Promise<void> {
+    await this.#run('ln', '--force', `${this.folder}/member`, `${this.folder}/stamp-${stamp}`);
+    await this.#run('sync', this.folder);
   }
 
   async removeStampsExcept(stamp: number): Promise<void> {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs beside a shutdown, until systemd kills it. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
 # suspended DRBD device. Each would hold the shutdown for minutes, or for ever. Only writes that were never confirmed are given up.
-: "${folder:?}" "${probe:?}" "${answered:?}" "${minors:?}" "${mute:?}"
+: "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}"
 # A failover has ended after these 90 s.
 sleep 75
 for _ in $(seq 100); do
@@ -13,9 +13,13 @@ for _ in $(seq 100); do
   sleep 15
   for minor in $minors; do
     grep -qs "^$minor: .* ds:[^ ]* . s" /proc/drbd || continue
-    nft "$mute" && drbdsetup detach "$minor" --force && drbdsetup resume-io "$minor"
+    # shellcheck disable=SC2016 # any user could have created DRBD's lock file
+    nft "$mute" && unshare --mount sh -c 'mount -t tmpfs locks /run/lock && drbdsetup detach "$0" --force && drbdsetup resume-io "$0"' "$minor"
   done
-  [ -e "$answered" ] && continue
+  # A user's mount namespace can keep the file system after it has left this one.
+  [ -e "$answered" ] && grep -qs " $folder nfs" /proc/1/mounts && continue
+  # Since Linux 6.5.
+  [ ! -e "/sys/fs/nfs/$device/shutdown" ] || echo 1 >"/sys/fs/nfs/$device/shutdown"
   # Each call fails the requests that are waiting at that moment.
   for _ in $(seq 60); do
     umount --force --internal-only --no-canonicalize --quiet "$folder" 2>/dev/null &

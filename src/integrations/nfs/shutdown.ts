@@ -1,5 +1,5 @@
 // Keeps a shutdown from waiting for shared folders that are away. The agent has stopped by then, so systemd runs release.sh.
-import { confMark, keepFiles } from '../../host/file-text.ts';
+import { confMark, keepFiles, textOrEmpty } from '../../host/file-text.ts';
 import type { Host } from '../../host/host.ts';
 import { readScript, withVariables } from '../../host/scripts.ts';
 import { keepUnits } from '../../host/systemd.ts';
@@ -16,10 +16,15 @@ export async function releaseAtShutdown(
   member: string,
   minors: readonly number[],
 ): Promise<void> {
+  const [, device = 'none'] =
+    new RegExp(`^\\d+ \\d+ (\\d+:\\d+) \\S+ ${sharedFolder} `, 'm').exec(
+      await textOrEmpty(host, '/proc/self/mountinfo'),
+    ) ?? [];
   const variables = {
     folder: sharedFolder,
     probe: `${probeFolder}/${member}`,
     answered: `${scriptFile}.answered`,
+    device,
     minors: minors.join(' '),
     mute: muting,
   };

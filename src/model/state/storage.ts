@@ -149,28 +149,18 @@ function changedVolume(
 }
 
 function servedFrom(volume: Volume, id: number): Volume | undefined {
-  const { standby, ...alone } = volume;
+  const { standby: _, ...alone } = volume;
   const chosen = everyCopyOf(volume).find(each => each.id === id);
-  const others = (copies: readonly (Copy | undefined)[]) =>
-    copies.flatMap(each => (each && each.id !== id ? each : []));
-  const [current, stale] = volume.isStandbyCurrent ? [standby, undefined] : [undefined, standby];
-  return (
-    chosen && {
-      ...alone,
-      server: { ...chosen, stamp: 0 },
-      isStandbyCurrent: false,
-      replaced: others([...volume.replaced, stale]),
-      kept: others([...volume.kept, volume.server, current]),
-    }
-  );
+  const kept = everyCopyOf(volume).filter(each => each !== chosen);
+  return chosen && { ...alone, server: { ...chosen, stamp: 0 }, isStandbyCurrent: false, replaced: [], kept };
 }
 
 /** A recovered log may lack its last entries, so either copy may be the newer one. The two must not meet again. */
 export function recoveredStorage(storage: Storage, index: number): Storage {
   if (!storage.volume) return storage;
   const { standby, ...alone } = storage.volume;
-  const kept = standby ? [...alone.kept, standby] : alone.kept;
-  return { ...storage, version: index, volume: { ...alone, isStandbyCurrent: false, kept } };
+  const kept = [...alone.kept, ...alone.replaced, ...(standby ? [standby] : [])];
+  return { ...storage, version: index, volume: { ...alone, isStandbyCurrent: false, replaced: [], kept } };
 }
 
 /** Also the copies that get no more writes. */

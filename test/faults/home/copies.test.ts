@@ -1,14 +1,12 @@
 // The two copies of the shared folders, on Debian 12: one is lost, is stale, gets a new address, and moves when its member goes.
 import assert from 'node:assert/strict';
 import { atHome, loginPackages } from '../../harness/cluster/cluster.ts';
-import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, runJobOn, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import {
   boot,
   copiesOn,
   formCluster,
   newStorageMachines,
-  rolesIn,
   SyncedWriter,
 } from '../../harness/cluster/replicated.ts';
 import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
@@ -129,15 +127,13 @@ step("the server's disk fails under a writer, and its standby takes over", async
   t.diagnostic(await writer.finish(a));
 });
 
-step('the server is reinstalled, and its empty disk is not taken for a copy', async t => {
-  const { server, standby, client } = await rolesIn(lab);
-  const writer = await SyncedWriter.start(client, 'reinstalled');
-  await lab.powerOff(server.name);
-  await server.erase();
-  await boot(lab, server);
-  await installDeb(server);
-  await joinCluster(server, client);
-  await waitForHealthy(client);
-  assert.equal((await rolesIn(lab)).server, standby);
-  t.diagnostic(await writer.finish(server));
+step('a server that is lost is removed, and another member gets a copy', async t => {
+  const [lost = '', standby] = await copiesOn(a);
+  const writer = await SyncedWriter.start(a, 'lost');
+  await lab.powerOff(lost);
+  await untilStatus(a, /which is offline: .* is about to take over/);
+  await asRoot(a, `clusterctl member remove ${lost} --yes --timeout 5m`);
+  await waitForHealthy(a);
+  assert.deepEqual((await copiesOn(a)).toSorted(), ['node-a', standby]);
+  t.diagnostic(await writer.finish(a));
 });

@@ -22,9 +22,12 @@ const untilPrimary = (host: Host) =>
     timeoutMs: 600_000,
   });
 
-step('a block that differs is found, with its file, and the right copy repairs it', async () => {
+step('three machines keep the folders', async () => {
   lab = await newStorageCluster();
   [a, , c] = lab.hosts as [Host, Host, Host];
+});
+
+step('a block that differs is found, with its file, and the right copy repairs it', async () => {
   const text = 'seq 100000';
   await atHome(c, `${text} | dd of=thesis conv=fsync status=none`);
   const extent = await asRoot(a, 'xfs_bmap /run/clusteros-home/volume/files/home/ada/thesis');
@@ -33,9 +36,12 @@ step('a block that differs is found, with its file, and the right copy repairs i
     a,
     `echo rot | dd of=$(echo /srv/clusteros/home-*/files.img) seek=${sector} conv=notrunc,fsync`,
   );
+  // Comparing everything takes these guests ten minutes. chaos.test.ts does that.
+  await asRoot(a, `drbdsetup verify /dev/drbd140 --start=${sector} --stop=${Number(sector) + 2048}`);
+  await untilStatus(c, /^home +warning .*differ in 4 KiB/m);
   const output = await guide.follow('Compare the copies', shellOn(c, '/root'), { mayExitWith: 1 });
   assert.match(output, /differ in 4(\.0)? KiB\.\n +\/cluster\/home\/ada\/thesis\n/);
-  await untilStatus(c, /^home +warning .*differ in 4 KiB/m);
+  assert.doesNotMatch(output, /incomplete/);
   await asRoot(c, 'clusterctl home use-copy node-b --yes');
   await waitForHealthy(c);
   assert.equal(

@@ -2,16 +2,18 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { atHome } from '../../harness/cluster/cluster.ts';
+import { installDeb } from '../../harness/cluster/installed-package.ts';
 import { attempt, untilOutput, untilStatus } from '../../harness/cluster/observe.ts';
 import {
   blockReplication,
   boot,
-  newStorageCluster,
+  formCluster,
+  newStorageMachines,
   rolesIn,
   SyncedWriter,
 } from '../../harness/cluster/replicated.ts';
 import { Guide, shellOn } from '../../harness/guide.ts';
-import { asRoot, journey, waitForHealthy } from '../../harness/journey.ts';
+import { asRoot, joinCluster, journey, waitForHealthy } from '../../harness/journey.ts';
 import { missingForKernel } from '../../harness/kernel/build.ts';
 import type { Lab } from '../../harness/lab/lab.ts';
 
@@ -19,8 +21,17 @@ const step = journey(missingForKernel());
 const guide = new Guide('faults/home/failover.test.ts');
 let lab: Lab;
 
+step(
+  'three machines keep the folders, although a user has taken the names of the locks of DRBD',
+  async () => {
+    lab = await newStorageMachines({ hosts: 3, ownKernels: { memoryMib: 1536 } });
+    for (const host of lab.hosts)
+      await asRoot(host, 'runuser -u nobody -- mkdir /run/lock/drbd-147-{140,141,142}');
+    await formCluster(lab.hosts);
+  },
+);
+
 step('gaps of 20 s, and an agent that is killed or upgraded, cause only a pause', async t => {
-  lab = await newStorageCluster();
   const { server, standby, client } = await rolesIn(lab);
   const job = await SyncedWriter.start(client, 'gaps', 'srun --mem=50 -w node-c');
   // A server keeps the lock of a silent client for as long as nobody else wants it.
@@ -131,7 +142,7 @@ step('all lose power, and the server returns last, with an earlier image of its 
 
 step('a copy whose server dies during the resync never serves', async () => {
   const { server, standby, client } = await rolesIn(lab);
-  await asRoot(server, 'drbdsetup pause-sync /dev/drbd14?');
+  await asRoot(server, 'rm -rf /run/lock/drbd-*; drbdsetup pause-sync /dev/drbd14?');
   await lab.isolate(standby.name);
   await atHome(client, 'echo newest | dd of=note conv=fsync status=none');
   await lab.heal();
@@ -170,4 +181,17 @@ step('one command lets a stale copy serve, and the newer one stays as it is', as
     'lost\n',
   );
   guide.assertFinished();
+});
+
+step('the server is reinstalled, and its empty disk is not taken for a copy', async t => {
+  const { server, standby, client } = await rolesIn(lab);
+  const writer = await SyncedWriter.start(client, 'reinstalled');
+  await lab.powerOff(server.name);
+  await server.erase();
+  await boot(lab, server);
+  await installDeb(server);
+  await joinCluster(server, client);
+  await waitForHealthy(client);
+  assert.equal((await rolesIn(lab)).server, standby);
+  t.diagnostic(await writer.finish(server));
 });

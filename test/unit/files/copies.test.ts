@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { type CopyFacts, nextCopyStep } from '../../../src/controllers/homes/copy-plan.ts';
 import { CopyRole } from '../../../src/controllers/homes/copy-role.ts';
 import { homesController } from '../../../src/controllers/homes/homes.ts';
+import { creatorOf } from '../../../src/controllers/homes/subject.ts';
 import { stateIn } from '../../../src/integrations/drbd/drbd.ts';
 import { machineObstacle } from '../../../src/integrations/drbd/requirements.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
@@ -78,7 +79,7 @@ test('a machine says what keeps it from having a copy', async () => {
   assert.equal(await machineObstacle(host), 'has an NFS server of its own');
 });
 
-test('a member deletes a copy that was given up, but not one from its earlier membership', async () => {
+test('a member deletes a copy that was given up, but not one from an earlier membership or cluster', async () => {
   const view = clusterView({
     self: { id: 'c', name: 'c', ip: '100.64.0.3' },
     nodes: [viewNode({ id: 'c' })],
@@ -86,7 +87,8 @@ test('a member deletes a copy that was given up, but not one from its earlier me
   });
   const host = new MemoryHost();
   host.programs.set('rm', () => ({}));
-  host.put('/srv/clusteros/home-c-0-4/member', 'c');
+  host.put('/srv/clusteros/home-c-0-4/member', creatorOf(view));
+  host.put('/srv/clusteros/home-c-0-7/member', creatorOf({ ...view, clusterId: 'former' }));
   host.put('/srv/clusteros/home-c-0-5/member', 'removed');
   host.put('/srv/clusteros/home-c-0-6/files.img', 'of an unknown member');
   const messages: string[] = [];

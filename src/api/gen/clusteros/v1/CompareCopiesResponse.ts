@@ -9,6 +9,7 @@ export interface CompareCopiesResponse {
   'percent'?: (number);
   'differingBytes'?: (number | string | Long);
   'files'?: readonly (string)[];
+  'areAllFiles'?: (boolean);
 }
 
 export interface CompareCopiesResponse__Output {
@@ -18,4 +19,5 @@ export interface CompareCopiesResponse__Output {
   'percent': (number);
   'differingBytes': (number);
   'files': (string)[];
+  'areAllFiles': (boolean);
 }

@@ -4,9 +4,11 @@
 export interface UseCopyRequest {
   'member'?: (string);
   'dryRun'?: (boolean);
+  'confirmed'?: readonly (string)[];
 }
 
 export interface UseCopyRequest__Output {
   'member': (string);
   'dryRun': (boolean);
+  'confirmed': (string)[];
 }
