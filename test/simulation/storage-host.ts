@@ -166,7 +166,7 @@ export class StorageHost extends MemoryHost {
     const folder = dirname(args[3] ?? '').replace(/\.new$/, '');
     const { writes = new Set<number>(), metadata } = this.stored.get(folder) ?? {};
     if (args.includes('dstate'))
-      return { stdout: `${metadata?.isConsistent ? 'Consistent' : 'Inconsistent'}/DUnknown` };
+      return { stdout: `${metadata?.isConsistent ? 'Consistent' : 'Inconsistent'}\n` };
     this.stored.set(folder, { writes, metadata: newMetadata() });
     return {};
   }

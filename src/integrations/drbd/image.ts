@@ -100,7 +100,7 @@ export class Image {
 
   /** Whether the copy has a file system, and not half of a resync. Call this while the image is closed. */
   async isConsistent(): Promise<boolean> {
-    return /^(Consistent|UpToDate)\//.test(await this.#drbdmeta('dstate'));
+    return /^(Consistent|UpToDate)\b/.test(await this.#drbdmeta('dstate'));
   }
 
   #drbdmeta(...args: readonly string[]): Promise<string> {
