@@ -245,7 +245,9 @@ export class CopyKeeper {
 
 async function observe(subject: Subject, hasServerFailed: boolean): Promise<CopyFacts> {
   const { host, view, volume, copy, slot, image, isServer } = subject;
-  const [device, note, link] = [await slot.device.state(), await slot.note(), linkOf(subject)];
+  const [state, note, link] = [await slot.device.state(), await slot.note(), linkOf(subject)];
+  // A device is never used before its stamp. So if it has no disk then, an attach has not finished.
+  const device = state && hasLostDisk(state) && note?.stamp === undefined ? undefined : state;
   if (isInSync(device) && !note?.wasInSync) await slot.remember({ wasInSync: true });
   const isRight = !device || [0, note?.stamp].includes(copy.stamp) || (await image.hasStamp(copy.stamp));
   const rightStamp = note?.stamp === undefined ? 'old' : 'fresh';

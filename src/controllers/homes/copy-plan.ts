@@ -57,8 +57,7 @@ export type CopyStep =
 /** Returns undefined if nothing is left to do. */
 export function nextCopyStep(facts: CopyFacts): CopyStep | undefined {
   const { role, device, hasRightPeer, hasPeer } = facts;
-  // Before its stamp, a device is never used, so it is what an unfinished attach has left.
-  if (!device || (hasLostDisk(device) && facts.stamp === 'old')) return 'attach';
+  if (!device) return 'attach';
   const step = role === 'server' ? serverStep(facts, device) : standbyStep(facts, device);
   if (step === 'step-down' || step === 'close-failed' || step === 'resign') return step;
   if (isLinked(device) && !hasRightPeer) return 'disconnect';
