@@ -4,7 +4,7 @@ import { sizeText } from '../../api/text.ts';
 import { CliError, exitCode, withSetupErrors } from '../exit.ts';
 import { print } from '../output.ts';
 import { untilDone, withProgress } from '../progress.ts';
-import { confirmEffects, note, plain } from '../shell.ts';
+import { confirmEffects, note, plain, willText } from '../shell.ts';
 import type { Session } from '../verb.ts';
 import { memberNamed } from './members.ts';
 
@@ -18,6 +18,7 @@ export async function useCopy(
   const plan = await client.useCopy({ member: id, dryRun: true });
   if (plan.effects.length > 0) {
     if (!(await confirmEffects(shell, plan.effects, name, flags))) return;
+    if (flags.yes) note(shell, willText(plan.effects));
     if (plan.needsRecovery) await recoverCluster(session, id);
     const { needsRecovery } = await client.useCopy({ member: id, confirmed: plan.effects });
     if (needsRecovery)

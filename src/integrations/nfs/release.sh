@@ -1,7 +1,23 @@
 #!/bin/sh
-# Runs beside a shutdown, until systemd kills it. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
+# Runs beside a shutdown, until its very end. A program that has data for a missing NFS server survives SIGKILL, and so does nfsd on a
 # suspended DRBD device. Each would hold the shutdown for minutes, or for ever. Only writes that were never confirmed are given up.
 : "${folder:?}" "${probe:?}" "${answered:?}" "${device:?}" "${minors:?}" "${mute:?}"
+
+is_mounted() { grep -qs " $folder nfs" /proc/1/mounts; }
+
+give_up() {
+  # Since Linux 6.5. This also reaches a file system that only a user's mount namespace still has.
+  [ ! -e "/sys/fs/nfs/$device/shutdown" ] || echo 1 >"/sys/fs/nfs/$device/shutdown"
+  # Each call fails the requests that are waiting at that moment.
+  for _ in $(seq 30); do
+    is_mounted || return
+    umount --force --internal-only --no-canonicalize --quiet "$folder" 2>/dev/null &
+    sleep 0.5
+  done
+}
+
+# systemd has stopped the network, and now waits for the last programs.
+trap 'give_up; exit 0' TERM
 # A failover has ended after these 90 s.
 sleep 75
 for _ in $(seq 100); do
@@ -16,13 +32,5 @@ for _ in $(seq 100); do
     # shellcheck disable=SC2016 # any user could have created DRBD's lock file
     nft "$mute" && unshare --mount sh -c 'mount -t tmpfs locks /run/lock && drbdsetup detach "$0" --force && drbdsetup resume-io "$0"' "$minor"
   done
-  # A user's mount namespace can keep the file system after it has left this one.
-  [ -e "$answered" ] && grep -qs " $folder nfs" /proc/1/mounts && continue
-  # Since Linux 6.5.
-  [ ! -e "/sys/fs/nfs/$device/shutdown" ] || echo 1 >"/sys/fs/nfs/$device/shutdown"
-  # Each call fails the requests that are waiting at that moment.
-  for _ in $(seq 60); do
-    umount --force --internal-only --no-canonicalize --quiet "$folder" 2>/dev/null &
-    sleep 0.5
-  done
+  if [ ! -e "$answered" ] || ! is_mounted; then give_up; fi
 done
