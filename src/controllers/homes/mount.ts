@@ -9,7 +9,7 @@ import { failureUnconfined, runUnconfined, systemctl } from '../../host/systemd.
 import { minorOf } from '../../integrations/drbd/drbd.ts';
 import { exportAt, prepareClient, replicatedExport } from '../../integrations/nfs/client.ts';
 import { serverUnit } from '../../integrations/nfs/server.ts';
-import { releaseAtShutdown } from '../../integrations/nfs/shutdown.ts';
+import { forgetRelease, releaseAtShutdown } from '../../integrations/nfs/shutdown.ts';
 import { isHere } from '../../model/drains.ts';
 import {
   isIpv4,
@@ -44,6 +44,7 @@ async function stopMount(host: Host): Promise<void> {
   await systemctl(host, 'stop', homeUnit);
   await systemctl(host, 'disable', homeUnit);
   if (await presentMount(host)) throw new Waiting('mount', `${sharedFolder} is still mounted`);
+  await forgetRelease(host);
 }
 
 /** Unmounts the shared folders, if ClusterOS mounted them. @throws ServiceError while they are in use */

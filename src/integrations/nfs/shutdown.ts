@@ -34,6 +34,7 @@ export async function releaseAtShutdown(
 [Unit]
 Description=Give up shared folders that do not respond
 DefaultDependencies=no
+ConditionPathExists=${scriptFile}
 
 [Service]
 ExecStart=sh ${scriptFile}
@@ -41,3 +42,6 @@ ExecStart=sh ${scriptFile}
     '/run/systemd/system/shutdown.target.d/clusteros-home.conf': `${confMark}\n[Unit]\nWants=${unit}\n`,
   });
 }
+
+/** Call this after an unmount. The kernel gives the device number to the next mount, which may be the lab's own. */
+export const forgetRelease = (host: Host): Promise<void> => host.removeFile(scriptFile);
