@@ -56,6 +56,10 @@ export class Drbd {
   /** Set while the disk completes no request. */
   hangs = false;
   #sync: { readonly role: 'Source' | 'Target'; leftS: number } | undefined;
+  /** The seconds that the present comparison still needs. */
+  #compareS = 0;
+  finishedComparisons = 0;
+  kernelLog = '';
   #pending: number[] = [];
   #silentS = 0;
   #patienceS = 0;
@@ -99,7 +103,7 @@ export class Drbd {
     const role = (device: Drbd | undefined) => device && (device.isPrimary ? 'Primary' : 'Secondary');
     const disk = (device: Drbd | undefined) =>
       device && (device.hasDisk ? ['Inconsistent', 'UpToDate'][Number(device.#isUpToDate)] : 'Diskless');
-    const linked = this.#sync ? `Sync${this.#sync.role}` : 'Connected';
+    const linked = this.#sync ? `Sync${this.#sync.role}` : this.#compareS > 0 ? 'VerifyS' : 'Connected';
     const connection = peer ? linked : this.secret === undefined ? 'StandAlone' : 'WFConnection';
     if (connection === 'StandAlone' && !this.hasDisk && !this.isPrimary) return 'cs:Unconfigured';
     const isBusy = this.hangs && (this.isPrimary ? this : (peer ?? this)).#pending.length > 0;
@@ -122,6 +126,14 @@ export class Drbd {
     this.isPrimary = true;
     Object.assign(this.#metadata, { isPrimary: true, isConsistent: true });
     if (!peer?.hasDisk) this.#newGeneration();
+    return true;
+  }
+
+  /** Returns false if DRBD refuses. */
+  verify(): boolean {
+    if (!this.peer || this.#sync || this.#compareS > 0) return false;
+    this.#compareS = 60;
+    this.kernelLog += 'Starting Online Verify from sector 0\n';
     return true;
   }
 
@@ -165,6 +177,8 @@ export class Drbd {
       this.#unansweredS = peer.hangs && this.#pending.length > 0 ? this.#unansweredS + 1 : 0;
       if (this.#silentS >= this.#patienceS || this.#unansweredS >= knockOutS) this.#losePeer();
       else if (this.#sync?.role === 'Source' && this.#silentS === 0) this.#resync(peer, this.#sync);
+      else if (this.#compareS > 0 && this.#silentS === 0 && --this.#compareS === 0)
+        this.finishedComparisons += 1;
     }
     this.#replicate();
   }
@@ -200,6 +214,8 @@ export class Drbd {
   #losePeer(): void {
     const { peer } = this;
     if (!peer) return;
+    if (this.#compareS > 0) this.kernelLog += 'Online Verify reached sector 8\n';
+    this.#compareS = 0;
     const wasResyncing = this.#sync !== undefined;
     this.peer = this.#sync = undefined;
     if (!this.isPrimary || !this.hasDisk) return;

@@ -48,6 +48,7 @@ export class StorageHost extends MemoryHost {
       drbdsetup: args => (this.#drbdsetup(args) ? {} : failed('State change failed')),
       drbdmeta: args => this.#drbdmeta(args),
       findmnt: () => ({ stdout: '/dev/nvme0n1p2' }),
+      journalctl: () => ({ stdout: this.device?.kernelLog ?? '' }),
       lsblk: () => ({ stdout: '0 0' }),
       ln: ([, , link = '']) => {
         this.put(link, '');
@@ -196,6 +197,7 @@ export class StorageHost extends MemoryHost {
     if (verb === 'down') this.device = undefined;
     if (verb === 'disk-options') device.isFenced = args.includes('--fencing=resource-and-stonith');
     if (verb === 'connect') device.secret = args.at(-1);
+    if (verb === 'verify') return device.verify();
     if (verb === 'resume-io') device.resume();
     if (verb === 'detach') device.loseDisk();
     return true;

@@ -1,6 +1,6 @@
 // Scenarios in which the copies of the shared folders meet faults. storage-world.ts checks I24, I25 and I27 at each write.
 import assert from 'node:assert/strict';
-import { useCopy } from '../../src/agent/admin/home-copies.ts';
+import { compareCopies, useCopy } from '../../src/agent/admin/home-copies.ts';
 import { replacedAfterMs } from '../../src/model/placement.ts';
 import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';
@@ -271,3 +271,26 @@ scenario(
     return trial.world;
   },
 );
+
+scenario('S97: an interrupted comparison goes on, and does not count as finished', 2, async seed => {
+  const trial = await Trial.formed(seed);
+  const { world, server, standby } = trial;
+  const device = trial.hostOf(server).device ?? assert.fail();
+  for (const [count, isSeenByAgent] of [true, false].entries()) {
+    await trial.request(server, admin => compareCopies(admin, { start: true }));
+    await world.runUntil(() => device.text.includes('VerifyS'), 10 * minuteMs, 'a comparison');
+    if (!isSeenByAgent) trial.killAgent(server, minuteMs);
+    world.network.cut(server.id, standby.id);
+    await world.runUntil(() => !device.peer, minuteMs, 'the end of the connection');
+    if (isSeenByAgent) {
+      await world.runUntil(() => device.canConfirm, minuteMs, 'writes without the standby');
+      // The journal has been rotated.
+      device.kernelLog = '';
+    }
+    world.network.healAll();
+    await world.runUntil(() => trial.volume?.comparedAtMs !== 0, 15 * minuteMs, 'the end of the comparison');
+    assert.equal(device.finishedComparisons, count + 1);
+    await trial.finish();
+  }
+  return world;
+});

@@ -16,7 +16,7 @@ const note = z.object({
   stamp: z.number().optional(),
   /** Set once the copy has been in sync since it was attached. */
   wasInSync: z.boolean().optional(),
-  /** Set from the start of a comparison until the log has its end. */
+  /** Set from the start of a comparison until the log has its end, or the connection is lost. */
   isComparing: z.boolean().optional(),
 });
 export type Note = z.infer<typeof note>;
@@ -56,7 +56,7 @@ export class Slot {
   }
 
   async connect(link: Link): Promise<void> {
-    await this.remember({ link });
+    await this.remember({ link, isComparing: false });
     await this.device.connect(link);
   }
 

@@ -36,9 +36,12 @@ export async function differingFiles(
     .slice(0, rangesMax)
     .map(([, start, size]) => ({ start: Number(start), size: Number(size) }));
   if (ranges.length === 0) return { files: [], areAllFiles: false };
-  const commands = ranges.flatMap(({ start, size }) => ['-c', `fsmap -d -m ${start}s ${start + size - 1}s`]);
+  // Both count in sectors of 512 bytes.
+  const commands = ranges.flatMap(({ start, size }) => ['-c', `fsmap -d -m ${start} ${start + size - 1}`]);
   const map = await host.run('xfs_io', ['-r', ...commands, volumeFolder], { timeoutMs: commandTimeoutMs });
-  const isMapped = map.exitCode === 0 && ranges.reduce((sum, { size }) => sum + size, 0) >= 2 * kib;
+  // Free space has a line too, and xfs_io exits with 0 after many errors.
+  const isAnswered = map.exitCode === 0 && (map.stdout.match(/^\d+,/gm)?.length ?? 0) >= ranges.length;
+  const isMapped = isAnswered && ranges.reduce((sum, { size }) => sum + size, 0) >= 2 * kib;
   const inodes = new Set([...map.stdout.matchAll(/inode_(\d+)_/g)].map(([, inode = '']) => inode));
   if (inodes.size === 0) return { files: [], areAllFiles: isMapped };
   const tests = [...inodes].flatMap(inode => ['-o', '-inum', inode]).slice(1);

@@ -40,7 +40,7 @@ step('a block that differs is found, with its file, and the right copy repairs i
   await asRoot(a, `drbdsetup verify /dev/drbd140 --start=${sector} --stop=${Number(sector) + 2048}`);
   await untilStatus(c, /^home +warning .*differ in 4 KiB/m);
   const output = await guide.follow('Compare the copies', shellOn(c, '/root'), { mayExitWith: 1 });
-  assert.match(output, /differ in 4(\.0)? KiB\.\n +\/cluster\/home\/ada\/thesis\n/);
+  assert.match(output, /differ in 4096 B\.\n +\/cluster\/home\/ada\/thesis\n/);
   assert.doesNotMatch(output, /incomplete/);
   await asRoot(c, 'clusterctl home use-copy node-b --yes');
   await waitForHealthy(c);
@@ -80,7 +80,7 @@ step(
 step("the server's disk fills, and the folders go on", async () => {
   await asRoot(c, `clusterctl home use-disk node-a ${await newDisk(a, '10G')} --yes --timeout 10m`);
   await waitForHealthy(c);
-  await asRoot(c, 'clusterctl member drain node-b --yes --timeout 5m; clusterctl member resume node-b');
+  await asRoot(c, 'clusterctl member drain node-b --timeout 5m; clusterctl member resume node-b');
   await waitForHealthy(c);
   assert.equal((await rolesIn(lab)).server, a);
   await asRoot(a, 'cd /srv/clusteros/disk-*; fallocate -l 1T filler || df --output=avail . | grep -x " *0"');
@@ -106,7 +106,7 @@ step("the server's disk returns errors, and the other copy serves", async t => {
   const { server: other, client } = await rolesIn(lab);
   await asRoot(
     client,
-    `clusterctl member drain ${other.name} --yes --timeout 5m; clusterctl member resume ${other.name}`,
+    `clusterctl member drain ${other.name} --timeout 5m; clusterctl member resume ${other.name}`,
   );
   await waitForHealthy(client);
   const writer = await SyncedWriter.start(client, 'errors');

@@ -133,7 +133,7 @@ step('all lose power, and the server returns last, with an earlier image of its 
   assert.match(await asRoot(server, 'dmesg'), /full sync/i);
   await asRoot(
     client,
-    `clusterctl member drain ${standby.name} --yes --timeout 5m; clusterctl member resume ${standby.name}`,
+    `clusterctl member drain ${standby.name} --timeout 5m; clusterctl member resume ${standby.name}`,
   );
   await waitForHealthy(client);
   assert.equal((await rolesIn(lab)).server, server);

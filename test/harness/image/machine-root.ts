@@ -44,7 +44,8 @@ export const commonCustomizations = [
   // mmdebstrap copies these files from the host.
   'rm -f "$1/etc/hostname" "$1/etc/resolv.conf"',
   `mkdir "$1${programsPath}"`,
-  `printf '/dev/vda / ext4 errors=remount-ro 0 1\\nLABEL=${programsLabel} ${programsPath} ext4 noatime 0 0\\n' > "$1/etc/fstab"`,
+  // With a full kernel on a busy computer, udev needs more than the default of 90 s to find the second disk.
+  `printf '/dev/vda / ext4 errors=remount-ro 0 1\\nLABEL=${programsLabel} ${programsPath} ext4 noatime,x-systemd.device-timeout=600 0 0\\n' > "$1/etc/fstab"`,
   // These timers would slow down an emulated processor at random times.
   'chroot "$1" systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer fstrim.timer',
 ];

@@ -43,7 +43,7 @@ test('the standby with the older kernel takes over, and programs get no lasting 
     );
   await untilTrue(a, 'grep ds:UpToDate/UpToDate /proc/drbd');
   if (/ro:Primary/.test(await root(b, 'cat /proc/drbd'))) {
-    await control(c, 'member drain node-b --yes');
+    await control(c, 'member drain node-b');
     await control(c, 'member resume node-b');
   }
   await control(c, 'wait --for healthy');
