@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { ServiceError } from '../model/service-error.ts';
-import { keepFiles, logEnd, textOf } from './file-text.ts';
+import { keepFiles, logEnd, textOf, textOrEmpty } from './file-text.ts';
 import type { Host, Outcome, RunOptions } from './host.ts';
 import { commandTimeoutMs, systemdReloadTimeoutMs } from './limits.ts';
 import { untraceable } from './untraceable.ts';
@@ -115,14 +115,26 @@ export async function failureUnconfined(
   host: Host,
   command: readonly string[],
   timeoutS: number,
+  name?: string,
+  more?: readonly string[],
+): Promise<string | undefined> {
+  const { hasFailed, output } = await outcomeUnconfined(host, command, timeoutS, name, more);
+  return hasFailed ? output.trim() : undefined;
+}
+
+/** Like {@link failureUnconfined}, and resolves with the whole output of a command that succeeds. */
+export async function outcomeUnconfined(
+  host: Host,
+  command: readonly string[],
+  timeoutS: number,
   name = `clusteros-${randomUUID()}`,
   more: readonly string[] = [],
-): Promise<string | undefined> {
+): Promise<{ readonly hasFailed: boolean; readonly output: string }> {
   const limited = ['--verbose', '--kill-after=2', String(timeoutS), ...command];
   const options = { timeoutMs: (timeoutS + 5) * 1000 };
   if (!(await hasSystemd(host))) {
     const { exitCode, stdout, stderr } = await host.run('timeout', limited, options);
-    return exitCode === 0 ? undefined : `${stdout}${stderr}`.trim();
+    return { hasFailed: exitCode !== 0, output: `${stdout}${stderr}` };
   }
   const output = `/run/${name}.out`;
   await host.writeFile(output, '', { mode: 0o600, isVolatile: true });
@@ -134,7 +146,8 @@ export async function failureUnconfined(
       { unit: name, type: 'oneshot', properties },
       options,
     );
-    return exitCode === 0 ? undefined : (await logEnd(host, output)).trim();
+    const hasFailed = exitCode !== 0;
+    return { hasFailed, output: await (hasFailed ? logEnd : textOrEmpty)(host, output) };
   } finally {
     await host.removeFile(output);
   }

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { commandTimeoutMs } from '../../host/limits.ts';
+import { outcomeUnconfined } from '../../host/systemd.ts';
 import { sharedFolder } from '../../model/home.ts';
 import { exportedFolder, volumeFolder } from '../nfs/server.ts';
 import type { Device } from './drbd.ts';
@@ -9,6 +10,9 @@ import type { Device } from './drbd.ts';
 const rangesMax = 100;
 /** A request to a member ends after 150 s. */
 const searchTimeoutMs = 100_000;
+const mapTimeoutS = 30;
+/** FMR_OWN_UNKNOWN in ioctl_getfsmap(2). */
+const unknownOwner = 'special_0:2';
 
 /** The lines about this device since the last comparison began. A user can get her own text into the kernel's log, but not a whole line. */
 async function logOf(host: Host, { path }: Device): Promise<string> {
@@ -38,11 +42,13 @@ export async function differingFiles(
   if (ranges.length === 0) return { files: [], areAllFiles: false };
   // Both count in sectors of 512 bytes.
   const commands = ranges.flatMap(({ start, size }) => ['-c', `fsmap -d -m ${start} ${start + size - 1}`]);
-  const map = await host.run('xfs_io', ['-r', ...commands, volumeFolder], { timeoutMs: commandTimeoutMs });
-  // Free space has a line too, and xfs_io exits with 0 after many errors.
-  const isAnswered = map.exitCode === 0 && (map.stdout.match(/^\d+,/gm)?.length ?? 0) >= ranges.length;
+  // Only with CAP_SYS_ADMIN does XFS name the owners.
+  const map = await outcomeUnconfined(host, ['xfs_io', '-r', ...commands, volumeFolder], mapTimeoutS);
+  const owners = [...map.output.matchAll(/^(?:\d+,){5}([^,]+),/gm)].map(([, owner = '']) => owner);
+  // Free space has an owner too, and xfs_io exits with 0 after many errors.
+  const isAnswered = !map.hasFailed && owners.length >= ranges.length && !owners.includes(unknownOwner);
   const isMapped = isAnswered && ranges.reduce((sum, { size }) => sum + size, 0) >= 2 * kib;
-  const inodes = new Set([...map.stdout.matchAll(/inode_(\d+)_/g)].map(([, inode = '']) => inode));
+  const inodes = new Set(owners.flatMap(owner => /^inode_(\d+)_/.exec(owner)?.[1] ?? []));
   if (inodes.size === 0) return { files: [], areAllFiles: isMapped };
   const tests = [...inodes].flatMap(inode => ['-o', '-inum', inode]).slice(1);
   const args = [exportedFolder, '-ignore_readdir_race', '-xdev', '(', ...tests, ')', '-printf', '%P\\0'];

@@ -16,6 +16,8 @@ export interface RootRecipe {
   readonly packages: readonly string[];
   /** Shell commands that mmdebstrap runs with the path of the root file system as $1. */
   readonly customizations: readonly string[];
+  /** The size of the disk; by default `rootDiskMib`. */
+  readonly diskMib?: number;
   /** Keep the unpacked files instead of a disk, so that a test can add files to a copy before the first boot. */
   readonly keepsTree?: boolean;
 }
@@ -75,6 +77,8 @@ export const storageMachine = (release: RootRecipe['release']): RootRecipe => ({
   release,
   packages: [...commonPackages, ...storagePackages, 'linux-image-amd64', 'python3'],
   customizations: slurmMachine.customizations,
+  // With either release, this leaves room for a copy of 1 GiB. A larger one takes too long to resync.
+  diskMib: 5376,
 });
 
 const bootstrap = ({ release, packages, customizations }: RootRecipe) => [
@@ -105,7 +109,7 @@ export interface MachineRoot {
  */
 export async function machineRoot(recipe: RootRecipe = slurmMachine): Promise<MachineRoot> {
   const key = createHash('sha256')
-    .update(JSON.stringify([bootstrap(recipe), rootDiskMib, recipe.keepsTree]))
+    .update(JSON.stringify([bootstrap(recipe), recipe.diskMib ?? rootDiskMib, recipe.keepsTree]))
     .digest('hex')
     .slice(0, 12);
   const home = `${folder}/${recipe.name}-${key}`;
@@ -123,7 +127,7 @@ async function makeRoot(home: string, recipe: RootRecipe): Promise<void> {
     await build([...bootstrap(recipe), tree], rootBuildTimeoutMs);
     for (const each of ['vmlinuz', 'initrd.img']) copyFileSync(`${tree}/${each}`, `${unfinished}/${each}`);
     if (!recipe.keepsTree) {
-      await makeDisk(`${unfinished}/disk.img`, { tree, sizeMib: rootDiskMib });
+      await makeDisk(`${unfinished}/disk.img`, { tree, sizeMib: recipe.diskMib ?? rootDiskMib });
       rmSync(tree, { recursive: true });
     }
     // If another process has built the same disk in the meantime, use that disk.

@@ -5,7 +5,8 @@ import { type CopyFacts, nextCopyStep } from '../../../src/controllers/homes/cop
 import { CopyRole } from '../../../src/controllers/homes/copy-role.ts';
 import { homesController } from '../../../src/controllers/homes/homes.ts';
 import { creatorOf } from '../../../src/controllers/homes/subject.ts';
-import { stateIn } from '../../../src/integrations/drbd/drbd.ts';
+import { differingFiles } from '../../../src/integrations/drbd/differences.ts';
+import { Device, stateIn } from '../../../src/integrations/drbd/drbd.ts';
 import { machineObstacle } from '../../../src/integrations/drbd/requirements.ts';
 import { MemoryHost } from '../integrations/memory-host.ts';
 import { clusterView, storageOn, viewNode } from '../integrations/views.ts';
@@ -131,4 +132,26 @@ test('an agent that finds a GlusterFS volume changes nothing, and names the way 
     changes.flatMap(({ mock }) => mock.calls),
     [],
   );
+});
+
+test('"no file has these blocks" needs an owner for every block', async () => {
+  const filesFor = (...owners: readonly string[]) => {
+    const host = new MemoryHost();
+    const rows = owners.map(owner => `0,147,140,4325664,4325671,${owner},,,8\n`).join('');
+    for (const [program, stdout] of Object.entries({
+      journalctl: 'drbd clusteros-0/0 drbd140: Out of sync: start=4325664, size=8 (sectors)\n',
+      timeout: `EXT,MAJOR,MINOR,PSTART,PEND,OWNER,OSTART,OEND,LENGTH\n${rows}`,
+      find: 'home/ada/thesis\0',
+    }))
+      host.programs.set(program, () => ({ stdout }));
+    return differingFiles(host, new Device(host, 0), 4);
+  };
+  assert.deepEqual(await filesFor('inode_4325512_data'), {
+    files: ['/cluster/home/ada/thesis'],
+    areAllFiles: true,
+  });
+  const [free, unknown] = ['special_0:1', 'special_0:2'];
+  assert.deepEqual(await filesFor(free), { files: [], areAllFiles: true });
+  assert.deepEqual(await filesFor(unknown), { files: [], areAllFiles: false });
+  assert.deepEqual(await filesFor(), { files: [], areAllFiles: false });
 });

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { clusterctl, done, installAgents, until } from '../../harness/cluster/agent-service.ts';
 import { storageMachine } from '../../harness/image/machine-root.ts';
+import { programsPath } from '../../harness/image/programs-disk.ts';
 import { Rack } from '../../harness/image/rack.ts';
 import { missingForImage } from '../../harness/image/requirements.ts';
 import type { VirtualMachine } from '../../harness/image/virtual-machine.ts';
@@ -29,6 +30,8 @@ test('the standby with the older kernel takes over, and programs get no lasting 
   rack = await Rack.build(3, 1, (['trixie', 'bookworm', 'trixie'] as const).map(storageMachine));
   const [a, b, c] = rack.machines as [VirtualMachine, VirtualMachine, VirtualMachine];
   await rack.powerOn();
+  // The agent starts its tasks by the path that the package has.
+  for (const machine of rack.machines) await root(machine, `ln -s ${programsPath}/bin/node-agent /usr/bin`);
   // The copies go to the machines that can have one at first.
   await root(c, "echo '/opt *(ro,no_subtree_check)' >/etc/exports");
   await installAgents(rack.machines, rack.machines, {
