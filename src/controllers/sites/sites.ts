@@ -97,7 +97,8 @@ export class Distances implements RoleGroup {
       const tookMs = isHere(node) ? await measure(node.address) : undefined;
       return tookMs === undefined ? undefined : tookMs < farMs;
     };
-    if (kept && (await isAt(kept)) !== false) return former;
+    // After a boot, the path often leads through a relay at first, and a wrong site can move a copy of the shared folders.
+    if (kept && ((await isAt(kept)) !== false || this.#answersOf(kept.address) < samplesKept)) return former;
     const sites = sitesOf(view);
     /** The site of each member that was seen to be far, if that member knows it. */
     const tried: (number | undefined)[] = [];
@@ -112,6 +113,8 @@ export class Distances implements RoleGroup {
     // A firewall is no reason for a site of its own.
     return tried.length > 0 || (hasDecided && former === undefined) ? undefined : landmarks[0]?.id;
   }
+
+  #answersOf = (address: string) => this.#samples.get(address)?.all.filter(Number.isFinite).length ?? 0;
 
   /** Returns undefined while it is unknown whether the address is near. */
   async #leastMs(host: Host, address: string, nowMs: number): Promise<number | undefined> {

@@ -77,6 +77,24 @@ test('a relay at the start, a long queue, a firewall and a restart during an out
   assert.equal(sites(), '1111');
 });
 
+test('a machine that returns through a relay keeps its site, and its copy', async () => {
+  const { machine, change, pass, sites, copies, store } = cluster('xxx');
+  const distance = (ms: number) => {
+    for (const id of 'bc') machine(id).host.distances.set('10.0.0.0', ms);
+  };
+  store('ba');
+  await pass(4);
+  change('a', { state: 'dead' });
+  await pass(2, 60_000);
+  change('a', { state: 'alive' });
+  distance(40);
+  await pass(30);
+  assert.deepEqual([sites(), copies()], ['111', 'ab']);
+  distance(2);
+  await pass(6, 60_000);
+  assert.deepEqual([sites(), copies()], ['111', 'ab']);
+});
+
 test('a restarted agent keeps its site before its first report', async () => {
   const { machine, change, pass, sites } = cluster('xyy');
   await pass(4);
