@@ -162,6 +162,7 @@ step('a copy whose server dies during the resync never serves', async () => {
 
 step('one command lets a stale copy serve, and the newer one stays as it is', async t => {
   const { server, standby, client } = await rolesIn(lab);
+  await atHome(client, 'echo kept | dd of=note conv=fsync status=none');
   await blockReplication(server);
   await untilStatus(client, /only one current copy/);
   await atHome(client, 'echo lost | dd of=note conv=fsync status=none');
@@ -172,7 +173,7 @@ step('one command lets a stale copy serve, and the newer one stays as it is', as
   });
   t.diagnostic(output);
   assert.match(output, /give up all changes after \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/);
-  assert.equal(await atHome(standby, 'cat note'), 'newest\n');
+  assert.equal(await atHome(standby, 'cat note'), 'kept\n');
   await boot(lab, server);
   await waitForHealthy(client);
   const [, folder] = /keeps its copy .* in (\S+):/.exec(await asRoot(client, 'clusterctl events')) ?? [];
