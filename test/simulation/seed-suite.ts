@@ -10,11 +10,15 @@ const firstSeed = 1000;
 /** `TEST_SEEDS` limits the number of seeds for each scenario. At least two seeds are needed, to compare their traces. */
 const seedsMax = Math.max(2, Number(process.env.TEST_SEEDS ?? Number.POSITIVE_INFINITY));
 
-/** Declares a test for each scenario that the test file has imported. */
-export function testScenarios(): void {
+/**
+ * Declares a test for each scenario that the test file has imported.
+ * @param slow names of the scenarios that are left to `make test-faults`, which does not limit the seeds
+ */
+export function testScenarios(slow: readonly string[] = []): void {
   // Time is virtual here, so give way to tests that depend on real time.
   setPriority(constants.priority.PRIORITY_LOW);
-  for (const { title, seeds: all, run } of scenarios) {
+  for (const { name, title, seeds: all, run } of scenarios) {
+    if (slow.includes(name) && Number.isFinite(seedsMax)) continue;
     const seeds = Math.min(all, seedsMax);
     test(`${title} (${seeds} seeds)`, async () => {
       const traces: string[] = [];

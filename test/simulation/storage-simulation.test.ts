@@ -2,4 +2,4 @@
 import './storage-scenarios.ts';
 import { testScenarios } from './seed-suite.ts';
 
-testScenarios();
+testScenarios(['S91b', 'S96']);
