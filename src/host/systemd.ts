@@ -118,7 +118,7 @@ export async function failureUnconfined(
   name?: string,
   more?: readonly string[],
 ): Promise<string | undefined> {
-  const { hasFailed, output } = await outcomeUnconfined(host, command, timeoutS, name, more);
+  const { hasFailed, output } = await outcomeUnconfined(host, command, timeoutS, name, more, false);
   return hasFailed ? output.trim() : undefined;
 }
 
@@ -129,6 +129,7 @@ export async function outcomeUnconfined(
   timeoutS: number,
   name = `clusteros-${randomUUID()}`,
   more: readonly string[] = [],
+  needsOutput = true,
 ): Promise<{ readonly hasFailed: boolean; readonly output: string }> {
   const limited = ['--verbose', '--kill-after=2', String(timeoutS), ...command];
   const options = { timeoutMs: (timeoutS + 5) * 1000 };
@@ -146,8 +147,8 @@ export async function outcomeUnconfined(
       { unit: name, type: 'oneshot', properties },
       options,
     );
-    const hasFailed = exitCode !== 0;
-    return { hasFailed, output: await (hasFailed ? logEnd : textOrEmpty)(host, output) };
+    if (exitCode !== 0) return { hasFailed: true, output: await logEnd(host, output) };
+    return { hasFailed: false, output: needsOutput ? await textOrEmpty(host, output) : '' };
   } finally {
     await host.removeFile(output);
   }

@@ -197,6 +197,8 @@ export class CopyKeeper {
 
   async #handOver(subject: Subject): Promise<void> {
     const { host, slot } = subject;
+    // The next server compares again. If this member serves later, it must not take that for the end of its own comparison.
+    await slot.remember({ isComparing: false });
     await stopServer(host);
     await slot.device.demote();
     // A standby that has just died would leave nobody to serve.
