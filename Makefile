@@ -65,7 +65,7 @@ image: node_modules/.installed
 usb: node_modules/.installed
 	@$(NODE) deploy/image/usb.ts
 
-# Check the types, the format, the lint rules, proto/ and the shell scripts. Needs shellcheck. Takes seconds.
+# Check the types, the format, the lint rules, proto/ and the scripts. Needs shellcheck, lua-check and pyflakes3. Takes seconds.
 check: node_modules/.installed
 	@npm run --silent check
 

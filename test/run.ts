@@ -103,9 +103,9 @@ function staticChecks(): void {
   command('type check (tsc)', join(bin, 'tsc'), []);
   command('type check of the web page (tsc)', join(bin, 'tsc'), ['--project', 'src/page']);
   command('protobuf lint (buf)', join(bin, 'buf'), ['lint', 'proto']);
-  if (spawnSync('shellcheck', ['--version']).error)
-    results.skipped.push('shell scripts: shellcheck is not installed');
-  else command('shell scripts (shellcheck)', 'deploy/dev/check-shell', []);
+  const lacking = ['shellcheck', 'luacheck', 'pyflakes3'].find(each => spawnSync(each, ['--version']).error);
+  if (lacking) results.skipped.push(`scripts: ${lacking} is not installed`);
+  else command('scripts (shellcheck, luacheck, pyflakes)', 'deploy/dev/check-scripts', []);
   const fresh = mkdtempSync(join(tmpdir(), 'clusteros-gen-'));
   spawnSync(process.execPath, ['deploy/dev/generate.ts', fresh], { stdio: 'inherit' });
   for (const path of ['src/api/gen', 'docs/config.schema.json'])

@@ -8,10 +8,9 @@ import type { Contact, Membership } from '../membership/membership.ts';
 import type { ClusterState } from '../model/state/cluster-state.ts';
 import type { ClusterView } from '../model/view.ts';
 import type { Cores } from './cores.ts';
-import { capabilitiesOf } from './cores.ts';
+import { detectMachine } from './cores.ts';
 import { ElectionEffects } from './effects/election-effects.ts';
 import { MembershipEffects } from './effects/membership-effects.ts';
-import { deviceIn, withDevice } from './identity/device.ts';
 import { handOverPauseMs, leaveGraceMs } from './limits.ts';
 import { ServiceReconciler } from './loops/service-reconciler.ts';
 import { Changes } from './runtime/changes.ts';
@@ -213,10 +212,11 @@ export class Agent {
     this.describe({ address });
   }
 
-  /** Publishes this machine's capabilities again. */
+  /** Publishes this machine's capabilities and facts again. */
   async detectSoftware(): Promise<void> {
-    const found = await capabilitiesOf(this.options, this.#context.environment);
-    this.describe({ capabilities: withDevice(found, deviceIn(this.record(this.options.id))) });
+    const { capabilities, facts } = await detectMachine(this.options, this.#context.environment);
+    const { tailnetDevice } = this.membership.self().facts;
+    this.describe({ capabilities, facts: { ...facts, ...(tailnetDevice && { tailnetDevice }) } });
     this.#reconciler.poke();
   }
 

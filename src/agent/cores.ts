@@ -2,12 +2,12 @@
 // and transport are created from their state.
 
 import { Election } from '../election/election.ts';
-import type { MemberRecord } from '../membership/member.ts';
+import type { MemberDescription, MemberRecord } from '../membership/member.ts';
 import { Membership } from '../membership/membership.ts';
 import { type ClusterState, clusterVersionMax } from '../model/state/cluster-state.ts';
 import { nodeNameFrom } from '../model/state/command.ts';
 import { clusterDescription } from './effects/election-effects.ts';
-import { machineCapabilities } from './machine.ts';
+import { machineFacts } from './machine.ts';
 import type { AgentOptions } from './runtime/context.ts';
 import type { Environment } from './runtime/environment.ts';
 import { usageError } from './start-error.ts';
@@ -32,7 +32,7 @@ export class Cores {
     const { id, epoch, name, version, address, tags, clusterVersion = clusterVersionMax } = options;
     const saved = await environment.logStore.load();
     const known = await environment.tableStore.load();
-    const capabilities = await capabilitiesOf(options, environment);
+    const detected = await detectMachine(options, environment);
     const nowMs = environment.nowMs();
     const random = () => environment.random();
     const election = new Election({ ...options, clusterVersion, saved, random, nowMs });
@@ -44,7 +44,7 @@ export class Cores {
       tags,
       services: [],
       ...(options.controllers.length > 0 && { observedGeneration: 0 }),
-      capabilities,
+      ...detected,
       ...clusterDescription(election.state),
       clusterId: election.raft.clusterId,
       clusterVersion,
@@ -71,15 +71,15 @@ export class Cores {
 }
 
 /** Detects this machine's hardware and software. */
-export async function capabilitiesOf(
+export async function detectMachine(
   { controllers }: CoreOptions,
   { host }: Pick<Environment, 'host'>,
-): Promise<string[]> {
-  const found = await Promise.all([
-    machineCapabilities(host),
-    ...controllers.map(each => each.capabilities?.(host) ?? []),
+): Promise<Pick<MemberDescription, 'capabilities' | 'facts'>> {
+  const [capabilities, facts] = await Promise.all([
+    Promise.all(controllers.map(each => each.capabilities?.(host) ?? [])),
+    Promise.all([machineFacts(host), ...controllers.map(each => each.facts?.(host))]),
   ]);
-  return [...new Set(found.flat())].sort();
+  return { capabilities: capabilities.flat().sort(), facts: Object.assign({}, ...facts) };
 }
 
 /** @throws StartError if somebody has changed the configured name, which counts only until the member is admitted */

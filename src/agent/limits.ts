@@ -254,7 +254,5 @@ export const roleLeaseAloneMs = 60_000;
 export const roleLeaseRenewMs = 200;
 /** Timeout for nvidia-smi, which needs a second or two to wake GPUs that are not in persistence mode. If the driver hangs, agent startup is delayed by this long. */
 export const gpuQueryTimeoutMs = 5000;
-/** Maximum number of capabilities that a machine reports: half of what a member record can hold (see `capabilitiesMax` in the membership module). */
-export const machineCapabilitiesMax = 32;
-/** Maximum length of one capability, in characters. This limits the combined size of all capabilities to a quarter of a member record. */
-export const machineCapabilityLengthMax = 128;
+/** Maximum length of a fact, in characters. All facts together then take less than a quarter of a member record. */
+export const factLengthMax = 128;

@@ -6,57 +6,52 @@ import { versionQueryTimeoutMs } from '../host/limits.ts';
 import { systemOf } from '../host/os-release.ts';
 import { gpusOnPci } from '../integrations/gpu/pci.ts';
 import { machineIdentity } from '../integrations/tailscale/enrolment.ts';
-import { gpuQueryTimeoutMs, machineCapabilitiesMax, machineCapabilityLengthMax } from './limits.ts';
+import { type Facts, type GpuModel, gpuModelsMax } from '../model/facts.ts';
+import { factLengthMax, gpuQueryTimeoutMs } from './limits.ts';
 import { definitions } from './registry.ts';
 
-type Fact = readonly [name: string, value: string | number | undefined];
-
-interface Gpu {
-  readonly vendor: string;
-  /** Name from the driver, or PCI IDs such as `10de:20b0`. */
-  readonly model: string;
-}
-
-/** Returns sorted strings such as `arch=x86_64`, `cores=8`, `gpu=nvidia:NVIDIA A100-SXM4-40GB`, `gpus=2` and `kernel=6.1.0-18-amd64`. */
-export async function machineCapabilities(host: Host): Promise<string[]> {
-  const [cpuinfo, meminfo, kernel, arch, machine, link, versions, nvidia, pci] = await Promise.all([
+export async function machineFacts(host: Host): Promise<Facts> {
+  const [cpuinfo, meminfo, kernel, arch, os, machineId, link, versions, gpus] = await Promise.all([
     fileText(host, '/proc/cpuinfo'),
     fileText(host, '/proc/meminfo'),
     fileText(host, '/proc/sys/kernel/osrelease'),
     outputOf(host, 'uname', ['-m'], versionQueryTimeoutMs),
+    systemOf(host).then(
+      ({ name, release }) => release && name,
+      () => '',
+    ),
     machineIdentity(host),
     linkKind(host),
     Promise.all(
-      definitions.map(async ({ name, software }): Promise<Fact> => [name, await software?.version(host)]),
+      definitions.map(async ({ name, software }) => [name, printable((await software?.version(host)) ?? '')]),
     ),
-    gpusByDriver(host),
-    gpusOnPci(host).then(all => all.filter(each => !each.isIntegrated)),
+    gpuModels(host),
   ]);
-  const gpus = nvidia.length > 0 ? [...nvidia, ...pci.filter(({ vendor }) => vendor !== 'nvidia')] : pci;
-  const facts: Fact[] = [
-    ['cores', cpuinfo.match(/^processor\s*:/gm)?.length],
-    ['memory-mib', Math.floor(Number(/^MemTotal:\s+(\d+) kB/m.exec(meminfo)?.[1] ?? 0) / 1024)],
-    ['arch', arch],
-    ['kernel', kernel],
-    [
-      'os',
-      await systemOf(host).then(
-        ({ name, release }) => release && name,
-        () => undefined,
-      ),
-    ],
-    ['machine', machine],
-    ['link', link],
-    ['gpus', gpus.length],
-    ...versions,
-    ...gpus.map(({ vendor, model }): Fact => ['gpu', `${vendor}:${model}`]),
-  ];
-  const texts = facts.flatMap(([name, value]) => {
-    const cleaned = printable(String(value || ''));
-    return cleaned === '' ? [] : [`${name}=${cleaned}`.slice(0, machineCapabilityLengthMax).trim()];
-  });
-  // GPU models come last, so that truncating the list never drops other capabilities.
-  return [...new Set(texts)].slice(0, machineCapabilitiesMax).sort();
+  const installed = versions.filter(([, version]) => version !== '');
+  const facts: Facts = {
+    arch: printable(arch),
+    kernel: printable(kernel),
+    os: printable(os ?? ''),
+    machineId,
+    link,
+    cores: cpuinfo.match(/^processor\s*:/gm)?.length,
+    memoryMib: Math.floor(Number(/^MemTotal:\s+(\d{1,15}) kB/m.exec(meminfo)?.[1] ?? 0) / 1024),
+    gpuCount: gpus.reduce((sum, { count }) => sum + count, 0),
+    gpus: gpus.length > 0 ? gpus.slice(0, gpuModelsMax) : undefined,
+    versions: installed.length > 0 ? Object.fromEntries(installed) : undefined,
+  };
+  return Object.fromEntries(Object.entries(facts).filter(([, value]) => value));
+}
+
+async function gpuModels(host: Host): Promise<GpuModel[]> {
+  const [named, pci] = await Promise.all([gpusByDriver(host), gpusOnPci(host)]);
+  const others = pci
+    .filter(({ vendor, isIntegrated }) => !isIntegrated && (vendor !== 'nvidia' || named.length === 0))
+    .map(({ vendor, model }) => ({ vendor, model: printable(model), lacksDriver: vendor === 'nvidia' }));
+  const all = [...named.map(model => ({ vendor: 'nvidia', model, lacksDriver: false })), ...others];
+  return [...Map.groupBy(all, ({ model }) => model).values()].flatMap(same =>
+    same.slice(0, 1).map(first => ({ ...first, count: same.length })),
+  );
 }
 
 /** Whether the default route uses a wired or a wireless interface; undefined if unknown. */
@@ -72,15 +67,14 @@ async function linkKind(host: Host): Promise<'wired' | 'wireless' | undefined> {
   return facts.includes('device') ? 'wired' : undefined;
 }
 
-/** The NVIDIA GPUs, with the names that their driver reports; empty if nvidia-smi is missing or fails. */
-async function gpusByDriver(host: Host): Promise<Gpu[]> {
+/** The names of the NVIDIA GPUs, as their driver reports them; empty if nvidia-smi is missing or fails. */
+async function gpusByDriver(host: Host): Promise<string[]> {
   const query = ['--query-gpu=name', '--format=csv,noheader'];
   const models = (await outputOf(host, 'nvidia-smi', query, gpuQueryTimeoutMs)).split('\n').map(printable);
   // Even with exit code 0, nvidia-smi can print error messages between the names, such as `[GPU is lost]` or `Unable to determine ...`.
-  const names = models.filter(
+  return models.filter(
     model => /^[A-Za-z0-9][^:]*$/.test(model) && !/^(no devices|unable|failed|error|warning)\b/i.test(model),
   );
-  return names.map(model => ({ vendor: 'nvidia', model }));
 }
 
 /** Content of a file, trimmed; empty if it cannot be read. */
@@ -102,5 +96,8 @@ async function outputOf(
 
 /** Keeps only printable ASCII, because the text is displayed in terminals on other machines. */
 function printable(text: string): string {
-  return text.replace(/[^ -~]/g, '').trim();
+  return text
+    .replace(/[^ -~]/g, '')
+    .slice(0, factLengthMax)
+    .trim();
 }

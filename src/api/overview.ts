@@ -3,7 +3,6 @@ import type { Disk__Output } from './gen/clusteros/v1/Disk.ts';
 import type { Gpu__Output } from './gen/clusteros/v1/Gpu.ts';
 import type { Job__Output } from './gen/clusteros/v1/Job.ts';
 import type { JobCount__Output } from './gen/clusteros/v1/JobCount.ts';
-import type { Member__Output } from './gen/clusteros/v1/Member.ts';
 import type { Verdict } from './gen/clusteros/v1/Verdict.ts';
 import type { Workload__Output } from './gen/clusteros/v1/Workload.ts';
 import type { Check, Health } from './health.ts';
@@ -98,9 +97,9 @@ export function overviewOf(
         version,
         drain,
         seenS: state === 'alive' ? 0 : Math.round(seenMs / 1000),
-        cores: capabilityOf(member, 'cores'),
-        memoryMib: capabilityOf(member, 'memory-mib'),
-        gpus: use?.gpus.filter(({ health }) => health !== 'unused').length || capabilityOf(member, 'gpus'),
+        cores: member.facts?.cores ?? 0,
+        memoryMib: member.facts?.memoryMib ?? 0,
+        gpus: use?.gpus.filter(({ health }) => health !== 'unused').length || (member.facts?.gpuCount ?? 0),
         cards: use?.gpus ?? [],
         disks: use?.disks ?? [],
         load: Math.round((use?.load ?? 0) * 100) / 100,
@@ -137,12 +136,6 @@ export function summaryOf({ status, checks }: Health): Pick<Overview, 'summary' 
   // The `members` check needs no prefix, because its message already begins with the member's name.
   const textOf = ({ name, detail }: Check) => (name === 'members' ? detail : `${name}: ${detail}`);
   return { summary: textOf(worst), fix: worst.fix, others: others.map(textOf) };
-}
-
-/** Returns the value of a numeric capability such as `cores=8`, or 0 if the member has no such capability. */
-export function capabilityOf({ capabilities }: Member__Output, name: string): number {
-  const found = capabilities.find(each => each.startsWith(`${name}=`));
-  return Number(found?.slice(name.length + 1) ?? 0);
 }
 
 /** Expands a SLURM host list, such as `atlas,node-[01-03,7]` (slurm.conf(5), NodeName). */

@@ -1,4 +1,4 @@
-// Loads the shell scripts that lie next to the code. shellcheck checks them, and values reach them only as quoted variables.
+// Loads the scripts that lie next to the code. deploy/dev/check-scripts checks them, and values reach a shell script only as quoted variables.
 import { readFileSync } from 'node:fs';
 
 /** Reads a script, given as `new URL('./NAME.sh', import.meta.url)`. The package contains the text instead (deploy/package/bundle.ts). */

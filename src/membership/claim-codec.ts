@@ -1,5 +1,7 @@
 // Encodes claims (members' signed descriptions of themselves), and validates claims received from peers or read from disk.
+
 import { z } from 'zod';
+import { capabilities, factsShape } from '../model/facts.ts';
 import { tagProblem } from '../model/members.ts';
 import { reportShape, safeText as text } from '../model/report.ts';
 import {
@@ -35,7 +37,12 @@ const claimShape = z.object({
   version: text,
   clusterId: id.or(z.literal('')),
   clusterSize: count,
-  capabilities: z.array(text).max(capabilitiesMax),
+  // A newer agent may have others.
+  capabilities: z
+    .array(text)
+    .max(capabilitiesMax)
+    .transform(names => names.flatMap(name => capabilities.find(known => known === name) ?? [])),
+  facts: factsShape.default({}),
   tags: z.record(z.string(), z.string()),
   services: z.array(reportShape).max(servicesMax),
   lossy: z.array(id).max(lossyMax),

@@ -1,6 +1,7 @@
 // Defines a member record: a description signed by the member, plus any accusations (reports from other members that it may have failed).
 // Merging records is commutative, associative and idempotent, so the order in which they arrive does not matter.
 
+import type { Capability, Facts } from '../model/facts.ts';
 import type { ServiceReport } from '../model/report.ts';
 import { accusationsMax } from './limits.ts';
 
@@ -32,8 +33,8 @@ export interface MemberDescription {
   readonly clusterId: string;
   /** Number of nodes admitted to the member's cluster, as far as the member knows; 0 if it has no cluster. */
   readonly clusterSize: number;
-  /** Features of the machine, such as `slurm-worker` and `cores=8`. */
-  readonly capabilities: readonly string[];
+  readonly capabilities: readonly Capability[];
+  readonly facts: Facts;
   /** The tags in node.yaml. The cluster state takes them over when the member is admitted. */
   readonly tags: Readonly<Record<string, string>>;
   readonly services: readonly ServiceReport[];

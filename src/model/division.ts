@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { counted } from './counted.ts';
+import type { Capability } from './facts.ts';
 import { ruleFor } from './shares.ts';
-import { hasOwner, numberOf } from './tags.ts';
+import { hasOwner } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export interface Share {
@@ -17,9 +18,6 @@ export interface Share {
 export type Shares = Readonly<Record<'system' | 'logins' | 'desktop' | 'pods' | 'jobs', Share>>;
 
 export const noShare: Share = { cores: 0, memoryMib: 0, gpus: false };
-
-/** The capability of a machine that limits its logins and has scratch space. */
-export const loginCapability = 'logins';
 
 /** For the kernel, the agent and its daemons: this much or a twentieth. deploy/systemd/clusteros.slice protects the same amount. */
 const systemMibMin = 512;
@@ -37,15 +35,15 @@ const k3sRoles = z.object({ roles: z.record(z.string(), z.string()) }).optional(
  * have CPU weights instead of cores.
  */
 export function sharesOf(view: Pick<ClusterView, 'settings'>, node: ViewNode): Shares | undefined {
-  const [cores, mib] = [numberOf(node, 'cores') || 1, numberOf(node, 'memory-mib')];
+  const [cores, mib] = [node.facts.cores || 1, node.facts.memoryMib ?? 0];
   if (mib === 0) return undefined;
-  const can = (capability: string) => node.capabilities.includes(capability);
+  const can = (capability: Capability) => node.capabilities.includes(capability);
   const rule = ruleFor(view, node);
   const runsPods =
     can('k3s-node') && k3sRoles.safeParse(view.settings.k3s?.settings).data?.roles[node.name] !== 'none';
   const runsJobs = !runsPods || can('slurm-worker');
   // SLURM can only leave out whole physical cores.
-  const threads = Math.min(cores, numberOf(node, 'threads') || 1);
+  const threads = Math.min(cores, node.facts.threadsPerCore || 1);
   const left = { cores, memoryMib: mib };
   const take = (wantedCores: number, wantedMib: number): Share => {
     const share = {
@@ -58,7 +56,7 @@ export function sharesOf(view: Pick<ClusterView, 'settings'>, node: ViewNode): S
     return share;
   };
   const system = take(0, Math.min(Math.max(systemMibMin, mib / 20) + (runsPods ? k3sMib : 0), mib / 2));
-  const logins = can(loginCapability)
+  const logins = can('logins')
     ? take(0, rule.loginMemoryMib ?? Math.min(Math.max(1024, mib / 10), 8192, mib / 8))
     : noShare;
   const desktop = hasOwner(node)
@@ -92,7 +90,7 @@ export const unionOf = (a: Share, b: Share): Share => ({
 
 /** Describes each share that is not empty, such as `pods: 2 cores, 1024 MiB`. */
 export function sharesText(view: Pick<ClusterView, 'settings'>, node: ViewNode): string[] {
-  const gpuCount = numberOf(node, 'gpus');
+  const gpuCount = node.facts.gpuCount ?? 0;
   return Object.entries(sharesOf(view, node) ?? {})
     .filter(([, { memoryMib }]) => memoryMib > 0)
     .map(([name, { cores, memoryMib, gpus }]) => {

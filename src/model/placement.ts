@@ -103,7 +103,7 @@ export function wantedPlaces(view: ClusterView): readonly Place[] {
       view.storage.disks.findIndex(each => each.node === node.id),
       neighbours(node, partners) > 0,
       isRoomy(view, node),
-      !node.capabilities.includes('link=wireless'),
+      node.facts.link !== 'wireless',
       // An agent that has just started has not said yet, which is no reason to move its copy.
       statusOf(node).isSolidState ?? holdsCopy(view, node),
       holdsCopy(view, node),

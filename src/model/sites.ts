@@ -3,8 +3,6 @@ import { isLaptop } from './tags.ts';
 import type { ClusterView, ViewNode } from './view.ts';
 
 export const service = 'sites';
-/** A member with this capability will report where it is. Older versions do not. */
-export const measuresCapability = 'measures-distance';
 /** A round trip takes longer than this between sites. WiFi in one building needs up to 5 ms, and a write to /cluster several round trips. */
 export const farMs = 15;
 
@@ -14,12 +12,9 @@ export const distanceReport = ({ reports }: ViewNode) => reports.find(each => ea
 export const isMeasuring = (members: readonly ViewNode[]): boolean =>
   members.some(
     each =>
-      each.capabilities.includes(measuresCapability) &&
+      each.capabilities.includes('measures-distance') &&
       (distanceReport(each)?.state ?? 'starting') === 'starting',
   );
-
-/** The capability with the last result from before the agent started: the ID of a landmark, or nothing. A restart must not change a site. */
-export const nearPrefix = 'near=';
 
 /** A laptop travels, so nobody should depend on where it is. */
 const bySeniority = (a: ViewNode, b: ViewNode) =>
@@ -39,9 +34,7 @@ export function landmarksFor(nodes: ClusterView['nodes'], node: ViewNode): reado
 /** The ID of the landmark that the member has found; empty if it has found none, and undefined if it has never looked. */
 function nearOf(node: ViewNode): string | undefined {
   const status = distanceReport(node)?.status;
-  return status
-    ? (status.near ?? '')
-    : node.capabilities.find(each => each.startsWith(nearPrefix))?.slice(nearPrefix.length);
+  return status ? (status.near ?? '') : node.facts.near;
 }
 
 /** Returns the number of each member's site, by its ID. The site of the oldest member is 1. */

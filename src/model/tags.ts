@@ -1,4 +1,4 @@
-// Reads the tags and the capabilities of a member. Pure.
+// Reads the tags of a member. Pure.
 import type { ViewNode } from './view.ts';
 
 type Tagged = Pick<ViewNode, 'tags'>;
@@ -19,8 +19,3 @@ export const isLaptop = ({ tags }: Tagged): boolean => tags.kind === 'laptop';
 
 /** Whether somebody sits at the machine. */
 export const hasOwner = (node: Tagged): boolean => isLaptop(node) || node.tags.kind === 'workstation';
-
-/** The value of a numeric capability, such as 8 for `cores=8`; 0 if the machine does not report it. */
-export function numberOf({ capabilities }: Pick<ViewNode, 'capabilities'>, key: string): number {
-  return Number(capabilities.find(each => each.startsWith(`${key}=`))?.slice(key.length + 1)) || 0;
-}

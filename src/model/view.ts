@@ -1,6 +1,7 @@
 // Types for the cluster view that controllers read and the decisions they can request. The agent builds a new view after
 // every change.
 
+import type { Capability, Facts } from './facts.ts';
 import type { OperationView } from './operations.ts';
 import type { ServiceReport } from './report.ts';
 import type { Assignment, ClusterState, Drain, SavedRecord } from './state/cluster-state.ts';
@@ -29,8 +30,8 @@ export interface ViewNode {
    * contact with the majority, because every other member looks dead from the wrong side of a partition.
    */
   readonly awayMs: number;
-  /** Capabilities detected by the node's agent, such as `slurm-controller`, `slurm-worker`, `cores=8`, `memory-mib=7950`. */
-  readonly capabilities: readonly string[];
+  readonly capabilities: readonly Capability[];
+  readonly facts: Facts;
   /** Labels set by an operator. */
   readonly tags: Readonly<Record<string, string>>;
   readonly reports: readonly ServiceReport[];

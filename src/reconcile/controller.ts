@@ -2,6 +2,7 @@
 
 import type { Host } from '../host/host.ts';
 import type { Availability } from '../model/availability.ts';
+import type { Capability, Facts } from '../model/facts.ts';
 import type { ServiceReport } from '../model/report.ts';
 import type { Refused } from '../model/schema.ts';
 import type { Assignment } from '../model/state/cluster-state.ts';
@@ -91,7 +92,9 @@ export interface Controller extends Availability {
   /** Names of secrets that are never restored from a backup, because they must match data stored on the machines. */
   readonly boundSecrets?: readonly string[];
   /** Returns what this machine can do, such as `slurm-worker`. The result is gossiped. */
-  capabilities?(host: Host): Promise<string[]>;
+  capabilities?(host: Host): Promise<Capability[]>;
+  /** Returns the facts that only this controller can find. The result is gossiped. */
+  facts?(host: Host): Promise<Facts>;
   /** Returns the pending decisions; empty if there are none. Runs only on the leader. Has no side effects. */
   decide?(view: ClusterView): Decision[];
   /** Gives up the reason for draining this member, because an operator has resumed it. Rejects with an Error for the operator. */
@@ -109,7 +112,7 @@ export interface Integration extends Controller {
   readonly roleGroups: readonly RoleGroup[];
   readonly settings: SettingsValidator;
   readonly requests: RequestHandlers;
-  capabilities(host: Host): Promise<string[]>;
+  capabilities(host: Host): Promise<Capability[]>;
   decide(view: ClusterView): Decision[];
   withdraw(host: Host): Promise<string>;
 

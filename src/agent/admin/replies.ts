@@ -1,6 +1,7 @@
 // Converts the agent's state to admin API replies.
 
 import type { ClusterStatus } from '../../api/gen/clusteros/v1/ClusterStatus.ts';
+import type { Facts as WireFacts } from '../../api/gen/clusteros/v1/Facts.ts';
 import type { Member } from '../../api/gen/clusteros/v1/Member.ts';
 import type { MemberList } from '../../api/gen/clusteros/v1/MemberList.ts';
 import type { Operation as WireOperation } from '../../api/gen/clusteros/v1/Operation.ts';
@@ -81,6 +82,7 @@ export function memberOf(
     bootId: record.boot,
     tags: tagsOf(agent.state, record),
     capabilities: [...record.capabilities],
+    facts: record.facts as WireFacts,
     problems: [...record.problems],
     name: agent.nameOf(id),
     role: roleOf(id, agent.leadership.leader, agent.configuration),

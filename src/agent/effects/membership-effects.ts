@@ -155,19 +155,13 @@ export class MembershipEffects implements EffectHandler<MembershipEffect> {
 
 /** What any role may depend on: whether a member is there, where it is, and what it can do. */
 const shapeOf = (record: MemberRecord | undefined) =>
-  record && `${isEnded(record.state) && record.state} ${record.address} ${record.capabilities}`;
-
-/** Capabilities that make a node a poor voter, with the text shown to operators. */
-const weakLinks: Readonly<Record<string, string>> = {
-  'link=wireless': 'wireless',
-  'link=relayed': 'relayed',
-};
+  record &&
+  `${isEnded(record.state) && record.state} ${record.address} ${record.capabilities} ${JSON.stringify(record.facts)}`;
 
 /** Converts a member record into the summary that the election core uses to admit nodes and choose voters. */
 function adviceFrom(record: MemberRecord, cluster: ClusterState): MemberAdvice {
   const tags = tagsOf(cluster, record);
-  const { id, name, address, state, clusterId, clusterSize, clusterVersion, formerClusters, capabilities } =
-    record;
+  const { id, name, address, state, clusterId, clusterSize, clusterVersion, formerClusters, facts } = record;
   return {
     id,
     name,
@@ -182,8 +176,8 @@ function adviceFrom(record: MemberRecord, cluster: ClusterState): MemberAdvice {
     ...(Object.keys(record.tags).length > 0 && { tags: record.tags }),
     alive: isReachable(state),
     gone: state === 'dead' || state === 'left',
-    machine: capabilities.find(each => each.startsWith('machine='))?.slice(8) ?? '',
+    machine: facts.machineId ?? '',
     problem: state === 'degraded' ? 'degraded' : (record.problems[0] ?? ''),
-    weakLink: capabilities.map(each => weakLinks[each]).find(each => each !== undefined) ?? '',
+    weakLink: facts.link === 'wireless' ? facts.link : '',
   };
 }

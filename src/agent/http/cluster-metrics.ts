@@ -2,7 +2,6 @@
 // holder of a service's exclusive role exports that service's metrics. The `node` label is the machine name.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { NodeUse__Output } from '../../api/gen/clusteros/v1/NodeUse.ts';
-import { capabilityOf } from '../../api/overview.ts';
 import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
 import { exclusiveOf } from '../admin/services.ts';
@@ -45,13 +44,13 @@ function leaderMetrics(agent: Agent, members: readonly Member__Output[]): readon
       '1 if an update needs a reboot of the node, 0 otherwise.',
       each(member => Number(member.needsReboot)),
     ],
-    ['node_cores', 'Number of cores on the node.', each(member => capabilityOf(member, 'cores'))],
+    ['node_cores', 'Number of cores on the node.', each(({ facts }) => facts?.cores ?? 0)],
     [
       'node_memory_bytes',
       'Total memory on the node.',
-      each(member => capabilityOf(member, 'memory-mib') * 2 ** 20),
+      each(({ facts }) => (facts?.memoryMib ?? 0) * 2 ** 20),
     ],
-    ['node_gpus', 'Number of GPUs on the node.', each(member => capabilityOf(member, 'gpus'))],
+    ['node_gpus', 'Number of GPUs on the node.', each(({ facts }) => facts?.gpuCount ?? 0)],
   ];
 }
 

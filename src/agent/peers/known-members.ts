@@ -1,5 +1,5 @@
 // Checks that a peer connects from its own tailnet device, and that requests come only from members. The TLS handshake is not enough,
-// because any node with the cluster key can complete it. Each member publishes its device id as a capability in its signed record. For the
+// because any node with the cluster key can complete it. Each member publishes its device id as a fact in its signed record. For the
 // checks on votes and log entries, see src/election/message-checks.ts.
 import { isIP } from 'node:net';
 import { status } from '@grpc/grpc-js';
@@ -7,7 +7,6 @@ import { claimFrom } from '../../membership/claim-codec.ts';
 import { type Claim, compareClaims, type MemberRecord, type SignedClaim } from '../../membership/member.ts';
 import type { Seal } from '../../membership/seal.ts';
 import { hostOf } from '../address.ts';
-import { deviceIn } from '../identity/device.ts';
 import { type Caller, callerOf } from './caller.ts';
 
 /** Checks peers against the tailnet, in addition to the TLS handshake. */
@@ -89,7 +88,7 @@ export class KnownMembers {
     const known = this.#directory.record(id);
     const sent = record && this.#verified(id, record);
     const isNewer = sent && !(known && compareClaims(sent, known) < 0);
-    return deviceIn(isNewer ? sent : known) || device || deviceIn(known);
+    return (isNewer ? sent : known)?.facts.tailnetDevice || device || (known?.facts.tailnetDevice ?? '');
   }
 
   /**

@@ -59,6 +59,7 @@ export function clusterViewFrom(
       state: record?.state ?? 'dead',
       awayMs: awayMs(id, record?.state ?? 'dead'),
       capabilities: record?.capabilities ?? [],
+      facts: record?.facts ?? {},
       tags: tagsIn(state, name),
       reports: record?.services ?? [],
       ...(drain && { drain: evacuates(reasonsOf(drain)) ? drain : { ...drain, isCordonOnly: true } }),

@@ -3,7 +3,6 @@
 import { SerialQueue } from '../../host/serial.ts';
 import { addressOf } from '../address.ts';
 import type { Agent } from '../agent.ts';
-import { withDevice } from '../identity/device.ts';
 import { moveRetryMs } from '../limits.ts';
 import type { EventLevel } from '../runtime/event-log.ts';
 import { StartError } from '../start-error.ts';
@@ -40,8 +39,8 @@ export function followTailnet(link: TailnetWatcher, agent: Agent, follows: boole
     }
     if (follows && ip !== former.ip) void moves.run(() => move(ip));
     if (device !== former.device) {
-      const capabilities = agent.record(agent.options.id)?.capabilities ?? [];
-      agent.describe({ capabilities: withDevice(capabilities, device) });
+      const { tailnetDevice: _former, ...facts } = agent.membership.self().facts;
+      agent.describe({ facts: { ...facts, ...(device && { tailnetDevice: device }) } });
     }
     if (peers.join() !== former.peers.join()) agent.seek(peers);
     for (const { code, severity, text, fix } of warnings)

@@ -10,6 +10,7 @@ import type { ClusterStatus as _clusteros_v1_ClusterStatus, ClusterStatus__Outpu
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
 import type { Event as _clusteros_v1_Event, Event__Output as _clusteros_v1_Event__Output } from './clusteros/v1/Event.ts';
+import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from './clusteros/v1/Facts.ts';
 import type { GetLeaderRequest as _clusteros_v1_GetLeaderRequest, GetLeaderRequest__Output as _clusteros_v1_GetLeaderRequest__Output } from './clusteros/v1/GetLeaderRequest.ts';
 import type { GetMemberRequest as _clusteros_v1_GetMemberRequest, GetMemberRequest__Output as _clusteros_v1_GetMemberRequest__Output } from './clusteros/v1/GetMemberRequest.ts';
 import type { GetMemberResponse as _clusteros_v1_GetMemberResponse, GetMemberResponse__Output as _clusteros_v1_GetMemberResponse__Output } from './clusteros/v1/GetMemberResponse.ts';
@@ -18,6 +19,7 @@ import type { GetVersionRequest as _clusteros_v1_GetVersionRequest, GetVersionRe
 import type { GetVersionResponse as _clusteros_v1_GetVersionResponse, GetVersionResponse__Output as _clusteros_v1_GetVersionResponse__Output } from './clusteros/v1/GetVersionResponse.ts';
 import type { GetVotingRequest as _clusteros_v1_GetVotingRequest, GetVotingRequest__Output as _clusteros_v1_GetVotingRequest__Output } from './clusteros/v1/GetVotingRequest.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
+import type { GpuModel as _clusteros_v1_GpuModel, GpuModel__Output as _clusteros_v1_GpuModel__Output } from './clusteros/v1/GpuModel.ts';
 import type { Leader as _clusteros_v1_Leader, Leader__Output as _clusteros_v1_Leader__Output } from './clusteros/v1/Leader.ts';
 import type { LeaveClusterRequest as _clusteros_v1_LeaveClusterRequest, LeaveClusterRequest__Output as _clusteros_v1_LeaveClusterRequest__Output } from './clusteros/v1/LeaveClusterRequest.ts';
 import type { LeaveClusterResponse as _clusteros_v1_LeaveClusterResponse, LeaveClusterResponse__Output as _clusteros_v1_LeaveClusterResponse__Output } from './clusteros/v1/LeaveClusterResponse.ts';
@@ -72,6 +74,7 @@ export interface ProtoGrpcType {
       DrainPhase: EnumTypeDefinition
       Event: MessageTypeDefinition<_clusteros_v1_Event, _clusteros_v1_Event__Output>
       EventLevel: EnumTypeDefinition
+      Facts: MessageTypeDefinition<_clusteros_v1_Facts, _clusteros_v1_Facts__Output>
       GetLeaderRequest: MessageTypeDefinition<_clusteros_v1_GetLeaderRequest, _clusteros_v1_GetLeaderRequest__Output>
       GetMemberRequest: MessageTypeDefinition<_clusteros_v1_GetMemberRequest, _clusteros_v1_GetMemberRequest__Output>
       GetMemberResponse: MessageTypeDefinition<_clusteros_v1_GetMemberResponse, _clusteros_v1_GetMemberResponse__Output>
@@ -81,6 +84,7 @@ export interface ProtoGrpcType {
       GetVotingRequest: MessageTypeDefinition<_clusteros_v1_GetVotingRequest, _clusteros_v1_GetVotingRequest__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       GpuHealth: EnumTypeDefinition
+      GpuModel: MessageTypeDefinition<_clusteros_v1_GpuModel, _clusteros_v1_GpuModel__Output>
       Leader: MessageTypeDefinition<_clusteros_v1_Leader, _clusteros_v1_Leader__Output>
       LeaveClusterRequest: MessageTypeDefinition<_clusteros_v1_LeaveClusterRequest, _clusteros_v1_LeaveClusterRequest__Output>
       LeaveClusterResponse: MessageTypeDefinition<_clusteros_v1_LeaveClusterResponse, _clusteros_v1_LeaveClusterResponse__Output>

@@ -14,6 +14,7 @@ import type { DiagnoseRequest as _clusteros_v1_DiagnoseRequest, DiagnoseRequest_
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
 import type { Event as _clusteros_v1_Event, Event__Output as _clusteros_v1_Event__Output } from './clusteros/v1/Event.ts';
+import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from './clusteros/v1/Facts.ts';
 import type { Finding as _clusteros_v1_Finding, Finding__Output as _clusteros_v1_Finding__Output } from './clusteros/v1/Finding.ts';
 import type { GetHealthRequest as _clusteros_v1_GetHealthRequest, GetHealthRequest__Output as _clusteros_v1_GetHealthRequest__Output } from './clusteros/v1/GetHealthRequest.ts';
 import type { GetLeaderRequest as _clusteros_v1_GetLeaderRequest, GetLeaderRequest__Output as _clusteros_v1_GetLeaderRequest__Output } from './clusteros/v1/GetLeaderRequest.ts';
@@ -24,6 +25,7 @@ import type { GetVersionRequest as _clusteros_v1_GetVersionRequest, GetVersionRe
 import type { GetVersionResponse as _clusteros_v1_GetVersionResponse, GetVersionResponse__Output as _clusteros_v1_GetVersionResponse__Output } from './clusteros/v1/GetVersionResponse.ts';
 import type { GetVotingRequest as _clusteros_v1_GetVotingRequest, GetVotingRequest__Output as _clusteros_v1_GetVotingRequest__Output } from './clusteros/v1/GetVotingRequest.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
+import type { GpuModel as _clusteros_v1_GpuModel, GpuModel__Output as _clusteros_v1_GpuModel__Output } from './clusteros/v1/GpuModel.ts';
 import type { Health as _clusteros_v1_Health, Health__Output as _clusteros_v1_Health__Output } from './clusteros/v1/Health.ts';
 import type { HealthServiceClient as _clusteros_v1_HealthServiceClient, HealthServiceDefinition as _clusteros_v1_HealthServiceDefinition } from './clusteros/v1/HealthService.ts';
 import type { Leader as _clusteros_v1_Leader, Leader__Output as _clusteros_v1_Leader__Output } from './clusteros/v1/Leader.ts';
@@ -92,6 +94,7 @@ export interface ProtoGrpcType {
       DrainPhase: EnumTypeDefinition
       Event: MessageTypeDefinition<_clusteros_v1_Event, _clusteros_v1_Event__Output>
       EventLevel: EnumTypeDefinition
+      Facts: MessageTypeDefinition<_clusteros_v1_Facts, _clusteros_v1_Facts__Output>
       Finding: MessageTypeDefinition<_clusteros_v1_Finding, _clusteros_v1_Finding__Output>
       FindingState: EnumTypeDefinition
       GetHealthRequest: MessageTypeDefinition<_clusteros_v1_GetHealthRequest, _clusteros_v1_GetHealthRequest__Output>
@@ -104,6 +107,7 @@ export interface ProtoGrpcType {
       GetVotingRequest: MessageTypeDefinition<_clusteros_v1_GetVotingRequest, _clusteros_v1_GetVotingRequest__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       GpuHealth: EnumTypeDefinition
+      GpuModel: MessageTypeDefinition<_clusteros_v1_GpuModel, _clusteros_v1_GpuModel__Output>
       Health: MessageTypeDefinition<_clusteros_v1_Health, _clusteros_v1_Health__Output>
       HealthService: SubtypeConstructor<typeof grpc.Client, _clusteros_v1_HealthServiceClient> & { service: _clusteros_v1_HealthServiceDefinition }
       Leader: MessageTypeDefinition<_clusteros_v1_Leader, _clusteros_v1_Leader__Output>

@@ -6,12 +6,14 @@ import type { AcceptGpusResponse as _clusteros_v1_AcceptGpusResponse, AcceptGpus
 import type { Accusation as _clusteros_v1_Accusation, Accusation__Output as _clusteros_v1_Accusation__Output } from './clusteros/v1/Accusation.ts';
 import type { Disk as _clusteros_v1_Disk, Disk__Output as _clusteros_v1_Disk__Output } from './clusteros/v1/Disk.ts';
 import type { DrainMemberRequest as _clusteros_v1_DrainMemberRequest, DrainMemberRequest__Output as _clusteros_v1_DrainMemberRequest__Output } from './clusteros/v1/DrainMemberRequest.ts';
+import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from './clusteros/v1/Facts.ts';
 import type { ForgetServiceRequest as _clusteros_v1_ForgetServiceRequest, ForgetServiceRequest__Output as _clusteros_v1_ForgetServiceRequest__Output } from './clusteros/v1/ForgetServiceRequest.ts';
 import type { ForgetServiceResponse as _clusteros_v1_ForgetServiceResponse, ForgetServiceResponse__Output as _clusteros_v1_ForgetServiceResponse__Output } from './clusteros/v1/ForgetServiceResponse.ts';
 import type { GetMemberRequest as _clusteros_v1_GetMemberRequest, GetMemberRequest__Output as _clusteros_v1_GetMemberRequest__Output } from './clusteros/v1/GetMemberRequest.ts';
 import type { GetMemberResponse as _clusteros_v1_GetMemberResponse, GetMemberResponse__Output as _clusteros_v1_GetMemberResponse__Output } from './clusteros/v1/GetMemberResponse.ts';
 import type { GetServiceRequest as _clusteros_v1_GetServiceRequest, GetServiceRequest__Output as _clusteros_v1_GetServiceRequest__Output } from './clusteros/v1/GetServiceRequest.ts';
 import type { Gpu as _clusteros_v1_Gpu, Gpu__Output as _clusteros_v1_Gpu__Output } from './clusteros/v1/Gpu.ts';
+import type { GpuModel as _clusteros_v1_GpuModel, GpuModel__Output as _clusteros_v1_GpuModel__Output } from './clusteros/v1/GpuModel.ts';
 import type { LeaveClusterRequest as _clusteros_v1_LeaveClusterRequest, LeaveClusterRequest__Output as _clusteros_v1_LeaveClusterRequest__Output } from './clusteros/v1/LeaveClusterRequest.ts';
 import type { LeaveClusterResponse as _clusteros_v1_LeaveClusterResponse, LeaveClusterResponse__Output as _clusteros_v1_LeaveClusterResponse__Output } from './clusteros/v1/LeaveClusterResponse.ts';
 import type { Link as _clusteros_v1_Link, Link__Output as _clusteros_v1_Link__Output } from './clusteros/v1/Link.ts';
@@ -55,6 +57,7 @@ export interface ProtoGrpcType {
       DiskKind: EnumTypeDefinition
       DrainMemberRequest: MessageTypeDefinition<_clusteros_v1_DrainMemberRequest, _clusteros_v1_DrainMemberRequest__Output>
       DrainPhase: EnumTypeDefinition
+      Facts: MessageTypeDefinition<_clusteros_v1_Facts, _clusteros_v1_Facts__Output>
       ForgetServiceRequest: MessageTypeDefinition<_clusteros_v1_ForgetServiceRequest, _clusteros_v1_ForgetServiceRequest__Output>
       ForgetServiceResponse: MessageTypeDefinition<_clusteros_v1_ForgetServiceResponse, _clusteros_v1_ForgetServiceResponse__Output>
       GetMemberRequest: MessageTypeDefinition<_clusteros_v1_GetMemberRequest, _clusteros_v1_GetMemberRequest__Output>
@@ -62,6 +65,7 @@ export interface ProtoGrpcType {
       GetServiceRequest: MessageTypeDefinition<_clusteros_v1_GetServiceRequest, _clusteros_v1_GetServiceRequest__Output>
       Gpu: MessageTypeDefinition<_clusteros_v1_Gpu, _clusteros_v1_Gpu__Output>
       GpuHealth: EnumTypeDefinition
+      GpuModel: MessageTypeDefinition<_clusteros_v1_GpuModel, _clusteros_v1_GpuModel__Output>
       LeaveClusterRequest: MessageTypeDefinition<_clusteros_v1_LeaveClusterRequest, _clusteros_v1_LeaveClusterRequest__Output>
       LeaveClusterResponse: MessageTypeDefinition<_clusteros_v1_LeaveClusterResponse, _clusteros_v1_LeaveClusterResponse__Output>
       Link: MessageTypeDefinition<_clusteros_v1_Link, _clusteros_v1_Link__Output>

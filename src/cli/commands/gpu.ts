@@ -1,6 +1,6 @@
 // `clusterctl gpu`: installs drivers, shows the cards, and tries them in jobs.
 import type { Gpu__Output } from '../../api/gen/clusteros/v1/Gpu.ts';
-import { capabilityOf } from '../../api/overview.ts';
+import { readScript } from '../../host/scripts.ts';
 import { CliError, exitCode } from '../exit.ts';
 import { readInput } from '../files.ts';
 import { installTimeoutMs, moveTimeoutMsDefault } from '../limits.ts';
@@ -78,7 +78,7 @@ async function downloadKey({ client, shell }: Session, url: string): Promise<Buf
   } catch (error) {
     const problem = `cannot download NVIDIA's key (${(error as Error).message})`;
     const { members } = await client.listMembers();
-    if (members.some(({ capabilities }) => capabilities.some(each => each.startsWith('gpu=nvidia'))))
+    if (members.some(({ facts }) => facts?.gpus.some(({ vendor }) => vendor === 'nvidia')))
       throw new CliError(exitCode.failed, problem, `get ${url} on another computer, and use --key FILE`);
     return void note(shell, `${problem}. Run this command again when a member has an NVIDIA card.`);
   }
@@ -137,7 +137,7 @@ async function list(session: Session): Promise<number> {
   );
   const silent = members.filter(
     each =>
-      capabilityOf(each, 'gpus') > 0 &&
+      (each.facts?.gpuCount ?? 0) > 0 &&
       !nodes.some(node => node.member === each.name && node.memoryAvailableMib > 0),
   );
   for (const { name } of silent) note(shell, `${name} has GPUs, but did not answer.`);
@@ -147,35 +147,7 @@ async function list(session: Session): Promise<number> {
 }
 
 /** Uses CUDA's driver API, so that it needs no toolkit. On AMD, it only checks the access, because the programs bring their own ROCm. */
-const probe = `
-import ctypes as c, glob, os, platform, sys
-def opens(path):
-    try: return os.close(os.open(path, os.O_RDWR)) is None
-    except OSError: return False
-if "ROCR_VISIBLE_DEVICES" in os.environ and opens("/dev/kfd"):
-    nodes = [each for each in glob.glob("/dev/dri/renderD*") if opens(each)]
-    print("opened /dev/kfd and", nodes or sys.exit("cannot open a render node"), "on Linux", platform.release())
-    sys.exit()
-try: cuda = c.CDLL("libcuda.so.1")
-except OSError as error: sys.exit(str(error))
-def call(name, *args):
-    code = getattr(cuda, name)(*args)
-    if code: sys.exit(f"{name} failed with CUDA error {code}")
-count, version, context, memory, size = c.c_int(), c.c_int(), c.c_void_p(), c.c_uint64(), 64 << 20
-name, copy = c.create_string_buffer(100), c.create_string_buffer(size)
-call("cuInit", 0)
-call("cuDeviceGetCount", c.byref(count))
-if count.value != 1: sys.exit(f"the job sees {count.value} GPUs instead of one")
-call("cuDriverGetVersion", c.byref(version))
-call("cuDeviceGetName", name, 100, 0)
-call("cuDevicePrimaryCtxRetain", c.byref(context), 0)
-call("cuCtxSetCurrent", context)
-call("cuMemAlloc_v2", c.byref(memory), c.c_size_t(size))
-call("cuMemsetD8_v2", memory, 42, c.c_size_t(size))
-call("cuMemcpyDtoH_v2", copy, memory, c.c_size_t(size))
-if copy.raw.count(42) != size: sys.exit("the GPU returned wrong data")
-print(f"{name.value.decode()} filled 64 MiB, with CUDA {version.value // 1000}.{version.value % 1000 // 10} on Linux {platform.release()}")
-`;
+const probe = readScript(new URL('./gpu-probe.py', import.meta.url));
 
 async function test(session: Session): Promise<number> {
   const { shell } = session;

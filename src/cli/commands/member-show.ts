@@ -5,7 +5,7 @@ import type { Link__Output } from '../../api/gen/clusteros/v1/Link.ts';
 import type { LinkPair__Output } from '../../api/gen/clusteros/v1/LinkPair.ts';
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import { worstReports } from '../../api/health.ts';
-import { ageText, listed } from '../../api/text.ts';
+import { ageText, countText, listed } from '../../api/text.ts';
 import { lossText, rttText, seenText, tagsText } from '../member-text.ts';
 import { type Column, detailFormats, isTable, type Noun, printList } from '../output.ts';
 import { note, plain } from '../shell.ts';
@@ -59,6 +59,22 @@ async function show(session: Session, _flags: object, name: string): Promise<voi
   if (isTable(session)) note(shell, conclusionOf(reply));
 }
 
+function machineText({ facts }: Member__Output): string {
+  if (!facts) return '';
+  const { arch, cores, memoryMib, gpus, link, os, kernel, versions } = facts;
+  const parts = [
+    arch,
+    cores > 0 && countText(cores, 'core'),
+    memoryMib > 0 && `${memoryMib} MiB`,
+    ...gpus.map(({ count, vendor, model }) => `${count} x ${vendor} ${model}`),
+    link,
+    os,
+    kernel && `Linux ${kernel}`,
+    ...Object.entries(versions).map(pair => pair.join(' ')),
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
 function sheetOf(member: Member__Output, { accusers, shares }: GetMemberResponse__Output): string {
   const services = worstReports(member).map(
     ({ service, state, detail }) => `${service} ${state}${detail && ` (${detail})`}`,
@@ -73,6 +89,7 @@ function sheetOf(member: Member__Output, { accusers, shares }: GetMemberResponse
     version: member.version,
     'last seen': seenText(member),
     tags: tagsText(member.tags),
+    machine: machineText(member),
     capabilities: member.capabilities.join(', '),
     shares: shares.join('; '),
     services: services.join(', '),

@@ -225,10 +225,7 @@ async function completeCluster(session: Session, person: string | undefined, yes
   await invite(session, ttlDefault);
   const { stillMissing } = await import('../../setup/still-missing.ts');
   const [{ config }, { members }] = [await configOf(session), await client.listMembers()];
-  // Without a driver, a card is known only by its PCI IDs.
-  const hasIdleGpus = members.some(({ capabilities }) =>
-    capabilities.some(each => /^gpu=nvidia:\w{4}:\w{4}$/.test(each)),
-  );
+  const hasIdleGpus = members.some(({ facts }) => facts?.gpus.some(each => each.lacksDriver));
   note(shell, 'The cluster still needs:');
   for (const each of stillMissing(config, members.length, hasIdleGpus)) note(shell, `- ${each}`);
 }

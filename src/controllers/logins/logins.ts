@@ -5,7 +5,6 @@ import { withTheirId } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { releaseScratch, scratchOf } from '../../host/scratch.ts';
 import { hasSystemd } from '../../host/systemd.ts';
-import { loginCapability } from '../../model/division.ts';
 import { isHere, keepReason } from '../../model/drains.ts';
 import { hasCondition } from '../../model/report.ts';
 import { hasOwner } from '../../model/tags.ts';
@@ -25,8 +24,7 @@ const hourMs = 3_600_000;
 /** This member; undefined if the agent must leave its machine alone. */
 const managedNode = (view: ClusterView): ViewNode | undefined =>
   view.nodes.find(
-    ({ id, capabilities }) =>
-      id === view.self.id && capabilities.includes(loginCapability) && !isOnLoopback(view),
+    ({ id, capabilities }) => id === view.self.id && capabilities.includes('logins') && !isOnLoopback(view),
   );
 
 function decideDrains(view: ClusterView): Decision[] {
@@ -72,7 +70,7 @@ export function loginsController({
   return {
     name: service,
 
-    capabilities: async host => ((await hasSystemd(host)) ? [loginCapability] : []),
+    capabilities: async host => ((await hasSystemd(host)) ? ['logins'] : []),
     decide: decideDrains,
     withdraw: cleanUp,
     async resume() {

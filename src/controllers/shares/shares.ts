@@ -70,9 +70,6 @@ const settings: SettingsValidator = {
 export const sharesController = {
   name: service,
   settings,
-  async capabilities(host) {
-    const threads = await threadsPerCore(host);
-    return threads > 1 ? [`threads=${threads}`] : [];
-  },
+  facts: async host => ({ threadsPerCore: await threadsPerCore(host) }),
   decide: decideDrains,
 } satisfies Controller;

@@ -5,15 +5,7 @@ import type { Host } from '../../host/host.ts';
 import { isHere } from '../../model/drains.ts';
 import { sharedFolder, storageInUse, storageMembers } from '../../model/home.ts';
 import type { ServiceReport } from '../../model/report.ts';
-import {
-  farMs,
-  isMeasuring,
-  landmarksFor,
-  measuresCapability,
-  nearPrefix,
-  service,
-  sitesOf,
-} from '../../model/sites.ts';
+import { farMs, isMeasuring, landmarksFor, service, sitesOf } from '../../model/sites.ts';
 import { type ClusterView, isOnLoopback, type ViewNode } from '../../model/view.ts';
 import type { Controller, RoleGroup } from '../../reconcile/controller.ts';
 import type { Context } from '../../reconcile/definition.ts';
@@ -33,9 +25,11 @@ export function sitesController({ dataDir }: Pick<Context, 'dataDir'>) {
   const file = `${dataDir}/near.json`;
   return {
     name: service,
-    async capabilities(host) {
+    capabilities: async () => ['measures-distance'],
+    // A restart must not change a site.
+    async facts(host) {
       const saved = await savedIn(host, file);
-      return [measuresCapability, ...(saved ? [`${nearPrefix}${saved.near ?? ''}`] : [])];
+      return saved ? { near: saved.near ?? '' } : {};
     },
     roleGroups: [new Distances(file)],
   } satisfies Controller;

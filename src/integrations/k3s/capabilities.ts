@@ -1,6 +1,7 @@
 // Determines whether this machine can run Kubernetes, and why a member has no Kubernetes role. Read-only.
 
 import type { Host } from '../../host/host.ts';
+import type { Capability } from '../../model/facts.ts';
 import type { ServiceReport } from '../../model/report.ts';
 import type { ClusterView } from '../../model/view.ts';
 import { roles } from './names.ts';
@@ -10,7 +11,7 @@ import { reportWith } from './reports.ts';
 import { coordinatorOf, nodeOf, versionProblem, wantedRole } from './view.ts';
 
 /** Returns `k3s-node` if k3s is installed and not already in use outside ClusterOS. */
-export async function k3sCapabilities(host: Host, markFile: string): Promise<string[]> {
+export async function k3sCapabilities(host: Host, markFile: string): Promise<Capability[]> {
   if ((await host.which('k3s')) === undefined) return [];
   return (await isOthers(host, markFile)) ? [] : ['k3s-node'];
 }

@@ -1,4 +1,5 @@
 // Parses k3s versions such as `v1.34.9+k3s1`. Detects unsupported versions, version skew and a known flannel bug.
+import type { ViewNode } from '../../model/view.ts';
 import { flannelFixedIn } from './limits.ts';
 
 /** Supported Kubernetes minor versions: the tested version and one on either side. */
@@ -10,13 +11,7 @@ export interface Version {
 }
 
 /** A member's k3s version; undefined when it is unknown. */
-export function versionOf({
-  capabilities,
-}: {
-  readonly capabilities: readonly string[];
-}): Version | undefined {
-  return versionFrom(capabilities.find(each => each.startsWith('k3s='))?.slice(4) ?? '');
-}
+export const versionOf = ({ facts }: Pick<ViewNode, 'facts'>) => versionFrom(facts.versions?.k3s ?? '');
 
 export function versionFrom(text: string): Version | undefined {
   const [, minor, patch] = /^v1\.(\d+)\.(\d+)(\D|$)/.exec(text) ?? [];

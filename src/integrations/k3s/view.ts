@@ -65,10 +65,7 @@ export function mayStay(view: ClusterView, member: ViewNode): boolean {
 }
 
 /** Explains why a member's k3s version disqualifies it from any role, and how to fix that; empty for a supported or unknown version. */
-export function versionProblem(
-  view: Pick<ClusterView, 'settings'>,
-  member: Pick<ViewNode, 'capabilities'>,
-): string {
+export function versionProblem(view: Pick<ClusterView, 'settings'>, member: Pick<ViewNode, 'facts'>): string {
   const { minimumVersion } = settingsIn(view);
   const [own, least] = [versionOf(member), versionFrom(minimumVersion)];
   return own && least && compareVersions(own, least) < 0
@@ -99,11 +96,9 @@ export function serverCandidates(
   view: ClusterView,
   states?: readonly ViewNode['state'][],
 ): readonly ViewNode[] {
-  const isPoor = ({ capabilities }: ViewNode) =>
-    capabilities.some(each => each === 'link=wireless' || each === 'link=relayed');
   const rank = (member: ViewNode) =>
     (wantedRole(view, member) === 'server' ? 0 : 8) +
-    (isPoor(member) ? 4 : 0) +
+    (member.facts.link === 'wireless' ? 4 : 0) +
     { voter: 0, learner: 1, observer: 2 }[member.standing];
   const servers = readyServers(view);
   return candidates(view, states)

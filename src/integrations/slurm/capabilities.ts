@@ -1,24 +1,27 @@
 // Detects which SLURM roles this machine supports, and which SLURM version is installed.
+
 import { textOrEmpty } from '../../host/file-text.ts';
 import { entriesOf } from '../../host/getent.ts';
 import type { Host } from '../../host/host.ts';
 import { versionQueryTimeoutMs } from '../../host/limits.ts';
 import { hasSystemd } from '../../host/systemd.ts';
+import type { Capability, Facts } from '../../model/facts.ts';
 
-/**
- * `slurm-controller` and `slurm-worker`: the daemon and munge are installed. `slurm-accounting`: slurmdbd and MariaDB are installed.
- * `slurm-cgroups`: slurmd can limit jobs to the CPUs, memory and devices that they requested. Without this capability, a job can use more
- * than it requested. `slurm-uid=N`: the UID of the account slurm.
- */
-export async function slurmCapabilities(host: Host): Promise<string[]> {
+/** A role needs its daemon and munge. Accounting needs slurmdbd and MariaDB. */
+export async function slurmCapabilities(host: Host): Promise<Capability[]> {
   const has = async (program: string) => (await host.which(program)) !== undefined;
   if (!(await has('munged'))) return [];
-  const found: string[] = [];
-  const [[, , uid] = []] = await entriesOf(host, 'passwd', ['slurm']).catch(() => []);
+  const found: Capability[] = [];
   if (await has('slurmctld')) found.push('slurm-controller');
   if ((await has('slurmdbd')) && (await has('mariadbd'))) found.push('slurm-accounting');
-  if (await has('slurmd')) found.push('slurm-worker', ...((await canConfine(host)) ? ['slurm-cgroups'] : []));
-  return found.length === 0 || !uid ? found : [...found, `slurm-uid=${uid}`];
+  if (await has('slurmd')) found.push('slurm-worker');
+  return found.includes('slurm-worker') && (await canConfine(host)) ? [...found, 'slurm-cgroups'] : found;
+}
+
+export async function slurmFacts(host: Host): Promise<Facts> {
+  if ((await slurmCapabilities(host)).length === 0) return {};
+  const [[, , uid] = []] = await entriesOf(host, 'passwd', ['slurm']).catch(() => []);
+  return uid ? { slurmUid: Number(uid) } : {};
 }
 
 /** slurmd 22.05 needs systemd and cgroup v2 to limit jobs, and does not start if any of these cgroup controllers is missing. */

@@ -33,7 +33,7 @@ import { assignmentMark, mariadbd } from './accounting/database.ts';
 import { hasLimits, regularAssociations } from './accounting/fair-share.ts';
 import { Registration, sendsRecords } from './accounting/registration.ts';
 import { accountsPiece, restoreAccounts } from './accounting/transfer.ts';
-import { slurmCapabilities } from './capabilities.ts';
+import { slurmCapabilities, slurmFacts } from './capabilities.ts';
 import { confines, keepNodeConf } from './config/node-conf.ts';
 import { failoverMs, settingsIn, unreadableSettings } from './config/node-resources.ts';
 import { accountingFromStart, settingsValidator } from './config/settings-check.ts';
@@ -122,6 +122,7 @@ export function slurmIntegration(options: SlurmOptions): Integration {
 
     settings: settingsValidator,
     capabilities: slurmCapabilities,
+    facts: slurmFacts,
     decide: view => [
       ...(options.startsAccounting ? accountingFromStart(view, options.startsFifo) : []),
       ...decideSlurm(view, failoverMs(view)),

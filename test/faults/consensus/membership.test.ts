@@ -34,19 +34,12 @@ const show = async (on: Machine, name: string) => (await clusterctl(on, ['member
 const cluster = new LabCluster({ 'integrations.slurm.enabled': false });
 after(() => cluster.stop());
 
-test('members report the capabilities of all machines, and tags that were set on another member', async () => {
+test('members report the facts of all machines, and tags that were set on another member', async () => {
   await cluster.start(4);
   const { first } = cluster;
   await untilCluster(first, 30, 'members=4', 'leader');
-  for (const { capabilities } of await membersOn(first)) {
-    assert.ok(
-      capabilities.some(each => /^cores=[1-9]/.test(each)),
-      `${capabilities}`,
-    );
-    assert.ok(
-      capabilities.some(each => each.startsWith('kernel=')),
-      `${capabilities}`,
-    );
+  for (const { facts } of await membersOn(first)) {
+    assert.ok(facts.cores > 0 && facts.kernel !== '', JSON.stringify(facts));
   }
   await clusterctlText(first, ['member', 'tag', 'node-c', 'site=north', 'rack=r2']);
   for (const host of cluster.hosts) {

@@ -217,7 +217,7 @@ export interface MemberRow {
   readonly epoch: number;
   readonly address: string;
   readonly tags: Readonly<Record<string, string>>;
-  readonly capabilities: readonly string[];
+  readonly facts: { readonly cores: number; readonly kernel: string };
   readonly services: readonly { readonly service: string; readonly role: string; readonly state: string }[];
 }
 

@@ -1,5 +1,6 @@
 // Feeds the decoders for data from other machines with every variant of valid data (variants.ts), and with random data. They must decode
 // the data or reject it. FUZZ_RUNS sets the number of random attempts for each decoder.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -9,10 +10,10 @@ import { definitions } from '../../../src/agent/registry.ts';
 import { v1 } from '../../../src/api/proto.ts';
 import { payloadFrom } from '../../../src/election/entry.ts';
 import { snapshotContent, snapshotText } from '../../../src/election/snapshot.ts';
-
 import { claimFrom } from '../../../src/membership/claim-codec.ts';
 import type { Section } from '../../../src/model/config.ts';
 import { configIn, sections, withDefaults } from '../../../src/model/config.ts';
+import type { Capability, Facts } from '../../../src/model/facts.ts';
 import { answerFrom } from '../../../src/model/requests.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState, isClusterState } from '../../../src/model/state/cluster-state.ts';
@@ -165,7 +166,7 @@ const report = {
 /** Every list has an item, and every optional field is set, so that the fuzzer reaches all fields. */
 const claim = claimOf(id, {
   clusterId: id,
-  capabilities: ['cores=8'],
+  facts: { cores: 8 },
   tags: { site: 'north' },
   services: [
     {
@@ -299,23 +300,15 @@ for (const { name, create } of definitions)
       wallMs: () => 0,
       counterparts: { ask: async () => '' },
     } as unknown as Context);
-    const capabilities = [
-      'slurm-controller',
-      'slurm-worker',
-      'slurm=24.11.5',
-      'k3s-server',
-      'k3s=v1.35.1+k3s1',
-      'home-storage',
-      'memory-mib=900',
-      'cores=2',
-    ];
+    const capabilities: Capability[] = ['slurm-controller', 'slurm-worker', 'home-storage'];
+    const facts: Facts = { versions: { slurm: '24.11.5', k3s: 'v1.35.1+k3s1' }, memoryMib: 900, cores: 2 };
     const viewWith = (
       given: unknown,
-      { tags, services, capabilities: can } = { ...claim, capabilities } as typeof claim,
+      { tags, services, capabilities: can, facts: has } = { ...claim, capabilities, facts } as typeof claim,
     ) =>
       clusterView({
         self: { id, name: 'atlas', ip: '100.64.0.1' },
-        nodes: [viewNode({ id, name: 'atlas', capabilities: can, tags, reports: services })],
+        nodes: [viewNode({ id, name: 'atlas', capabilities: can, facts: has, tags, reports: services })],
         assignments: state.assignments,
         settings: { [name]: { version: 1, settings: given } },
       });
@@ -328,7 +321,7 @@ for (const { name, create } of definitions)
       integration.decide?.(viewWith(each));
       await integration.settings?.validate(host, viewWith(settings[name]), each);
     }
-    for (const each of variantsOf({ ...claim, capabilities })) {
+    for (const each of variantsOf({ ...claim, capabilities, facts })) {
       const read = claimFrom(JSON.stringify(each) ?? '');
       if (typeof read !== 'string') integration.decide?.(viewWith(settings[name], read));
     }

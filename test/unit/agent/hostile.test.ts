@@ -126,7 +126,7 @@ for (const [who, reason] of [
     };
     const agent = await openLoopback(t, 'a', { gate, directory: { isRemoved: () => reason === 'removed' } });
     const hostile = await openLoopback(t, 'c', {
-      directory: { record: id => (id === identity.id ? ({ signed, capabilities: [] } as never) : undefined) },
+      directory: { record: id => (id === identity.id ? ({ signed, facts: {} } as never) : undefined) },
     });
     hostile.transport.dial(agent.address);
     if (reason === undefined) await agent.until('up');

@@ -2,7 +2,6 @@
 // connections. A member that signed in to the tailnet again is accepted with its newer record.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { withDevice } from '../../../src/agent/identity/device.ts';
 import { recordSignerOf } from '../../../src/agent/identity/identity.ts';
 import type { KnownMembers, PeerGate } from '../../../src/agent/peers/known-members.ts';
 import { claimText } from '../../../src/membership/claim-codec.ts';
@@ -19,7 +18,10 @@ const [atlas, borea, mallory] = ['atlas', 'borea', 'mallory'].map(name => identi
 /** A record that `name` has signed with its own key. */
 function recordOf(name: string, device: string, change: Partial<Claim> = {}): MemberRecord {
   const identity = identityOf(name);
-  const claim = claimOf(identity.id, { capabilities: withDevice(['cores=8'], device), ...change });
+  const claim = claimOf(identity.id, {
+    facts: { cores: 8, ...(device && { tailnetDevice: device }) },
+    ...change,
+  });
   const { publicKey, sign } = recordSignerOf(identity);
   const body = claimText(claim);
   return { ...claim, signed: { body, publicKey, signature: sign(body) }, accusations: [] };

@@ -19,6 +19,7 @@ export function membershipCore(id: string, name: string, known: readonly SavedRe
       clusterId: '',
       clusterSize: 0,
       capabilities: [],
+      facts: {},
       tags: {},
       services: [],
       clusterVersion: 1,

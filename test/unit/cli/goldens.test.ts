@@ -1,6 +1,8 @@
 // Compares the output and the requests of clusterctl with goldens.test.ts.snapshot. After you change the output, run
 // "node --test --test-update-snapshots test/unit/cli/goldens.test.ts" and review the differences.
+
 import test from 'node:test';
+import type { Facts__Output } from '../../../src/api/gen/clusteros/v1/Facts.ts';
 import {
   ailing,
   event,
@@ -22,6 +24,8 @@ function withMembers(...members: ReturnType<typeof member>[]) {
   replies.listMembers.members = members;
   return replies;
 }
+
+const factsWith = (given: Partial<Facts__Output>) => given as Facts__Output;
 
 const absent = report('slurm', 'worker', 'absent', 'install slurm-wlm and munge');
 
@@ -165,7 +169,8 @@ const shown = {
     state: 'suspect',
     seenMs: 9000,
     tags: { site: 'north' },
-    capabilities: ['cores=8'],
+    capabilities: ['slurm-worker'],
+    facts: factsWith({ cores: 8 }),
   }),
   links: [
     {
@@ -184,7 +189,7 @@ const shown = {
 const hostileMember = {
   member: member('ceres', {
     version: '1.4.0\u001b[2J',
-    capabilities: ['gpu=a\nname  atlas'],
+    facts: factsWith({ arch: 'a\nname  atlas' }),
     tags: { a: '\u001b[31m' },
   }),
 };
@@ -263,7 +268,7 @@ const goldens: Readonly<Record<string, readonly (readonly [args: string, replies
     ['status', ailing()],
     ['status --short'],
     ['status -o yaml'],
-    ['top', withMembers(member('atlas', { capabilities: ['cores=8', 'memory-mib=16384', 'gpus=1'] }))],
+    ['top', withMembers(member('atlas', { facts: factsWith({ cores: 8, memoryMib: 16_384, gpuCount: 1 }) }))],
     ['invite approval', { changeApproval: { required: true, waiting: [pending] } }],
     ['invite approval off', { changeApproval: { joining: [pending] } }],
     ['cluster leader'],

@@ -119,7 +119,7 @@ test('a replaced copy is given up only when the new one is current, and a later 
 test('the copies move to a cable, and then to solid-state disks, but not because an agent restarts', () => {
   const [spinning, solid] = [false, true].map(isSolidState => ({ status: { isSolidState } }));
   const lab = new Lab(
-    { a: { ...solid, capabilities: ['link=wireless'] }, b: { ...spinning } },
+    { a: { ...solid, facts: { link: 'wireless' } }, b: { ...spinning } },
     storageOn('a', 'b'),
   );
   lab.members.c = { ...spinning };

@@ -1,11 +1,13 @@
 // Tests the leader's decisions about SLURM with random reports from the nodes. There must be few log entries, at most one controller, and
 // no join that is repeated forever.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { accountingFromStart } from '../../../src/integrations/slurm/config/settings-check.ts';
 import { partsOf } from '../../../src/integrations/slurm/names.ts';
 import { decideSlurm } from '../../../src/integrations/slurm/plan/decide.ts';
+import type { Capability } from '../../../src/model/facts.ts';
 import type { ServiceReport } from '../../../src/model/report.ts';
 import { settingsOf } from '../../../src/model/slurm.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
@@ -38,7 +40,7 @@ function decided(log: Log, self: string, nodesOf: (log: Log) => readonly ViewNod
   throw new Error('the leader never stops deciding');
 }
 
-const able = ['slurm-controller', 'slurm-worker'];
+const able: Capability[] = ['slurm-controller', 'slurm-worker'];
 const nodeOf = (id: string, change: Partial<ViewNode> = {}) =>
   viewNode({ id, capabilities: able, ...change });
 
@@ -123,7 +125,7 @@ test('the leader becomes the controller if it can, and otherwise the capable nod
 
 test('a new cluster turns on accounting if all possible controllers can run it', () => {
   const decisions = (capable: readonly string[]) => {
-    const more = (id: string) => (capable.includes(id) ? ['slurm-accounting'] : []);
+    const more = (id: string): Capability[] => (capable.includes(id) ? ['slurm-accounting'] : []);
     const nodes = ids.map(id => nodeOf(id, { capabilities: ['slurm-controller', ...more(id)] }));
     return accountingFromStart(viewOf(empty, 'a', nodes));
   };
@@ -167,7 +169,7 @@ test('a join that is no longer in the list of operations is not repeated', () =>
   assert.deepEqual(decideSlurm(viewOf(log, 'n0', nodes)), []);
 });
 
-const withRelease = (version: string) => ({ capabilities: [...able, `slurm=${version}`] });
+const withRelease = (version: string) => ({ facts: { versions: { slurm: version } } });
 
 test('the node with the newest SLURM release becomes the first controller, because slurmctld rejects a newer slurmd', () => {
   const [a, b, c] = ['22.05.8', '23.02.1', '22.05.9'].map(withRelease);

@@ -1,16 +1,14 @@
 // Tests the capabilities that machines report: typical machines, machines with invalid data, and the machine that runs the test.
+
 import assert from 'node:assert/strict';
 import { machine, release } from 'node:os';
 import { test } from 'node:test';
-import {
-  gpuQueryTimeoutMs,
-  machineCapabilitiesMax,
-  machineCapabilityLengthMax,
-} from '../../../src/agent/limits.ts';
-import { machineCapabilities } from '../../../src/agent/machine.ts';
+import { factLengthMax, gpuQueryTimeoutMs } from '../../../src/agent/limits.ts';
+import { machineFacts } from '../../../src/agent/machine.ts';
 import { type Outcome, realHost } from '../../../src/host/host.ts';
 import { versionQueryTimeoutMs } from '../../../src/host/limits.ts';
 import { slurmCapabilities } from '../../../src/integrations/slurm/capabilities.ts';
+import { type Facts, gpuModelsMax } from '../../../src/model/facts.ts';
 import { MemoryHost, SlurmWorld } from './memory-host.ts';
 
 interface Machine {
@@ -35,7 +33,13 @@ function machineWith({ devices = [], programs = {}, files = {} }: Machine): Memo
   return host;
 }
 
-const plain = ['arch=x86_64', 'cores=2', 'kernel=6.1.0-18-amd64', 'memory-mib=7946'];
+const plain = { arch: 'x86_64', cores: 2, kernel: '6.1.0-18-amd64', memoryMib: 7946 };
+const cards = (vendor: string, model: string, count = 1, lacksDriver = false) => ({
+  vendor,
+  model,
+  count,
+  lacksDriver,
+});
 const a100 = '0000:3b:00.0 030200 10de 20b0';
 const twoA100 = [a100, '0000:af:00.0 030200 10de 20b0'];
 const mi210 = '0000:21:00.0 038000 1002 740f';
@@ -48,22 +52,22 @@ const network = (...routes: readonly string[]) => ({
   '/sys/class/net/br0/bridge/stp_state': '0\n',
 });
 
-/** The machine, and the capabilities that it reports in addition to `plain`. */
-const cases: Readonly<Record<string, readonly [Machine, readonly string[]]>> = {
-  'a machine without GPUs reports its cores, memory, kernel and architecture': [{}, []],
-  'a default route over Wi-Fi': [{ files: network(route('wlp2s0', 600)) }, ['link=wireless']],
+/** The machine, and the facts that it reports in addition to `plain`. */
+const cases: Readonly<Record<string, readonly [Machine, Facts]>> = {
+  'a machine without GPUs reports its cores, memory, kernel and architecture': [{}, {}],
+  'a default route over Wi-Fi': [{ files: network(route('wlp2s0', 600)) }, { link: 'wireless' }],
   'the default route with the lowest metric counts': [
     { files: network(route('wlp2s0', 600), route('enp1s0', 100)) },
-    ['link=wired'],
+    { link: 'wired' },
   ],
-  'the link behind a bridge is unknown': [{ files: network(route('br0', 0)) }, []],
+  'the link behind a bridge is unknown': [{ files: network(route('br0', 0)) }, {}],
   'two identical NVIDIA cards have one name': [
     { devices: twoA100, programs: { 'nvidia-smi': 'NVIDIA A100-SXM4-40GB\nNVIDIA A100-SXM4-40GB\n' } },
-    ['gpu=nvidia:NVIDIA A100-SXM4-40GB', 'gpus=2'],
+    { gpuCount: 2, gpus: [cards('nvidia', 'NVIDIA A100-SXM4-40GB', 2)] },
   ],
   'cards of different vendors are counted together': [
     { devices: [a100, mi210], programs: { 'nvidia-smi': 'NVIDIA A100-SXM4-40GB\n' } },
-    ['gpu=amd:1002:740f', 'gpu=nvidia:NVIDIA A100-SXM4-40GB', 'gpus=2'],
+    { gpuCount: 2, gpus: [cards('nvidia', 'NVIDIA A100-SXM4-40GB'), cards('amd', '1002:740f')] },
   ],
   'AMD and Intel cards are found on the PCI bus, and other devices are ignored': [
     {
@@ -81,7 +85,7 @@ const cases: Readonly<Record<string, readonly [Machine, readonly string[]]>> = {
         '0000:00:1f.6 020000 8086 15bb', // a network card
       ],
     },
-    ['gpu=amd:1002:74a1', 'gpu=intel:8086:56a0', 'gpus=2'],
+    { gpuCount: 2, gpus: [cards('intel', '8086:56a0'), cards('amd', '1002:74a1')] },
   ],
   'the versions of SLURM and k3s': [
     {
@@ -91,17 +95,17 @@ const cases: Readonly<Record<string, readonly [Machine, readonly string[]]>> = {
         k3s: 'k3s version v1.30.4+k3s1 (98262b5d)\ngo version go1.22.5\n',
       },
     },
-    ['k3s=v1.30.4+k3s1', 'slurm=22.05.8'],
+    { versions: { k3s: 'v1.30.4+k3s1', slurm: '22.05.8' } },
   ],
   'versions of a release candidate': [
     { programs: { scontrol: 'slurm 24.05.0-0rc1\n' } },
-    ['slurm=24.05.0-0rc1'],
+    { versions: { slurm: '24.05.0-0rc1' } },
   ],
-  'unknown versions are omitted': [{ programs: { slurmd: 'a wrapper', scontrol: '\0', k3s: 'v1' } }, []],
+  'unknown versions are omitted': [{ programs: { slurmd: 'a wrapper', scontrol: '\0', k3s: 'v1' } }, {}],
 };
 for (const [title, [given, expected]] of Object.entries(cases))
   test(title, async () => {
-    assert.deepEqual(await machineCapabilities(machineWith(given)), [...plain, ...expected].sort());
+    assert.deepEqual(await machineFacts(machineWith(given)), { ...plain, ...expected });
   });
 
 test('without usable output from nvidia-smi, NVIDIA cards are reported with their PCI IDs', async () => {
@@ -118,8 +122,8 @@ test('without usable output from nvidia-smi, NVIDIA cards are reported with thei
     '\0\u001b[31m\n\n\t\n',
   ]) {
     const host = machineWith({ devices: twoA100, programs: { 'nvidia-smi': output } });
-    const expected = [...plain, 'gpu=nvidia:10de:20b0', 'gpus=2'].sort();
-    assert.deepEqual(await machineCapabilities(host), expected, JSON.stringify(output));
+    const expected = { ...plain, gpuCount: 2, gpus: [cards('nvidia', '10de:20b0', 2, true)] };
+    assert.deepEqual(await machineFacts(host), expected, JSON.stringify(output));
   }
 });
 
@@ -132,7 +136,7 @@ test('every program has a time limit, and different programs run at the same tim
     await all.promise;
     return { exitCode: -1, stdout: '', stderr: '' };
   };
-  await machineCapabilities(Object.assign(machineWith({}), { run }));
+  await machineFacts(Object.assign(machineWith({}), { run }));
   const { 'nvidia-smi': gpus, ...versions } = timeouts;
   assert.equal(gpus, gpuQueryTimeoutMs);
   assert.deepEqual(new Set(Object.values(versions)), new Set([versionQueryTimeoutMs]));
@@ -141,7 +145,7 @@ test('every program has a time limit, and different programs run at the same tim
 test('detection starts no daemon, and the SLURM integration detects its own capabilities', async () => {
   const host = new SlurmWorld().addHost('atlas', '100.64.0.1');
   host.put('/etc/slurm/slurm.conf', 'SlurmctldHost=atlas(100.64.0.1)\n');
-  assert.deepEqual(await machineCapabilities(host), [...plain, 'slurm=22.05.8']);
+  assert.deepEqual(await machineFacts(host), { ...plain, versions: { slurm: '22.05.8' } });
   assert.equal(host.processes.size, 0);
   assert.deepEqual(await slurmCapabilities(host), ['slurm-controller', 'slurm-worker']);
 });
@@ -156,29 +160,25 @@ test('invalid data is omitted or cleaned, and causes no error', async () => {
       '/proc/sys/kernel/osrelease': `6.1\u001b]0;x\u0007\u202e\n${'y'.repeat(500)}`,
     },
   });
-  const kernel = `kernel=6.1]0;x${'y'.repeat(500)}`.slice(0, machineCapabilityLengthMax);
-  assert.deepEqual(await machineCapabilities(host), ['gpu=amd:1002:740f', 'gpus=1', kernel]);
+  const kernel = `6.1]0;x${'y'.repeat(500)}`.slice(0, factLengthMax);
+  assert.deepEqual(await machineFacts(host), { gpuCount: 1, gpus: [cards('amd', '1002:740f')], kernel });
   const readFile = async () => {
     throw new Error('EACCES');
   };
-  assert.deepEqual(await machineCapabilities(Object.assign(new MemoryHost(), { readFile })), []);
+  assert.deepEqual(await machineFacts(Object.assign(new MemoryHost(), { readFile })), {});
 });
 
-test('two hundred GPUs neither exceed the size limit of the member record nor displace the other capabilities', async () => {
+test('two hundred GPUs neither exceed the size limit of the member record nor displace the other facts', async () => {
   const devices = Array.from({ length: 200 }, (_, i) => `${1000 + i}:01:00.0 030200 10de ${2000 + i}`);
-  const full = await machineCapabilities(machineWith({ devices }));
-  assert.equal(full.length, machineCapabilitiesMax);
-  for (const each of [...plain, 'gpus=200']) assert.ok(full.includes(each), `${each} is not in ${full}`);
-  const programs = { 'nvidia-smi': 'Card '.repeat(100_000) };
-  for (const each of await machineCapabilities(machineWith({ programs })))
-    assert.ok(each.length <= machineCapabilityLengthMax, `${each.length} characters`);
+  const { gpus, ...others } = await machineFacts(machineWith({ devices }));
+  assert.equal(gpus?.length, gpuModelsMax);
+  assert.deepEqual(others, { ...plain, gpuCount: 200 });
+  const named = await machineFacts(machineWith({ programs: { 'nvidia-smi': 'Card '.repeat(100_000) } }));
+  assert.equal(named.gpus?.[0]?.model.length, factLengthMax);
 });
 
 test('this machine reports the values of its operating system', async () => {
-  const said = new Map(
-    (await machineCapabilities(realHost())).map(each => each.split('=') as [string, string]),
-  );
-  assert.ok(Number(said.get('cores')) > 0);
-  assert.ok(Number(said.get('memory-mib')) > 0);
-  assert.deepEqual([said.get('arch'), said.get('kernel')], [machine(), release()]);
+  const { cores = 0, memoryMib = 0, arch, kernel } = await machineFacts(realHost());
+  assert.ok(cores > 0 && memoryMib > 0);
+  assert.deepEqual([arch, kernel], [machine(), release()]);
 });

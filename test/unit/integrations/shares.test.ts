@@ -1,17 +1,19 @@
 // How a machine is divided, how a share changes hands, and two helpers of the worker.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostsText } from '../../../src/host/host-names.ts';
 import { processorsInOrder } from '../../../src/host/processors.ts';
 import { sharesOf } from '../../../src/model/division.ts';
+import type { Facts } from '../../../src/model/facts.ts';
 import type { ClusterView, ViewNode } from '../../../src/model/view.ts';
 import { Ledger } from '../../../src/reconcile/ledger.ts';
 import { StartLimit } from '../../../src/reconcile/start-limit.ts';
 import { action } from '../../../src/reconcile/step.ts';
 import { MemoryHost } from './memory-host.ts';
 
-const nodeWith = (capabilities: string, tags = {}) =>
-  ({ name: 'a', tags, capabilities: capabilities.split(' ') }) as unknown as ViewNode;
+const nodeWith = (capabilities: string, facts: Facts, tags = {}) =>
+  ({ name: 'a', tags, facts, capabilities: capabilities.split(' ') }) as unknown as ViewNode;
 const viewWith = (...rules: readonly object[]) =>
   ({ settings: { shares: { version: 1, settings: { rules } } } }) as unknown as ClusterView;
 
@@ -29,7 +31,8 @@ test('the shares always add up to the machine, and jobs keep whole cores and som
         { podCores: 999, podMemoryMib: 2 ** 30, loginMemoryMib: 9000 },
       ]) {
         const node = nodeWith(
-          `slurm-worker k3s-node logins cores=${cores} threads=${threads} memory-mib=${mib}`,
+          'slurm-worker k3s-node logins',
+          { cores, threadsPerCore: threads, memoryMib: mib },
           { kind },
         );
         const shares = sharesOf(viewWith(rule), node) ?? assert.fail();
@@ -42,14 +45,14 @@ test('the shares always add up to the machine, and jobs keep whole cores and som
 
 test('a rule with a tag overrides a later rule for all members', () => {
   const view = viewWith({ tags: { use: 'web' }, podCores: 4 }, { podCores: 2, podMemoryMib: 2000 });
-  const node = nodeWith('slurm-worker k3s-node cores=8 memory-mib=16000', { use: 'web' });
+  const node = nodeWith('slurm-worker k3s-node', { cores: 8, memoryMib: 16_000 }, { use: 'web' });
   assert.deepEqual(sharesOf(view, node)?.pods, { cores: 4, memoryMib: 2000, gpus: false });
 });
 
 test('each side gets more only after the other has released it, also when they swap', async () => {
   const host = new MemoryHost();
   host.put('/data/x', '');
-  const node = nodeWith('slurm-worker k3s-node cores=8 memory-mib=16000');
+  const node = nodeWith('slurm-worker k3s-node', { cores: 8, memoryMib: 16_000 });
   const [jobs, pods] = [new Ledger('/data', 'jobs'), new Ledger('/data', 'pods')];
   for (const side of [jobs, pods]) await side.claim(host, viewWith({ podMemoryMib: 8000 }), node);
   const claim = async (side: Ledger) =>

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Distances, sitesController } from '../../../src/controllers/sites/sites.ts';
 import { decideStorage, wantedPlaces } from '../../../src/model/placement.ts';
-import { measuresCapability, sitesOf } from '../../../src/model/sites.ts';
+import { sitesOf } from '../../../src/model/sites.ts';
 import { emptyStorage } from '../../../src/model/state/storage.ts';
 import type { ViewNode } from '../../../src/model/view.ts';
 import { readyReport } from '../../../src/reconcile/reconciler.ts';
@@ -18,7 +18,7 @@ function cluster(places: string, storage = 'replicated') {
     const host = new MemoryHost();
     for (const [other, its] of [...places].entries())
       host.distances.set(`10.0.0.${other}`, its === place ? 2 : 41);
-    const capabilities = [measuresCapability, 'home-storage'];
+    const capabilities = ['measures-distance', 'home-storage'] as const;
     const node = viewNode({
       id: String.fromCharCode(97 + at),
       ip: `10.0.0.${at}`,
@@ -101,7 +101,7 @@ test('a restarted agent keeps its site before its first report', async () => {
   for (const id of 'bc')
     change(id, {
       reports: [],
-      capabilities: await sitesController({ dataDir: '' }).capabilities(machine(id).host),
+      facts: await sitesController({ dataDir: '' }).facts(machine(id).host),
     });
   assert.equal(sites(), '122');
 });
@@ -136,9 +136,8 @@ test('tags decide, and members without one join a tagged member that is near', a
 });
 
 test('the copies go to wired members, but never to another site for that', async () => {
-  const { change, machine, pass, copies, store } = cluster('xxxxyyy');
-  const unplug = (id: string) =>
-    change(id, { capabilities: [...machine(id).node.capabilities, 'link=wireless'] });
+  const { change, pass, copies, store } = cluster('xxxxyyy');
+  const unplug = (id: string) => change(id, { facts: { link: 'wireless' } });
   await pass(4);
   unplug('a');
   assert.equal(copies(), 'bc');

@@ -1,7 +1,8 @@
 // A SLURM cluster of fake machines, without ClusterOS agents.
 
-import { machineCapabilities } from '../../../src/agent/machine.ts';
+import { machineFacts } from '../../../src/agent/machine.ts';
 import { slurmIntegration } from '../../../src/integrations/slurm/slurm.ts';
+import type { Capability, Facts } from '../../../src/model/facts.ts';
 import type { OperationView } from '../../../src/model/operations.ts';
 import type { ServiceReport } from '../../../src/model/report.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
@@ -25,7 +26,8 @@ export interface Node {
   readonly host: MemoryHost;
   slurm: InOnePass;
   reports: readonly ServiceReport[];
-  capabilities: readonly string[];
+  capabilities: readonly Capability[];
+  facts: Facts;
 }
 
 /** Contains its own cluster state, which `apply` changes in the same way as the replicated state machine. */
@@ -65,8 +67,9 @@ export class Bench {
     const [id, ip] = [`id-${number}`, `100.64.0.${number}`];
     const host = this.slurms.addHost(name, ip);
     const slurm = this.agentOn(id, host);
-    const capabilities = [...(await machineCapabilities(host)), ...(await slurm.capabilities(host))];
-    const node: Node = { id, name, ip, host, slurm, reports: [], capabilities };
+    const capabilities = await slurm.capabilities(host);
+    const facts = { ...(await machineFacts(host)), ...(await slurm.facts?.(host)) };
+    const node: Node = { id, name, ip, host, slurm, reports: [], capabilities, facts };
     this.nodes.push(node);
     return node;
   }
@@ -87,7 +90,7 @@ export class Bench {
   }
 
   view(self: Node): ClusterView {
-    const nodes = this.nodes.map(({ id, name, ip, capabilities, reports }) => {
+    const nodes = this.nodes.map(({ id, name, ip, capabilities, facts, reports }) => {
       const drain = this.drains.get(id);
       const state = this.away.has(id) ? 'dead' : 'alive';
       const tags = this.tags.get(id) ?? {};
@@ -98,6 +101,7 @@ export class Bench {
         state,
         awayMs: state === 'dead' ? this.awayMs : 0,
         capabilities,
+        facts,
         tags,
         reports,
         ...(drain && { drain }),

@@ -110,7 +110,7 @@ test('a new controller waits for a live member that does not say which copy it h
 test('a new agent restarts slurmctld if SLURM was upgraded meanwhile', async () => {
   const { bench, a } = await readyCluster();
   const pid = a.host.pidOf('slurmctld');
-  a.capabilities = [...a.capabilities.filter(each => !each.startsWith('slurm=')), 'slurm=22.05.9'];
+  a.facts = { ...a.facts, versions: { slurm: '22.05.9' } };
   await bench.settle(a);
   assert.ok(a.host.runs('slurmctld') && a.host.pidOf('slurmctld') !== pid);
 });

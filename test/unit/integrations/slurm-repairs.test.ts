@@ -201,13 +201,13 @@ test('a node that an operator has drained in SLURM is not resumed, and the repor
 
 test("jobs can use all memory except the system's reserve, and a machine that does not know its memory registers none", async () => {
   for (const [memory, registered] of [
-    ['memory-mib=8000', '7488'],
-    ['memory-mib=64000', '60800'],
-    ['memory-mib=600', '300'],
-    ['', undefined],
+    [8000, '7488'],
+    [64000, '60800'],
+    [600, '300'],
+    [undefined, undefined],
   ] as const) {
     const { host, node, pass } = await oneMachine();
-    node.capabilities = [...node.capabilities.filter(each => !each.startsWith('memory-mib=')), memory];
+    node.facts = { ...node.facts, memoryMib: memory };
     await pass();
     await pass();
     const command = host.commands.find(each => each.includes(' slurmd -D -Z'));

@@ -1,8 +1,10 @@
 // Tests the SLURM settings that an operator can change: their validation, their effects, and what happens if slurmctld rejects them.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { featuresOf, memoryPerCpuMib } from '../../../src/integrations/slurm/config/node-resources.ts';
 import { ownKeyIn, slurmConfText } from '../../../src/integrations/slurm/config/slurm-conf.ts';
+import type { Facts } from '../../../src/model/facts.ts';
 import {
   changesBetween,
   defaultSettings,
@@ -120,11 +122,12 @@ test('a partition with tags becomes a node set with its own feature, which the m
     /^DefMemPerCPU=640\nPartitionName=main Nodes=ALL Default=YES MaxTime=infinite State=UP\nNodeSet=nodes_fast Feature=partition_fast\nPartitionName=fast Nodes=nodes_fast Default=NO MaxTime=2-00:00:00 State=UP PriorityTier=10\n/m,
   );
   assert.match(text, /KillWait=7\n$/);
-  const capabilities = ['arch=x86_64', 'cores=8', 'gpu=nvidia:NVIDIA A100', 'link=wired'];
-  const features = (tags: Readonly<Record<string, string>>, found: readonly string[] = []) =>
-    featuresOf({ capabilities: found, tags }, settings).join();
+  const gpus = [{ vendor: 'nvidia', model: 'NVIDIA A100', count: 1, lacksDriver: false }];
+  const facts: Facts = { arch: 'x86_64', cores: 8, gpus, link: 'wired' };
+  const features = (tags: Readonly<Record<string, string>>, found: Facts = {}) =>
+    featuresOf({ facts: found, tags }, settings).join();
   assert.equal(
-    features({ site: 'east', owner: 'a-b' }, capabilities),
+    features({ site: 'east', owner: 'a-b' }, facts),
     'arch_x86_64,link_wired,owner_a_b,partition_fast,site_east',
   );
   assert.equal(features({ site: 'west' }), 'site_west');
@@ -133,16 +136,16 @@ test('a partition with tags becomes a node set with its own feature, which the m
 
 test('a job that requests no memory gets the smallest memory per CPU of all workers', () => {
   const assignments = [{ service: 'slurm', role: 'worker', node: 'a', token: 1 }];
-  const of = (capabilities: readonly (readonly string[])[], settings = {}) => {
-    const nodes = capabilities.map((each, at) => ({ id: 'ab'[at], capabilities: each, tags: {} }));
+  const of = (machines: readonly Facts[], settings = {}) => {
+    const nodes = machines.map((facts, at) => ({ id: 'ab'[at], facts, capabilities: [], tags: {} }));
     return memoryPerCpuMib({ assignments, nodes, settings } as never);
   };
-  const large = ['memory-mib=64000', 'cores=8'];
+  const large = { memoryMib: 64000, cores: 8 };
   assert.equal(of([large]), 1024, 'at most the default');
-  assert.equal(of([['memory-mib=4000', 'cores=8']]), 384, 'rounded down in steps');
-  assert.equal(of([large, ['memory-mib=1000', 'cores=8']]), 1024, 'the second machine is no worker');
-  assert.equal(of([['memory-mib=100', 'cores=8']]), 64);
-  assert.equal(of([['memory-mib=1500']]), 960, 'a machine that does not report its CPUs');
+  assert.equal(of([{ memoryMib: 4000, cores: 8 }]), 384, 'rounded down in steps');
+  assert.equal(of([large, { memoryMib: 1000, cores: 8 }]), 1024, 'the second machine is no worker');
+  assert.equal(of([{ memoryMib: 100, cores: 8 }]), 64);
+  assert.equal(of([{ memoryMib: 1500 }]), 960, 'a machine that does not report its CPUs');
   assert.equal(of([]), 1024);
   const settings = { slurm: { version: 3, settings: { partitions: [main], memoryPerCpuMib: 300 } } };
   assert.equal(of([large], settings), 300);

@@ -161,7 +161,7 @@ test('if a program is missing, the join fails with a reason and a fix, and succe
 test('a member without SLURM only reports that SLURM is absent, and only if another member has SLURM', async () => {
   const bench = new Bench();
   const dione = await bench.add('dione');
-  dione.capabilities = ['cores=2'];
+  dione.capabilities = [];
   for (const program of ['munged', 'slurmd', 'slurmctld']) dione.host.programs.delete(program);
   assert.deepEqual(decideSlurm(bench.view(dione)), []);
   await bench.settle(dione);
@@ -177,7 +177,7 @@ test('a member without SLURM only reports that SLURM is absent, and only if anot
   assert.deepEqual(dione.host.commands, []);
   assert.ok(!bench.operations.some(({ node }) => node === dione.id));
   const other = await bench.add('eos');
-  other.capabilities = ['cores=2'];
+  other.capabilities = [];
   await bench.settle(a);
   assert.match(other.reports[0]?.detail ?? '', /^SLURM was installed after the agent started/);
 });
@@ -185,9 +185,9 @@ test('a member without SLURM only reports that SLURM is absent, and only if anot
 test('a slurmd with an incompatible version is not started, and the report names the version to install', async () => {
   const bench = new Bench();
   const [a, b] = [await bench.add('atlas'), await bench.add('borea')];
-  const withVersion = (version: string) => b.capabilities.map(each => each.replace(/^slurm=.*/, version));
-  const sound = b.capabilities;
-  b.capabilities = withVersion('slurm=20.02.7');
+  const withVersion = (version: string) => ({ ...b.facts, versions: { slurm: version } });
+  const sound = b.facts;
+  b.facts = withVersion('20.02.7');
   await bench.settle(a);
   const report = reportOf(b, 'worker');
   assert.deepEqual([...failure(report), report.step], ['failing', 'version-mismatch', 'slurmd']);
@@ -197,11 +197,11 @@ test('a slurmd with an incompatible version is not started, and the report names
   );
   assert.ok(!b.host.runs('slurmd'));
   assert.deepEqual(states(a), controllerReady);
-  b.capabilities = sound;
+  b.facts = sound;
   await bench.settle(a);
   assert.deepEqual(states(b), standbyReady);
   const running = [...b.host.processes.keys()];
-  b.capabilities = withVersion('slurm=23.02.1');
+  b.facts = withVersion('23.02.1');
   await bench.settle(a);
   assert.deepEqual([...b.host.processes.keys()], running, 'a running slurmd may have jobs');
 });

@@ -8,8 +8,8 @@ test('a release is the first two numbers of a version', () => {
   assert.equal(releaseOf('24.11.0-0rc1'), '24.11');
   assert.equal(releaseOf('25.05'), '25.05');
   for (const none of [undefined, '', '2.6.5', 'wlm', '22.055.1']) assert.equal(releaseOf(none), undefined);
-  assert.equal(versionOf({ capabilities: ['cores=2', 'slurm=22.05.8'] }), '22.05.8');
-  assert.equal(versionOf({ capabilities: ['cores=2'] }), undefined);
+  assert.equal(versionOf({ facts: { versions: { slurm: '22.05.8' } } }), '22.05.8');
+  assert.equal(versionOf({ facts: { cores: 2 } }), undefined);
 });
 
 test('slurmctld accepts a slurmd of its own release and of the last two releases, or of the last three since 24.11', () => {

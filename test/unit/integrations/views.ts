@@ -25,6 +25,7 @@ export function viewNode(change: Partial<ViewNode> & Pick<ViewNode, 'id'>): View
     // By default, an absent member has been away for long.
     awayMs: change.state === 'dead' || change.state === 'left' ? 3_600_000 : 0,
     capabilities: [],
+    facts: {},
     tags: {},
     reports: [],
     ...change,

@@ -17,6 +17,7 @@ export function claimOf(id: string, change: Partial<Claim> = {}): Claim {
     clusterId: '',
     clusterSize: 0,
     capabilities: [],
+    facts: {},
     tags: {},
     services: [],
     clusterVersion: 1,

@@ -20,8 +20,7 @@ export async function highWaterMark(
   file: string,
   present: number,
 ): Promise<number> {
-  const machine =
-    nodes.find(({ id }) => id === self.id)?.capabilities.find(each => each.startsWith('machine=')) ?? '';
+  const machine = nodes.find(({ id }) => id === self.id)?.facts.machineId ?? '';
   const [saved, savedMachine = ''] = (await textOrEmpty(host, file)).split(' ');
   const most = savedMachine === machine ? Number(saved) || 0 : 0;
   if (present > most) await host.writeFile(file, `${present} ${machine}`, { mode: 0o600 });

@@ -1,9 +1,10 @@
 // Renders a machine's k3s configuration file, 10-clusteros.yaml. Settings that must be the same on all servers (docs.k3s.io, cli/server)
 // come from the cluster state. k3s reads this file first, and then any files that the operator has added to the same folder. Pure.
+
 import { stringify } from 'yaml';
 import type { Share } from '../../../model/division.ts';
 import type { K3sSettings, TaintRule } from '../../../model/k3s.ts';
-import { hasTags, numberOf } from '../../../model/tags.ts';
+import { hasTags } from '../../../model/tags.ts';
 import type { ViewNode } from '../../../model/view.ts';
 import { apiPort, files, folders, memberLabel, podGpusComment, tagPrefix, zoneLabel } from '../names.ts';
 
@@ -67,8 +68,8 @@ const textOf = (place: Place, values: Record<string, unknown>) =>
 function shareLine({ member, share }: Place): string {
   if (!share) return '';
   const [cores, mib] = [
-    Math.max(0, numberOf(member, 'cores') - share.cores),
-    numberOf(member, 'memory-mib') - share.memoryMib,
+    Math.max(0, (member.facts.cores ?? 0) - share.cores),
+    (member.facts.memoryMib ?? 0) - share.memoryMib,
   ];
   return `kubelet-arg+: ["system-reserved=cpu=${cores},memory=${mib}Mi"]${share.gpus ? ` # ${podGpusComment}` : ''}\n`;
 }
@@ -98,17 +99,14 @@ export function essenceOf(text: string): string {
 /** Returns the labels for a member's Node: its ID, hardware and tags. Omits labels whose key or value Kubernetes would reject. */
 export function labelsOf({
   id,
-  capabilities,
+  facts,
   tags,
-}: Pick<ViewNode, 'id' | 'capabilities' | 'tags'>): Readonly<Record<string, string>> {
-  const valuesOf = (key: string) =>
-    capabilities.filter(each => each.startsWith(key)).map(each => each.slice(key.length));
-  const vendors = valuesOf('gpu=').map(gpu => gpu.replace(/:.*/, '').toLowerCase());
+}: Pick<ViewNode, 'id' | 'facts' | 'tags'>): Readonly<Record<string, string>> {
   const labels = [
     [memberLabel, id],
     [zoneLabel, tags.site],
-    ['clusteros.io/gpus', valuesOf('gpus=')[0]],
-    ...vendors.map(vendor => [`clusteros.io/gpu-${vendor}`, 'true']),
+    ['clusteros.io/gpus', facts.gpuCount?.toString()],
+    ...(facts.gpus ?? []).map(({ vendor }) => [`clusteros.io/gpu-${vendor}`, 'true']),
     ...Object.entries(tags).map(([key, value]) => [`${tagPrefix}${key}`, value]),
   ];
   const valid = /^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/;

@@ -110,7 +110,7 @@ export class PodShare {
       return warning('cores-unconfined', oneLine(`pods can use the cores of jobs: ${unconfined}`));
     if (!fitsIn(sharesOf(view, own)?.pods ?? granted, granted))
       return warning('share-pending', 'pods get their whole share when the running jobs have ended');
-    if (granted.gpus && !hasRuntime && own.capabilities.some(each => each.startsWith('gpu=nvidia')))
+    if (granted.gpus && !hasRuntime && own.facts.gpus?.some(({ vendor }) => vendor === 'nvidia'))
       return warning('no-gpu-runtime', 'pods cannot use the GPUs yet: run "clusterctl gpu enable"');
     return marked;
   }

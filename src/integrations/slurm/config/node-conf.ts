@@ -5,7 +5,6 @@ import { basename, dirname } from 'node:path';
 import { isGenerated, textOrEmpty } from '../../../host/file-text.ts';
 import type { Host } from '../../../host/host.ts';
 import { pluginFor } from '../../../model/containers.ts';
-import { loginCapability } from '../../../model/division.ts';
 import type { ClusterView } from '../../../model/view.ts';
 import { pidOf, slurmd } from '../daemons/daemons.ts';
 import { maskUnits } from '../daemons/packaged-units.ts';
@@ -28,7 +27,7 @@ export function nodeConfText(view: ClusterView): string {
   const [first] = controllers;
   const accounting = settings.accounting.enabled && first ? { accountingHost: first.ip } : {};
   const { clusterName } = view;
-  const hasScratch = ownNode(view)?.capabilities.includes(loginCapability) === true;
+  const hasScratch = ownNode(view)?.capabilities.includes('logins') === true;
   return slurmConfText({
     clusterName,
     controllers,

@@ -56,18 +56,15 @@ export function partitionFeature({ name }: Pick<Partition, 'name'>): string {
  * tags. Characters with a special meaning in job constraints (sbatch(1), --constraint) become `_`.
  */
 export function featuresOf(
-  { capabilities, tags }: Pick<ViewNode, 'capabilities' | 'tags'>,
+  { facts: { arch, link, os, gpus }, tags }: Pick<ViewNode, 'facts' | 'tags'>,
   { partitions }: Pick<SlurmSettings, 'partitions'>,
 ): readonly string[] {
-  const facts = capabilities.flatMap(each => {
-    const [key = '', value = ''] = each.split('=', 2);
-    if (['arch', 'link', 'os'].includes(key)) return [`${key}_${value}`];
-    // The worker adds the vendors of the cards that it offers. It offers none of Intel's.
-    return each.startsWith('gpu=intel') ? ['gpu_intel'] : [];
-  });
-  const labels = Object.entries(tags).map(([key, value]) => `${key}_${value}`);
+  // The worker adds the vendors of the cards that it offers. It offers none of Intel's.
+  const gpu = gpus?.find(({ vendor }) => vendor === 'intel')?.vendor;
+  const pairs = [...Object.entries({ arch, link, os, gpu }), ...Object.entries(tags)];
+  const labels = pairs.flatMap(([key, value]) => (value === undefined ? [] : `${key}_${value}`));
   // The `partition_` prefix is reserved. Otherwise, a tag such as partition=gpu would put the machine into a partition.
-  const words = [...facts, ...labels].map(featureWord).filter(each => !each.startsWith('partition_'));
+  const words = labels.map(featureWord).filter(each => !each.startsWith('partition_'));
   const places = partitions
     .filter(each => selectsByTags(each) && hasTags({ tags }, each.tags))
     .map(partitionFeature);

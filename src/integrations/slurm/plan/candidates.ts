@@ -28,8 +28,7 @@ export function isServing(view: ClusterView): boolean {
   return assignment !== undefined && reportOf(view.nodes, assignment)?.state === 'ready';
 }
 
-export const slurmUidOf = (node: ViewNode | undefined) =>
-  node?.capabilities.find(each => each.startsWith('slurm-uid='))?.slice('slurm-uid='.length);
+export const slurmUidOf = (node: ViewNode | undefined) => node?.facts.slurmUid;
 
 /**
  * Explains that the account slurm has another UID on `node` than on the controller; empty if it has the same. The daemons trust only

@@ -3,8 +3,8 @@ import type { ViewNode } from '../../../model/view.ts';
 import { olderSlurmdMonthsMax } from '../limits.ts';
 
 /** The installed version, such as `22.05.8`; undefined when the machine does not report one. */
-export function versionOf(node: Pick<ViewNode, 'capabilities'> | undefined): string | undefined {
-  return node?.capabilities.find(each => each.startsWith('slurm='))?.slice('slurm='.length);
+export function versionOf(node: Pick<ViewNode, 'facts'> | undefined): string | undefined {
+  return node?.facts.versions?.slurm;
 }
 
 /** Extracts the release from a version, such as `22.05` from `22.05.8`. Returns undefined if the version is invalid. */
@@ -25,6 +25,6 @@ function monthOf(release: string): number {
 }
 
 /** A comment for a daemon's configuration file. After an upgrade of SLURM, the next agent finds the file outdated and restarts the daemon. */
-export function versionComment(node: Pick<ViewNode, 'capabilities'> | undefined): string {
+export function versionComment(node: Pick<ViewNode, 'facts'> | undefined): string {
   return `# For SLURM ${versionOf(node) ?? 'of an unknown version'}.\n`;
 }

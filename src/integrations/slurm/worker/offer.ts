@@ -5,11 +5,9 @@ import type { Host } from '../../../host/host.ts';
 import { commandTimeoutMs } from '../../../host/limits.ts';
 import { scratchOf } from '../../../host/scratch.ts';
 import type { Share } from '../../../model/division.ts';
-import { loginCapability } from '../../../model/division.ts';
 import { ServiceError } from '../../../model/service-error.ts';
 import { ruleFor } from '../../../model/shares.ts';
 import { sitesOf } from '../../../model/sites.ts';
-import { numberOf } from '../../../model/tags.ts';
 import { type ClusterView, isOnLoopback, type ViewNode } from '../../../model/view.ts';
 import type { Ledger } from '../../../reconcile/ledger.ts';
 import { Waiting } from '../../../reconcile/reconciler.ts';
@@ -62,9 +60,9 @@ export async function offerOf(host: Host, view: ClusterView, own: ViewNode, ledg
   const gpuFeatures = [...offered.map(({ vendor }) => `gpu_${vendor}`), ...memoryFeatures(offered)];
   return {
     share,
-    reservedCores: share ? Math.max(0, numberOf(own, 'cores') - share.cores) : 0,
+    reservedCores: share ? Math.max(0, (own.facts.cores ?? 0) - share.cores) : 0,
     scratchMib:
-      own.capabilities.includes(loginCapability) && !isOnLoopback(view) ? await scratchMibOn(host, view) : 0,
+      own.capabilities.includes('logins') && !isOnLoopback(view) ? await scratchMibOn(host, view) : 0,
     features: [
       ...new Set([
         ...featuresOf(own, settingsIn(view)),

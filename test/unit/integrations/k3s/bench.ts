@@ -1,8 +1,10 @@
 // A Kubernetes cluster on fake machines, without ClusterOS agents. The test controls the clock, and the nodes run their passes one at a
 // time.
+
 import assert from 'node:assert/strict';
 import { k3sIntegration } from '../../../../src/integrations/k3s/k3s.ts';
 import { folders } from '../../../../src/integrations/k3s/names.ts';
+import type { Capability, Facts } from '../../../../src/model/facts.ts';
 import type { OperationView } from '../../../../src/model/operations.ts';
 import type { ServiceReport } from '../../../../src/model/report.ts';
 import type { ClusterView, Decision, ViewNode } from '../../../../src/model/view.ts';
@@ -23,7 +25,8 @@ export interface Node extends Pick<ViewNode, 'id' | 'name'> {
   k3s: InOnePass;
   /** `dead` if the agent is unreachable. k3s may still be running. */
   state: ViewNode['state'];
-  capabilities: readonly string[];
+  capabilities: readonly Capability[];
+  facts: Facts;
   tags: ViewNode['tags'];
   drain: ViewNode['drain'] | undefined;
   reports: readonly ServiceReport[];
@@ -54,6 +57,7 @@ export class K3sBench {
       machine,
       k3s,
       capabilities,
+      facts: {},
       state: 'alive',
       tags: {},
       drain: undefined,

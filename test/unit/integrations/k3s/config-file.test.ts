@@ -5,8 +5,8 @@ import { agentConfig, essenceOf, serverConfig } from '../../../../src/integratio
 import { settingsFrom } from '../../../../src/model/k3s.ts';
 import { memberWith } from './samples.ts';
 
-const capabilities = ['k3s-node', 'gpu=nvidia:A100', 'gpus=2'];
-const member = memberWith({ capabilities, tags: { rack: 'r1' } });
+const facts = { gpuCount: 2, gpus: [{ vendor: 'nvidia', model: 'A100', count: 2, lacksDriver: false }] };
+const member = memberWith({ facts, tags: { rack: 'r1' } });
 const place = { member, device: 'tailscale0' };
 const settingsOf = (value: unknown) => {
   const settings = settingsFrom(value);

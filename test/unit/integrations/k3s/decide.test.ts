@@ -273,7 +273,7 @@ test('a drained or excluded machine gets no role, and one with a wireless connec
   const scene = { names: trio, change: { b: { drain } }, settings: { roles: { c: 'none' } } } as const;
   const log = decided(emptyLog, scene);
   assert.deepEqual([having(log, 'server'), having(log, 'agent')], [['a'], []]);
-  const wireless = { capabilities: ['k3s-node', 'link=wireless'] };
+  const wireless = { facts: { link: 'wireless' } } as const;
   const serversAmong = (names: readonly string[]) =>
     having(decided(emptyLog, { names, change: { a: wireless, c: wireless } }), 'server');
   assert.deepEqual([serversAmong(ids), serversAmong(trio)], [['b', 'd', 'e'], trio]);

@@ -23,8 +23,8 @@ test('ClusterOS updates its labels when the tags or hardware of a member change,
   };
   // Two of these tags are not valid as labels.
   const tags = { site: 'basel', rack: 'r1', owner: 'anna@example.org', 'a/b': 'x' };
-  const capabilities = ['k3s-node', 'gpus=2', 'gpu=nvidia:A100'];
-  assert.deepEqual(due({ tags, capabilities }, node({ labels }))?.labels, {
+  const facts = { gpuCount: 2, gpus: [{ vendor: 'nvidia', model: 'A100', count: 2, lacksDriver: false }] };
+  assert.deepEqual(due({ tags, facts }, node({ labels }))?.labels, {
     'clusteros.io/gpus': '2',
     'clusteros.io/gpu-nvidia': 'true',
     'topology.kubernetes.io/zone': 'basel',

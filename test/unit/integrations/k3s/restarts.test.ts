@@ -11,7 +11,7 @@ const flannel = '/sys/class/net/flannel.1';
 async function losingBench(count: number): Promise<K3sBench> {
   const bench = await readyBench(count);
   for (const node of bench.nodes) {
-    node.capabilities = [...node.capabilities, 'k3s=v1.34.3'];
+    node.facts = { versions: { k3s: 'v1.34.3' } };
     node.machine.host.put(flannel, '');
   }
   await bench.rounds(100);
@@ -227,8 +227,7 @@ for (const [what, bookedMib, restarts] of [
     const bench = await readyBench(4);
     const expected = starts(bench).map(count => count + restarts);
     bench.k3s.kube.bookedMib = bookedMib;
-    for (const node of bench.nodes)
-      node.capabilities = [...node.capabilities, 'slurmd', 'cores=4', 'memory-mib=4096'];
+    for (const node of bench.nodes) node.facts = { cores: 4, memoryMib: 4096 };
     await bench.rounds(500);
     assert.deepEqual(starts(bench), expected);
   });
@@ -237,16 +236,15 @@ test('a k3s that is newer than the servers does not start, even while no server 
   const bench = await readyBench(4);
   const doris = bench.node('doris');
   const servers = bench.nodes.filter(node => node !== doris);
-  const { capabilities } = doris;
   for (const node of servers) {
-    node.capabilities = [...node.capabilities, 'k3s=v1.34.9'];
+    node.facts = { versions: { k3s: 'v1.34.9' } };
     node.state = 'dead';
   }
-  doris.capabilities = [...capabilities, 'k3s=v1.35.1'];
+  doris.facts = { versions: { k3s: 'v1.35.1' } };
   const before = bench.starts(doris);
   bench.k3s.kill(doris.machine);
   await bench.rounds(100);
   assert.deepEqual(bench.starts(doris), before);
-  doris.capabilities = [...capabilities, 'k3s=v1.34.9'];
+  doris.facts = { versions: { k3s: 'v1.34.9' } };
   await bench.until(() => doris.machine.life !== undefined, 'a compatible k3s to start without a server');
 });

@@ -120,7 +120,7 @@ test('the settings in force include the defaults', () => {
 
 test('a minimum version that no member has is refused', async () => {
   const bench = await readyBench(1);
-  for (const node of bench.nodes) node.capabilities = [...node.capabilities, 'k3s=v1.35.1'];
+  for (const node of bench.nodes) node.facts = { versions: { k3s: 'v1.35.1' } };
   const judgement = await validated(bench, { minimumVersion: 'v1.99.0' });
   assert.deepEqual(judgement, { path: ['minimumVersion'], refused: 'no member has k3s v1.99.0 or later' });
 });

@@ -30,7 +30,7 @@ test('a member gets no role if its k3s is unsupported or older than the minimum 
   const problem = (version: string, minimumVersion = '') =>
     versionProblem(
       { settings: { k3s: { version: 7, settings: { minimumVersion } } } },
-      { capabilities: [`k3s=${version}`] },
+      { facts: { versions: { k3s: version } } },
     );
   assert.match(problem('v1.34.8+k3s1', 'v1.34.9'), /older than v1\.34\.9, the minimum version/);
   assert.match(

@@ -4,6 +4,7 @@ import type { MemberState as _clusteros_v1_MemberState, MemberState__Output as _
 import type { VotingRole as _clusteros_v1_VotingRole, VotingRole__Output as _clusteros_v1_VotingRole__Output } from '../../clusteros/v1/VotingRole.ts';
 import type { ServiceReport as _clusteros_v1_ServiceReport, ServiceReport__Output as _clusteros_v1_ServiceReport__Output } from '../../clusteros/v1/ServiceReport.ts';
 import type { DrainPhase as _clusteros_v1_DrainPhase, DrainPhase__Output as _clusteros_v1_DrainPhase__Output } from '../../clusteros/v1/DrainPhase.ts';
+import type { Facts as _clusteros_v1_Facts, Facts__Output as _clusteros_v1_Facts__Output } from '../../clusteros/v1/Facts.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Member {
@@ -34,6 +35,7 @@ export interface Member {
   'observedGeneration'?: (number | string | Long);
   'bootId'?: (string);
   'site'?: (number);
+  'facts'?: (_clusteros_v1_Facts | null);
 }
 
 export interface Member__Output {
@@ -64,4 +66,5 @@ export interface Member__Output {
   'observedGeneration': (number);
   'bootId': (string);
   'site': (number);
+  'facts': (_clusteros_v1_Facts__Output | null);
 }
