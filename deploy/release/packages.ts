@@ -1,6 +1,6 @@
 // The packages that only a release has: k3s, and the apt sources with their keys.
 import { readFileSync } from 'node:fs';
-import { releaseSourceFile } from '../../src/agent/admin/invite.ts';
+import { releaseSourceFile } from '../../src/agent/handlers/invite.ts';
 import { maintainer } from '../package/clusteros.ts';
 import type { Package } from '../package/deb.ts';
 

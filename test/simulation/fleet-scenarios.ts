@@ -1,8 +1,8 @@
 // Scenarios in which upgrades, reboots and removals meet faults and each other.
 import assert from 'node:assert/strict';
-import { rebootMember } from '../../src/agent/admin/availability.ts';
-import { removeMember } from '../../src/agent/admin/members.ts';
-import { startUpgrade } from '../../src/agent/admin/upgrade.ts';
+import { rebootMember } from '../../src/agent/handlers/availability.ts';
+import { removeMember } from '../../src/agent/handlers/members.ts';
+import { startUpgrade } from '../../src/agent/handlers/upgrade.ts';
 import { runningOperations } from '../../src/model/operations.ts';
 import { detectionMs, FleetWorld } from './fleet-world.ts';
 import type { Machine } from './machine.ts';

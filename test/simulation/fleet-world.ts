@@ -1,11 +1,11 @@
 // Simulated machines that run the real upgrade, reboot and removal, and the real rules for the shared folders. Checks each stop of a machine
 // against what is really running, not against what the leader believes.
 import assert from 'node:assert/strict';
-import { noCaller } from '../../src/agent/admin/caller.ts';
-import type { AdminContext } from '../../src/agent/admin/handler.ts';
-import { runOperations } from '../../src/agent/admin/operation-runner.ts';
-import { Refusal } from '../../src/agent/admin/refusal.ts';
 import type { Agent } from '../../src/agent/agent.ts';
+import { runOperations } from '../../src/agent/leader/operation-runner.ts';
+import { noCaller } from '../../src/agent/request/caller.ts';
+import type { AdminContext } from '../../src/agent/request/handler.ts';
+import { Refusal } from '../../src/agent/request/refusal.ts';
 import { checksRole, decideHealth } from '../../src/model/checks.ts';
 import { isCurrent, isHere } from '../../src/model/drains.ts';
 import {

@@ -1,6 +1,6 @@
 // Scenarios in which the copies of the shared folders meet faults. storage-world.ts checks I24, I25 and I27 at each write.
 import assert from 'node:assert/strict';
-import { compareCopies, useCopy } from '../../src/agent/admin/home-copies.ts';
+import { compareCopies, useCopy } from '../../src/agent/handlers/home-copies.ts';
 import { replacedAfterMs } from '../../src/model/placement.ts';
 import type { Machine } from './machine.ts';
 import { scenario } from './scenario.ts';

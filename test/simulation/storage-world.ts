@@ -1,13 +1,13 @@
 // Simulated machines that keep the copies of the shared folders with the real code. A writer uses every NFS server that runs, whatever the
 // log says, so the checks do not depend on which of them the clients would find.
 import assert from 'node:assert/strict';
-import { noCaller } from '../../src/agent/admin/caller.ts';
-import { decide } from '../../src/agent/admin/decide.ts';
-import type { AdminContext } from '../../src/agent/admin/handler.ts';
-import { catchUp } from '../../src/agent/admin/leader.ts';
-import { Refusal } from '../../src/agent/admin/refusal.ts';
 import type { Agent } from '../../src/agent/agent.ts';
+import { catchUp } from '../../src/agent/handlers/leader.ts';
 import { peerAnswerTimeoutMs } from '../../src/agent/limits.ts';
+import { noCaller } from '../../src/agent/request/caller.ts';
+import { decide } from '../../src/agent/request/decide.ts';
+import type { AdminContext } from '../../src/agent/request/handler.ts';
+import { Refusal } from '../../src/agent/request/refusal.ts';
 import { CopyRole } from '../../src/controllers/homes/copy-role.ts';
 import { homeRequests } from '../../src/controllers/homes/requests.ts';
 import { homeAnswerTimeoutMs } from '../../src/host/limits.ts';

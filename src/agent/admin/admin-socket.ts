@@ -10,9 +10,9 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { userKey, viewerSocketOf } from '../../api/admin-client.ts';
 import { apiMethods } from '../../api/proto.ts';
 import { makeFolders } from '../../host/host.ts';
+import type { AdminContext } from '../request/handler.ts';
+import { rejected } from '../request/refusal.ts';
 import { exitCode, StartError } from '../start-error.ts';
-import type { AdminContext } from './handler.ts';
-import { rejected } from './refusal.ts';
 import { adminHandlers, requests } from './requests.ts';
 import { serveUsers } from './user-sockets.ts';
 

@@ -2,11 +2,11 @@
 import { AdminError } from '../../api/admin-client.ts';
 import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { apiMethods } from '../../api/proto.ts';
-import type { AdminContext } from './handler.ts';
-import type { HealthSource } from './health-checks.ts';
-import { showLeader } from './leader.ts';
-import { Refusal } from './refusal.ts';
-import { membersOf, operationsOf, statusOf } from './replies.ts';
+import { showLeader } from '../handlers/leader.ts';
+import type { HealthSource } from '../health/checks.ts';
+import type { AdminContext } from '../request/handler.ts';
+import { Refusal } from '../request/refusal.ts';
+import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
 
 export interface LocalAdmin extends HealthSource {
   getWorkload(): Promise<Workload__Output>;

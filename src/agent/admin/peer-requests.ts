@@ -2,11 +2,11 @@
 import { operatorCommandFrom } from '../../model/state/command.ts';
 import type { RequestHandlers } from '../../reconcile/counterparts.ts';
 import { answerRequest } from '../../reconcile/counterparts.ts';
+import { expectKey } from '../handlers/cluster-key.ts';
+import { linkTo } from '../handlers/members.ts';
+import { ownUsage } from '../handlers/workload.ts';
 import type { PeerHandlers } from '../peers/handlers.ts';
-import { expectKey } from './cluster-key.ts';
-import type { AdminContext } from './handler.ts';
-import { linkTo } from './members.ts';
-import { ownUsage } from './workload.ts';
+import type { AdminContext } from '../request/handler.ts';
 
 export function peerHandlers({ agent, host, keys, copies }: AdminContext): PeerHandlers {
   const { id, controllers } = agent.options;

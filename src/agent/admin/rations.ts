@@ -1,7 +1,7 @@
 // Limits the costly requests that viewers have open at once. Every user of a member is a viewer.
 import type { EventEmitter } from 'node:events';
-import type { AdminContext } from './handler.ts';
-import { unavailable } from './refusal.ts';
+import type { AdminContext } from '../request/handler.ts';
+import { unavailable } from '../request/refusal.ts';
 
 export class Ration {
   readonly #max: number;

@@ -10,41 +10,53 @@ import {
 import { waitingKey } from '../../api/admin-client.ts';
 import { protocolVersion } from '../../api/proto.ts';
 import type { AccessRole } from '../../model/access.ts';
+import { copyUserFiles, findAccounts } from '../handlers/adoption.ts';
+import { drainMember, rebootMember, resumeMember } from '../handlers/availability.ts';
+import {
+  checkBackup,
+  getBackupStatus,
+  getPassword,
+  setRepository,
+  startBackup,
+} from '../handlers/backups.ts';
+import { createTicket, rotateClusterKey } from '../handlers/cluster-key.ts';
+import { applyConfig, getConfig } from '../handlers/config.ts';
+import { getRunResult, getSupportFiles, readLog, runCommand } from '../handlers/console.ts';
+import { leaveCluster, renameMember } from '../handlers/departures.ts';
+import { sendEvents, watch } from '../handlers/events.ts';
+import { compareCopies, useCopy } from '../handlers/home-copies.ts';
+import { checkDisk, homeUsageOf, moveDisk } from '../handlers/homes.ts';
+import { invite } from '../handlers/invite.ts';
+import { getJob, getLoad, listJobs } from '../handlers/job-reports.ts';
+import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from '../handlers/kubernetes.ts';
+import { changeVoting, showLeader, showVoting, transferLeader } from '../handlers/leader.ts';
+import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from '../handlers/members.ts';
+import { addPackages, listPackages, removePackages } from '../handlers/packages.ts';
+import { checkReports } from '../handlers/reports.ts';
+import {
+  getRestoreStatus,
+  listBackups,
+  listVersions,
+  restoreCluster,
+  restoreFiles,
+} from '../handlers/restores.ts';
+import { forgetService, moveService, recoverService, rotateKey, showService } from '../handlers/services.ts';
+import { cancelJob, recoveredJobs } from '../handlers/slurm-jobs.ts';
+import { backup, restore } from '../handlers/state-backup.ts';
+import { createTailnetKey, keepTailnetClient } from '../handlers/tailnet-keys.ts';
+import { planUpgrade, startUpgrade, steerUpgrade } from '../handlers/upgrade.ts';
+import { pastUse } from '../handlers/usage.ts';
+import { addUser, listUsers, removeUser } from '../handlers/users.ts';
+import { healthOf } from '../health/checks.ts';
 import { viewerForwardsMax, viewerWatchesMax } from '../limits.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import { authorise, type Caller } from '../request/caller.ts';
+import type { AdminContext, AdminMethod, Handler } from '../request/handler.ts';
+import { Refusal } from '../request/refusal.ts';
+import { membersOf, operationsOf, statusOf } from '../request/replies.ts';
 import { sendAll } from '../send-all.ts';
-import { copyUserFiles, findAccounts } from './adoption.ts';
-import { askMember, onlineMember } from './ask.ts';
-import { drainMember, rebootMember, resumeMember } from './availability.ts';
-import { checkBackup, getBackupStatus, getPassword, setRepository, startBackup } from './backups.ts';
-import { authorise, type Caller } from './caller.ts';
-import { createTicket, rotateClusterKey } from './cluster-key.ts';
-import { applyConfig, getConfig } from './config.ts';
-import { getRunResult, getSupportFiles, readLog, runCommand } from './console.ts';
-import { leaveCluster, renameMember } from './departures.ts';
-import { sendEvents, watch } from './events.ts';
-import type { AdminContext, AdminMethod, Handler } from './handler.ts';
-import { healthOf } from './health-checks.ts';
-import { compareCopies, useCopy } from './home-copies.ts';
-import { checkDisk, homeUsageOf, moveDisk } from './homes.ts';
-import { invite } from './invite.ts';
-import { getJob, getLoad, listJobs } from './job-reports.ts';
-import { createKubeconfig, listDatastores, listSnapshots, saveSnapshot } from './kubernetes.ts';
-import { changeVoting, showLeader, showVoting, transferLeader } from './leader.ts';
 import { localAdmin } from './local-admin.ts';
-import { acceptGpus, changeApproval, removeMember, showMember, tagMember } from './members.ts';
-import { addPackages, listPackages, removePackages } from './packages.ts';
 import { Ration } from './rations.ts';
-import { Refusal } from './refusal.ts';
-import { membersOf, operationsOf, statusOf } from './replies.ts';
-import { checkReports } from './reports.ts';
-import { getRestoreStatus, listBackups, listVersions, restoreCluster, restoreFiles } from './restores.ts';
-import { forgetService, moveService, recoverService, rotateKey, showService } from './services.ts';
-import { cancelJob, recoveredJobs } from './slurm-jobs.ts';
-import { backup, restore } from './state-backup.ts';
-import { createTailnetKey, keepTailnetClient } from './tailnet-keys.ts';
-import { planUpgrade, startUpgrade, steerUpgrade } from './upgrade.ts';
-import { pastUse } from './usage.ts';
-import { addUser, listUsers, removeUser } from './users.ts';
 
 const forwards = new Ration(viewerForwardsMax);
 /** Open pages ask for these all the time, and must not crowd out a restore. */

@@ -11,9 +11,9 @@ import { settingsIn } from '../../model/users.ts';
 import { guardedServer } from '../guarded-server.ts';
 import { userMessageBytesMax, viewerCallIntervalMs, viewerSocketsMax, viewerWaitMsMax } from '../limits.ts';
 import { Pace } from '../pacing.ts';
-import { anonymousUserOn, authorise } from './caller.ts';
-import type { AdminContext, AdminMethod } from './handler.ts';
-import { unavailable } from './refusal.ts';
+import { anonymousUserOn, authorise } from '../request/caller.ts';
+import type { AdminContext, AdminMethod } from '../request/handler.ts';
+import { unavailable } from '../request/refusal.ts';
 import { adminHandlers, requests } from './requests.ts';
 
 function viewerServer(admin: AdminContext, uid: number | undefined) {

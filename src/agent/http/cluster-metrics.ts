@@ -2,10 +2,10 @@
 // holder of a service's exclusive role exports that service's metrics. The `node` label is the machine name.
 import type { Member__Output } from '../../api/gen/clusteros/v1/Member.ts';
 import type { NodeUse__Output } from '../../api/gen/clusteros/v1/NodeUse.ts';
-import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
-import { exclusiveOf } from '../admin/services.ts';
 import type { Agent } from '../agent.ts';
+import { exclusiveOf } from '../handlers/services.ts';
+import { healthOf } from '../health/checks.ts';
 import type { Metric } from './metrics.ts';
 
 export async function clusterMetrics(agent: Agent, admin: LocalAdmin): Promise<readonly Metric[]> {

@@ -3,9 +3,9 @@ import type { ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Workload__Output } from '../../api/gen/clusteros/v1/Workload.ts';
 import { type Overview, overviewOf } from '../../api/overview.ts';
-import { healthOf } from '../admin/health-checks.ts';
 import type { LocalAdmin } from '../admin/local-admin.ts';
-import { reused } from '../admin/workload.ts';
+import { reused } from '../handlers/workload.ts';
+import { healthOf } from '../health/checks.ts';
 import { overviewIntervalMs } from '../limits.ts';
 
 export class OverviewFeed {

@@ -1,10 +1,10 @@
 // Connects the web page and the metrics to the agent and the tailnet.
 import type { IncomingMessage } from 'node:http';
 import { isLoopbackAddress } from '../address.ts';
-import { anonymousUserOn } from '../admin/caller.ts';
-import type { AdminContext } from '../admin/handler.ts';
 import { localAdmin } from '../admin/local-admin.ts';
 import type { GrpcPeerTransport } from '../peers/transport.ts';
+import { anonymousUserOn } from '../request/caller.ts';
+import type { AdminContext } from '../request/handler.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
 import type { Routes } from './listener.ts';

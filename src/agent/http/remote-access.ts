@@ -10,9 +10,6 @@ import { apiMethods } from '../../api/proto.ts';
 import { LocalApiError } from '../../integrations/tailscale/local-api.ts';
 import { accessRoles, grantFor, service, settingsOf } from '../../model/access.ts';
 import { hostOf } from '../address.ts';
-import { anonymousUserOn, authorise, type Caller } from '../admin/caller.ts';
-import type { AdminContext, AdminMethod } from '../admin/handler.ts';
-import { denied } from '../admin/refusal.ts';
 import { adminHandlers, requests } from '../admin/requests.ts';
 import { type Guard, guardedServer } from '../guarded-server.ts';
 import {
@@ -25,6 +22,9 @@ import {
   usersSocketsMax,
 } from '../limits.ts';
 import { Pace } from '../pacing.ts';
+import { anonymousUserOn, authorise, type Caller } from '../request/caller.ts';
+import type { AdminContext, AdminMethod } from '../request/handler.ts';
+import { denied } from '../request/refusal.ts';
 import type { TailnetWatcher } from '../tailnet/tailnet-watcher.ts';
 import { httpHandler, type Routes } from './listener.ts';
 

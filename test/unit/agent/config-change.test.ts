@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { noCaller } from '../../../src/agent/admin/caller.ts';
-import { applyConfig, getConfig, presentConfig } from '../../../src/agent/admin/config.ts';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { backupText, restoreState } from '../../../src/agent/admin/state-backup.ts';
-import { addUser, removeUser } from '../../../src/agent/admin/users.ts';
+import { applyConfig, getConfig, presentConfig } from '../../../src/agent/handlers/config.ts';
+import { backupText, restoreState } from '../../../src/agent/handlers/state-backup.ts';
+import { addUser, removeUser } from '../../../src/agent/handlers/users.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
 import { definitions } from '../../../src/agent/registry.ts';
+import { noCaller } from '../../../src/agent/request/caller.ts';
+import type { AdminContext } from '../../../src/agent/request/handler.ts';
 import { tagsIn } from '../../../src/model/members.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { emptyState } from '../../../src/model/state/cluster-state.ts';

@@ -1,9 +1,9 @@
 // Tests when a node accepts a cluster key from a peer, which may be hostile.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KeyFollower } from '../../../src/agent/admin/key-follower.ts';
 import type { Agent } from '../../../src/agent/agent.ts';
 import { keyIdOf } from '../../../src/agent/identity/cluster-keys.ts';
+import { KeyFollower } from '../../../src/agent/key-follower.ts';
 import type { GrpcPeerTransport } from '../../../src/agent/peers/transport.ts';
 import { keysFrom } from './loopback.ts';
 

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decide } from '../../../src/agent/admin/decide.ts';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { transferLeader } from '../../../src/agent/admin/leader.ts';
+import { transferLeader } from '../../../src/agent/handlers/leader.ts';
 import { decisionRetryMs } from '../../../src/agent/limits.ts';
+import { decide } from '../../../src/agent/request/decide.ts';
+import type { AdminContext } from '../../../src/agent/request/handler.ts';
 
 /** A cluster that atlas leads. `winners` are the leaders after each wait, empty during an election. Each node's ID is its name. */
 function clusterWhere(...winners: string[]): AdminContext {

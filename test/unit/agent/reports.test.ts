@@ -1,9 +1,9 @@
 // What a member says that its reports have seen, and when another agent believes that they are current.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { checkReports } from '../../../src/agent/admin/reports.ts';
+import { checkReports } from '../../../src/agent/handlers/reports.ts';
 import { ObservedGeneration } from '../../../src/agent/loops/observed-generation.ts';
+import type { AdminContext } from '../../../src/agent/request/handler.ts';
 import type { AgentContext } from '../../../src/agent/runtime/context.ts';
 import type { RoleGroup } from '../../../src/reconcile/controller.ts';
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
-import { askFirst } from '../../../src/agent/admin/ask.ts';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { removeMember } from '../../../src/agent/admin/members.ts';
-import { unavailable } from '../../../src/agent/admin/refusal.ts';
-import { showService } from '../../../src/agent/admin/services.ts';
+import { removeMember } from '../../../src/agent/handlers/members.ts';
+import { showService } from '../../../src/agent/handlers/services.ts';
+import { askFirst } from '../../../src/agent/request/ask.ts';
+import type { AdminContext } from '../../../src/agent/request/handler.ts';
+import { unavailable } from '../../../src/agent/request/refusal.ts';
 import { viewNode } from '../integrations/views.ts';
 
 const names: Readonly<Record<string, string>> = { a: 'atlas', b: 'borea' };

@@ -1,11 +1,11 @@
 // Tests the OAuth client that creates Tailscale auth keys.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { noCaller } from '../../../src/agent/admin/caller.ts';
-import type { AdminContext } from '../../../src/agent/admin/handler.ts';
-import { Refusal } from '../../../src/agent/admin/refusal.ts';
-import { createTailnetKey, keepTailnetClient } from '../../../src/agent/admin/tailnet-keys.ts';
+import { createTailnetKey, keepTailnetClient } from '../../../src/agent/handlers/tailnet-keys.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
+import { noCaller } from '../../../src/agent/request/caller.ts';
+import type { AdminContext } from '../../../src/agent/request/handler.ts';
+import { Refusal } from '../../../src/agent/request/refusal.ts';
 import { client, complaint, FakeApi, mintedKey } from '../boot/fake-api.ts';
 
 const random = (count: number) => new Uint8Array(count).map(() => Math.floor(Math.random() * 256));

@@ -11,8 +11,8 @@ import {
   status,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import type { HealthSource } from '../../../src/agent/admin/health-checks.ts';
-import { healthOf } from '../../../src/agent/admin/health-checks.ts';
+import type { HealthSource } from '../../../src/agent/health/checks.ts';
+import { healthOf } from '../../../src/agent/health/checks.ts';
 import { AdminError, reasonKey } from '../../../src/api/admin-client.ts';
 import { apiMethods } from '../../../src/api/proto.ts';
 

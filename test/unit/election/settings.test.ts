@@ -1,7 +1,7 @@
 // Tests an operator's settings for a service, and how they are restored from a backup.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupFrom, backupText, missingSecrets } from '../../../src/agent/admin/state-backup.ts';
+import { backupFrom, backupText, missingSecrets } from '../../../src/agent/handlers/state-backup.ts';
 import { sealerFrom } from '../../../src/agent/identity/sealing.ts';
 import { applyCommand } from '../../../src/model/state/apply-command.ts';
 import { type ClusterState, emptyState } from '../../../src/model/state/cluster-state.ts';

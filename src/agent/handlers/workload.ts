@@ -13,9 +13,9 @@ import { gpuUsage } from '../../integrations/slurm/worker/gpu-usage.ts';
 import { isReachable } from '../../membership/member.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import { scratchFolder } from '../../model/scratch.ts';
-import { peerNamed } from './decide.ts';
-import type { AdminContext } from './handler.ts';
-import { unavailable } from './refusal.ts';
+import { peerNamed } from '../request/decide.ts';
+import type { AdminContext } from '../request/handler.ts';
+import { unavailable } from '../request/refusal.ts';
 import { exclusiveOf } from './services.ts';
 
 /** A disk that takes longer is left out, so that a dead mount does not hold up the page. */

@@ -11,10 +11,10 @@ import { type ClusterKeys, keyIdOf, proofOf } from '../identity/cluster-keys.ts'
 import { resealed, sealerFrom } from '../identity/sealing.ts';
 import { formerKeysMax, keyPollMs, keySwitchTimeoutMs } from '../limits.ts';
 import { type KeyCheck, KeyRefusal } from '../peers/key-exchange.ts';
-import { decide, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { waitLimitMs } from './handler.ts';
-import { invalid, Refusal, unavailable } from './refusal.ts';
+import { decide, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { waitLimitMs } from '../request/handler.ts';
+import { invalid, Refusal, unavailable } from '../request/refusal.ts';
 
 /** Replaces the cluster key, and waits until all reachable members use the new key. */
 export const rotateClusterKey: Handler<'RotateClusterKey'> = async (admin, { dryRun }) => {

@@ -1,7 +1,7 @@
 // Asks the members what people and jobs have used.
 import { settingsIn } from '../../model/users.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
-import type { Handler } from './handler.ts';
+import type { Handler } from '../request/handler.ts';
 import { homeUsageOf } from './homes.ts';
 import { askHolder } from './workload.ts';
 

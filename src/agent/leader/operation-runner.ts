@@ -12,14 +12,14 @@ import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember } from '../../operations/rename-member.ts';
 import { restoreCluster } from '../../operations/restore-cluster.ts';
 import { restoreFiles } from '../../operations/restore-files.ts';
-import { askMember } from './ask.ts';
-import { rotateClusterKey } from './cluster-key.ts';
-import { pendingOf } from './config.ts';
-import { decide } from './decide.ts';
-import type { AdminContext } from './handler.ts';
-import { addPackages } from './packages.ts';
-import { keyOf, replaceKey } from './services.ts';
-import { inheritBackups, restoreState } from './state-backup.ts';
+import { rotateClusterKey } from '../handlers/cluster-key.ts';
+import { pendingOf } from '../handlers/config.ts';
+import { addPackages } from '../handlers/packages.ts';
+import { keyOf, replaceKey } from '../handlers/services.ts';
+import { inheritBackups, restoreState } from '../handlers/state-backup.ts';
+import { askMember } from '../request/ask.ts';
+import { decide } from '../request/decide.ts';
+import type { AdminContext } from '../request/handler.ts';
 
 const sequences = [
   removeMember,

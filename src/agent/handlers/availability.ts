@@ -8,9 +8,9 @@ import { messageOf } from '../../model/service-error.ts';
 import { reasonsOf } from '../../model/state/drains.ts';
 import { rebootOperation } from '../../operations/reboot/reboot.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
-import { checked, decide, memberNamed } from './decide.ts';
-import type { Handler } from './handler.ts';
-import { Refusal, rejected, unavailable } from './refusal.ts';
+import { checked, decide, memberNamed } from '../request/decide.ts';
+import type { Handler } from '../request/handler.ts';
+import { Refusal, rejected, unavailable } from '../request/refusal.ts';
 
 /**
  * Prevents services from starting new work on a member. With `requeue`, any work that is still running after `requeueAfterMs` is restarted

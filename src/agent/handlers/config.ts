@@ -24,13 +24,13 @@ import { backup as backupSequence } from '../../operations/backup.ts';
 import type { ChangeContext, Validated } from '../../reconcile/controller.ts';
 import type { Agent } from '../agent.ts';
 import { changeFollowedMsMax, historyMessageMax } from '../limits.ts';
+import { decide, openOperation, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { waitLimitMs } from '../request/handler.ts';
+import { Refusal, rejected } from '../request/refusal.ts';
 import type { Blame } from './config-file.ts';
 import { blameField, configFrom, configText, readConfig } from './config-file.ts';
-import { decide, openOperation, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { waitLimitMs } from './handler.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
-import { Refusal, rejected } from './refusal.ts';
 import { exclusiveOf } from './services.ts';
 
 type Sections = Partial<Record<Section, object>>;

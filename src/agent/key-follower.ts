@@ -1,10 +1,10 @@
 // Switches this node to the current cluster key. A machine that was offline, or that has only a ticket, first fetches the key from a peer.
 // The machine keeps its old key or ticket until the cluster state confirms the new key, because the peer may have sent a wrong key.
-import { isReachable } from '../../membership/member.ts';
-import type { Agent } from '../agent.ts';
-import { type ClusterKeys, keyIdOf } from '../identity/cluster-keys.ts';
-import { keyRetryMs, keyTrialMs } from '../limits.ts';
-import type { GrpcPeerTransport } from '../peers/transport.ts';
+import { isReachable } from '../membership/member.ts';
+import type { Agent } from './agent.ts';
+import { type ClusterKeys, keyIdOf } from './identity/cluster-keys.ts';
+import { keyRetryMs, keyTrialMs } from './limits.ts';
+import type { GrpcPeerTransport } from './peers/transport.ts';
 
 export interface KeyFollowerOptions {
   readonly agent: Agent;

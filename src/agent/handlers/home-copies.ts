@@ -4,12 +4,12 @@ import { storageReport } from '../../model/home.ts';
 import { isServed, memberAt, statusOf } from '../../model/placement.ts';
 import { everyCopyOf, type StorageChange, type Volume } from '../../model/state/storage.ts';
 import type { ClusterView, ViewNode } from '../../model/view.ts';
-import { askMember, onlineMember } from './ask.ts';
-import { decide, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import { decide, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected, unavailable } from '../request/refusal.ts';
+import { votersOf } from '../request/replies.ts';
 import { catchUp, untilCaughtUp } from './leader.ts';
-import { rejected, unavailable } from './refusal.ts';
-import { votersOf } from './replies.ts';
 
 interface Choice {
   readonly effects: readonly string[];

@@ -1,10 +1,10 @@
 // Shows and changes the leader and the voters.
 import { decisionSeenMs, handOverSeenMs, handOverTimeoutMs } from '../limits.ts';
+import { Attempts, checked, decide, memberNamed, noLeader, peerNamed } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected, unavailable } from '../request/refusal.ts';
 import { roleOf } from '../runtime/cluster-view.ts';
 import type { Answer } from '../runtime/consensus.ts';
-import { Attempts, checked, decide, memberNamed, noLeader, peerNamed } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { rejected, unavailable } from './refusal.ts';
 
 /** Returns the leader and whether a majority has just confirmed its leadership. @throws Refusal when there is no leader */
 export const showLeader: Handler<'GetLeader'> = async admin => {

@@ -13,13 +13,13 @@ import type { SignedRequest } from '../../model/signed-request.ts';
 import { settingsIn as usersIn, withProjectGroups } from '../../model/users.ts';
 import { restoreCluster as clusterSequence } from '../../operations/restore-cluster.ts';
 import { restoreFiles as filesSequence } from '../../operations/restore-files.ts';
-import { askMember } from './ask.ts';
+import { askMember } from '../request/ask.ts';
+import { authorise } from '../request/caller.ts';
+import { openOperation, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { denied, invalid, notFound, rejected } from '../request/refusal.ts';
+import { signerOf } from '../request/signer.ts';
 import { askRunner, runnerOf } from './backups.ts';
-import { authorise } from './caller.ts';
-import { openOperation, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { denied, invalid, notFound, rejected } from './refusal.ts';
-import { signerOf } from './signer.ts';
 import { restoreState } from './state-backup.ts';
 
 interface Requester {

@@ -3,10 +3,10 @@
 import { status } from '@grpc/grpc-js';
 import type { User } from '../../api/gen/clusteros/v1/User.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import type { Handler } from '../request/handler.ts';
+import { notFound, Refusal } from '../request/refusal.ts';
 import { planAdoption } from './adoption.ts';
 import { changeConfig, presentConfig } from './config.ts';
-import type { Handler } from './handler.ts';
-import { notFound, Refusal } from './refusal.ts';
 
 export const listUsers: Handler<'ListUsers'> = async ({ agent }) => ({
   users: presentConfig(agent.state).users as User[],

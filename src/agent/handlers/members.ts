@@ -12,13 +12,13 @@ import { isApproved } from '../../model/state/admission.ts';
 import { removeMember as removal, removalDisruption } from '../../operations/remove-member.ts';
 import type { Agent } from '../agent.ts';
 import { decisionSeenMs, directSilenceMs, verdictWaitMs } from '../limits.ts';
-import { askMember, onlineMember } from './ask.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import { decide, memberNamed, openOperation, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { waitLimitMs } from '../request/handler.ts';
+import { invalid, rejected } from '../request/refusal.ts';
+import { memberOf } from '../request/replies.ts';
 import { changeConfig } from './config.ts';
-import { decide, memberNamed, openOperation, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { waitLimitMs } from './handler.ts';
-import { invalid, rejected } from './refusal.ts';
-import { memberOf } from './replies.ts';
 import { keyOf } from './services.ts';
 
 /**

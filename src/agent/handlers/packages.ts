@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Tags } from '../../model/members.ts';
+import type { Handler } from '../request/handler.ts';
+import { notFound } from '../request/refusal.ts';
 import { changeConfig, presentConfig } from './config.ts';
-import type { Handler } from './handler.ts';
-import { notFound } from './refusal.ts';
 
 export const listPackages: Handler<'ListPackages'> = async ({ agent }) => ({
   packages: presentConfig(agent.state).packages,

@@ -11,10 +11,10 @@ import type { ViewNode } from '../../model/view.ts';
 import { leftOutText, planFrom, withArrears } from '../../operations/upgrade/plan.ts';
 import { upgradeStatus } from '../../operations/upgrade/rollout.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
-import { noCaller } from './caller.ts';
-import { decide, memberNamed, refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { invalid, rejected } from './refusal.ts';
+import { noCaller } from '../request/caller.ts';
+import { decide, memberNamed, refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { invalid, rejected } from '../request/refusal.ts';
 
 const scheduleCheckMs = 20_000;
 /** Time between attempts within one window. */

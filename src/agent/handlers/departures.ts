@@ -9,10 +9,10 @@ import type { ClusterView, ViewNode } from '../../model/view.ts';
 import { kubernetesObstacle, StepFailure } from '../../operations/operation.ts';
 import { removeMember } from '../../operations/remove-member.ts';
 import { renameMember as renaming } from '../../operations/rename-member.ts';
-import { onlineMember } from './ask.ts';
-import { openOperation, refusalTexts } from './decide.ts';
-import type { Handler } from './handler.ts';
-import { invalid, rejected } from './refusal.ts';
+import { onlineMember } from '../request/ask.ts';
+import { openOperation, refusalTexts } from '../request/decide.ts';
+import type { Handler } from '../request/handler.ts';
+import { invalid, rejected } from '../request/refusal.ts';
 
 /** The effect on Kubernetes, if there is one. @throws Refusal if no member can take over */
 function kubernetesEffects(view: ClusterView, node: ViewNode): readonly string[] {

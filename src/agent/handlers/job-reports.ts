@@ -8,10 +8,10 @@ import { groupOf, type JobFacts, jobFilterShape, jobGroups, jobId } from '../../
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { serviceCallTimeoutMs } from '../limits.ts';
-import { askFirst, askMember } from './ask.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { invalid, notFound, Refusal, rejected, unavailable } from './refusal.ts';
-import { signerOf } from './signer.ts';
+import { askFirst, askMember } from '../request/ask.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { invalid, notFound, Refusal, rejected, unavailable } from '../request/refusal.ts';
+import { signerOf } from '../request/signer.ts';
 import { askHolder } from './workload.ts';
 
 /** The figures of a node that takes longer are left out. */

@@ -6,10 +6,10 @@ import { type HomeUsage, storageInUse } from '../../model/home.ts';
 import { memberAt } from '../../model/placement.ts';
 import { isLaptop } from '../../model/tags.ts';
 import { moveDisk as sequence } from '../../operations/move-disk.ts';
-import { askMember, onlineMember } from './ask.ts';
-import { openOperation } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { rejected, unavailable } from './refusal.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import { openOperation } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected, unavailable } from '../request/refusal.ts';
 
 /** @param isRecent whether an earlier measurement will do @throws Refusal */
 export async function homeUsageOf(admin: AdminContext, isRecent: boolean): Promise<HomeUsage> {

@@ -1,6 +1,6 @@
 // Finds out whether the gossiped reports are current. Otherwise, `ready` may be from before the last command, or the last power cut.
 import { isEnded, type MemberRecord } from '../../membership/member.ts';
-import type { Handler } from './handler.ts';
+import type { Handler } from '../request/handler.ts';
 import { catchUp, notCaughtUp } from './leader.ts';
 
 export const checkReports: Handler<'CheckReports'> = async (admin, request) => {

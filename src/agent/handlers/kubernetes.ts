@@ -3,10 +3,10 @@ import { idleReason } from '../../integrations/k3s/capabilities.ts';
 import { holdersOf, isAway, readyServers } from '../../integrations/k3s/view.ts';
 import type { RequestName, RequestOf } from '../../model/requests.ts';
 import { messageOf } from '../../model/service-error.ts';
-import { askFirst } from './ask.ts';
-import { memberNamed } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { rejected, unavailable } from './refusal.ts';
+import { askFirst } from '../request/ask.ts';
+import { memberNamed } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected, unavailable } from '../request/refusal.ts';
 
 /** The server only has to read a few files. */
 const serverCheckMs = 8000;

@@ -10,9 +10,9 @@ import {
 } from '../../integrations/tailscale/auth-key.ts';
 import { clientSecretFrom, problemOfClientSecret } from '../../integrations/tailscale/client-secret.ts';
 import { tailnetKeyLifeMaxS } from '../limits.ts';
-import { storeSecret } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { invalid, Refusal, rejected } from './refusal.ts';
+import { storeSecret } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { invalid, Refusal, rejected } from '../request/refusal.ts';
 
 const secretName = 'tailscale/oauth-client';
 

@@ -5,12 +5,12 @@ import { runningOperations } from '../../model/operations.ts';
 import type { AnswerTo, RequestName, RequestOf } from '../../model/requests.ts';
 import type { ViewNode } from '../../model/view.ts';
 import { backup, checkBackup as checkSequence } from '../../operations/backup.ts';
-import { askMember } from './ask.ts';
+import { askMember } from '../request/ask.ts';
+import { memberNamed, openOperation } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { rejected, unavailable } from '../request/refusal.ts';
 import { changeConfig } from './config.ts';
-import { memberNamed, openOperation } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
 import { withPackages } from './packages.ts';
-import { rejected, unavailable } from './refusal.ts';
 
 /** The member that reaches the repository. @throws Refusal */
 export function runnerOf({ agent }: AdminContext): ViewNode {

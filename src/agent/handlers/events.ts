@@ -3,8 +3,8 @@ import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { Event } from '../../api/gen/clusteros/v1/Event.ts';
 import type { HistoryEntry } from '../../model/state/cluster-state.ts';
 import type { Agent } from '../agent.ts';
+import type { Handler } from '../request/handler.ts';
 import type { ClusterEvent } from '../runtime/event-log.ts';
-import type { Handler } from './handler.ts';
 
 /** Calls `send` immediately, and again whenever `source` changes or a slow client is ready for more data. */
 function follow<Request, Reply>(

@@ -18,8 +18,8 @@ import { ticketPrefix } from '../identity/cluster-key.ts';
 import { type ClusterFacts, invitationText } from '../identity/invitation.ts';
 import type { KeyHandlers } from '../peers/key-exchange.ts';
 import { KeyRefusal } from '../peers/key-exchange.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
 import { checkTicket, createTicket } from './cluster-key.ts';
-import type { AdminContext, Handler } from './handler.ts';
 
 /** The apt source that the package clusteros-archive-keyring installs. */
 export const releaseSourceFile = '/etc/apt/sources.list.d/clusteros.sources';

@@ -17,11 +17,11 @@ import { settingsIn as packagesIn } from '../../model/packages.ts';
 import type { ClusterState } from '../../model/state/cluster-state.ts';
 import { count, isTooDeep, settings, table, text } from '../../model/state/shapes.ts';
 import type { Sealer } from '../identity/sealing.ts';
+import { refusalTexts } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { invalid, Refusal, rejected } from '../request/refusal.ts';
 import { commitPlan, packagesForAll, planSections } from './config.ts';
-import { refusalTexts } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
 import { untilCaughtUp } from './leader.ts';
-import { invalid, Refusal, rejected } from './refusal.ts';
 
 export interface StateBackup {
   /** Creation time on the agent's wall clock, in milliseconds since the Unix epoch. */

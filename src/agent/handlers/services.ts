@@ -14,11 +14,11 @@ import { keySwitchTimeoutMs, serviceMovedMs } from '../limits.ts';
 import { definitions } from '../registry.ts';
 import { isNewer } from '../replication/manifest.ts';
 import type { DatedCopy } from '../replication/state-copies.ts';
+import { decide, memberNamed } from '../request/decide.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { waitLimitMs } from '../request/handler.ts';
+import { notFound, Refusal, rejected, unavailable } from '../request/refusal.ts';
 import { secretIdOf } from '../runtime/cluster-view.ts';
-import { decide, memberNamed } from './decide.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { waitLimitMs } from './handler.ts';
-import { notFound, Refusal, rejected, unavailable } from './refusal.ts';
 
 /** @throws Refusal if the service is not enabled on this agent */
 function integrationNamed({ options: { controllers } }: Agent, service: string): Integration | undefined {

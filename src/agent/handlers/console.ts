@@ -3,10 +3,10 @@
 import { isHere } from '../../model/drains.ts';
 import { runScriptLengthMax } from '../../model/limits.ts';
 import type { ViewNode } from '../../model/view.ts';
-import { askMember, onlineMember } from './ask.ts';
-import { checked, decide, memberNamed } from './decide.ts';
-import type { Handler } from './handler.ts';
-import { invalid, notFound } from './refusal.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import { checked, decide, memberNamed } from '../request/decide.ts';
+import type { Handler } from '../request/handler.ts';
+import { invalid, notFound } from '../request/refusal.ts';
 
 const timeoutSMax = 24 * 3600;
 

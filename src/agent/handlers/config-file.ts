@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { configSchema, configShape } from '../../model/config.ts';
 import type { Refused } from '../../model/schema.ts';
 import { firstIssue } from '../../model/schema.ts';
-import { invalid, type Refusal } from './refusal.ts';
+import { invalid, type Refusal } from '../request/refusal.ts';
 
 const header = '# yaml-language-server: $schema=/usr/share/doc/clusteros/config.schema.json\n';
 

@@ -2,8 +2,8 @@
 
 import { service } from '../../integrations/slurm/names.ts';
 import { recoveredJobsIn } from '../../integrations/slurm/unsaved-jobs/job-records.ts';
-import type { Handler } from './handler.ts';
-import { denied, rejected } from './refusal.ts';
+import type { Handler } from '../request/handler.ts';
+import { denied, rejected } from '../request/refusal.ts';
 import { askHolder } from './workload.ts';
 
 export const recoveredJobs: Handler<'ListRecoveredJobs'> = async ({ agent }) => ({

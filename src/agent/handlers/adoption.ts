@@ -16,9 +16,9 @@ import { isSystemId, sshKeysMax } from '../../model/limits.ts';
 import { noUsers, settingsIn } from '../../model/users.ts';
 import type { Counterparts } from '../../reconcile/counterparts.ts';
 import { surveyAccounts } from '../../reconcile/survey.ts';
-import { askMember, onlineMember } from './ask.ts';
-import type { AdminContext, Handler } from './handler.ts';
-import { invalid, rejected } from './refusal.ts';
+import { askMember, onlineMember } from '../request/ask.ts';
+import type { AdminContext, Handler } from '../request/handler.ts';
+import { invalid, rejected } from '../request/refusal.ts';
 
 const counterpartsOf = ({ peers }: AdminContext): Counterparts => ({
   ask: (...request) => peers.ask(...request).catch(() => undefined),
